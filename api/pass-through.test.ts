@@ -88,7 +88,7 @@ test('a client older than the engine’s oldest version gets the oldest; unknown
     const late = await ask(socket, `GET /v${version}/images/json`);
     assert.equal(late.status, 400);
     assert.deepEqual(JSON.parse(late.text), {
-      message: `client version ${version} is too new. Maximum supported API version is 1.55`,
+      message: `client version ${version} is too new. Maximum supported API version is 1.57`,
     });
   }
   const early = await ask(socket, 'GET /v1.10/images/json');

@@ -4,7 +4,7 @@ import { swarmError } from '../lib/errors.js';
 /** Clients older than this fail with today's engines in other ways as well. */
 export const OLDEST = 24;
 /** The newest version whose answers are known here. */
-export const NEWEST = 55;
+export const NEWEST = 57;
 
 export const versionText = (minor: number): string => `1.${minor}`;
 
