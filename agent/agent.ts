@@ -39,6 +39,13 @@ import { keepRoomForImages } from './room-for-images.js';
 import { Shortcomings } from './shortcomings.js';
 import { Worker } from './worker.js';
 
+export interface SessionFacts {
+  /** Address of the manager that has the session. */
+  addr: string;
+  /** Whether this node is a worker that may read the swarm. */
+  mayRead: boolean;
+}
+
 export interface AgentOptions {
   nodeId: string;
   /** Connects to managers: `grpcTransport(identity)`. */
@@ -108,6 +115,8 @@ export interface AgentOptions {
    * same as before.
    */
   onRole?: (role: NodeRole) => void;
+  /** Called in each session and on each change, and with undefined when a session or an attempt has ended. */
+  onSession?: (session: SessionFacts | undefined) => void;
 }
 
 /**
@@ -221,17 +230,21 @@ export class Agent {
           worker.standDown();
           onCopied?.(reason);
         },
-        onManagers: ({ addrs, role, notice, roots, roots_within }) => {
+        onManagers: ({ addrs, role, notice, roots, roots_within, may_read }, addr) => {
           onNotice?.(notice);
           // a manager always knows at least itself, so an empty list says nothing
           if (addrs.length > 0) onManagers?.(addrs);
           onRole?.(role);
+          this.#options.onSession?.({ addr, mayRead: may_read });
           this.#options.onRoots?.(roots.toString('utf8'), roots_within);
         },
         onLogRequest: (request, link) => void logs.publish(request, link.publishLogs()),
         onTunnelRequest: (request) => this.#options.onTunnelRequest?.(request),
         onLogCancel: (subscriptionId) => logs.cancel(subscriptionId),
-        onEnded: () => logs.cancelAll(),
+        onEnded: () => {
+          logs.cancelAll();
+          this.#options.onSession?.(undefined);
+        },
       },
     });
     const talk = new NetworkTalk({ networks, clock, send: (message) => void sessions.send(message) });

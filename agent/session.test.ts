@@ -168,7 +168,14 @@ test('session: passes the manager’s other messages to their handlers', async (
   const { clock, transport, events, end } = setUp(['a']);
   await clock.advance(0);
   transport.receive({
-    managers: { addrs: ['a', 'b'], role: 'worker', notice: '', roots: Buffer.alloc(0), roots_within: 0 },
+    managers: {
+      addrs: ['a', 'b'],
+      role: 'worker',
+      notice: '',
+      roots: Buffer.alloc(0),
+      roots_within: 0,
+      may_read: false,
+    },
   });
   transport.receive({ log_request: { subscription_id: 'l', task_ids: [], options: null } });
   transport.receive({ log_cancel: { subscription_id: 'l' } });

@@ -35,7 +35,8 @@ export type Reply = (message: AgentMessageInput) => void;
 export interface SessionHandlers {
   /** `reply` sends to the manager of these assignments, or nowhere once its session has ended. */
   onAssignments(assignments: Assignments, reply: Reply): void;
-  onManagers(managers: ManagerList): void;
+  /** `addr`: the manager that has sent the list. */
+  onManagers(managers: ManagerList, addr: string): void;
   /** A manager asks which of its networks are in force here. `sequence` is that of its last assignments. */
   onNetworkCheck(check: NetworkCheck, sequence: number, reply: Reply): void;
   onLogRequest(request: LogRequest, link: Link): void;
@@ -307,7 +308,7 @@ export class Sessions {
       else if (message.log_request) handlers.onLogRequest(message.log_request, session.link);
       else if (message.log_cancel) handlers.onLogCancel(message.log_cancel.subscription_id);
       else if (message.tunnel_request) handlers.onTunnelRequest(message.tunnel_request);
-      else if (message.managers) handlers.onManagers(message.managers);
+      else if (message.managers) handlers.onManagers(message.managers, session.addr);
       else if (message.network_check) handlers.onNetworkCheck(message.network_check, sequence, session.reply);
     };
   }

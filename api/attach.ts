@@ -66,15 +66,15 @@ function giveUp(isCertain: boolean, name: string): string {
 }
 
 /**
- * Returns the cluster's network, or undefined if there is none. Workers cannot tell, nor
+ * Returns the cluster's network, or undefined if there is none. Most workers cannot tell, nor
  * can managers without a majority.
  */
 export async function findStored(
-  { cluster, call }: Exchange,
+  { reads, call }: Exchange,
   ref: string,
 ): Promise<Network | undefined | 'nobody can say'> {
   try {
-    return makeNetwork((await cluster().getNetwork({ ref }, call)).network ?? {});
+    return makeNetwork((await reads().getNetwork({ ref }, call)).network ?? {});
   } catch (error) {
     if (hasCode(error, 'NOT_FOUND')) return undefined;
     if (cannotSay(error)) return 'nobody can say';

@@ -163,3 +163,14 @@ export interface ClusterApi {
   watch: Stream<WatchRequest, WatchEventInput>;
   serviceLogs: Stream<ServiceLogsRequest, ServiceLogsResponseInput>;
 }
+
+/** The part that a worker has too, if the managers let it read. Its `getCluster` only shows the roots. */
+export type ClusterReads = Pick<
+  ClusterApi,
+  | 'getCluster'
+  | `list${'Nodes' | 'Services' | 'Tasks' | 'Secrets' | 'Configs' | 'Networks'}`
+  | `get${'Node' | 'Service' | 'Task' | 'Secret' | 'Config' | 'Network'}`
+  | 'watch'
+  | 'serviceLogs'
+> &
+  Partial<Pick<ClusterApi, 'containers'>>;

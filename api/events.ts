@@ -5,7 +5,7 @@ import type { Log } from '../lib/log.js';
 import type { Visit } from '../proto/gen/swarm/v1/Visit.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import type { Config, Network, Node, Secret, Service } from '../proto/types.js';
-import type { ClusterApi } from './cluster.js';
+import type { ClusterReads } from './cluster.js';
 
 export interface ApiEvent {
   Type: string;
@@ -50,12 +50,12 @@ const RECENT_MAX = 256;
 const RETRY: Millis = 1_000;
 
 export class EventFeed {
-  readonly #cluster: () => ClusterApi;
+  readonly #reads: () => ClusterReads;
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #listeners = new Set<(told: ToldEvent) => void>();
   /**
-   * The cluster's objects at the last watch. Undefined before the first watch, and when this host had no manager since.
+   * The cluster's objects at the last watch. Undefined before the first watch, and when this host could not read since.
    */
   #known: Map<string, Known> | undefined;
   readonly #recent: ToldEvent[] = [];
@@ -63,8 +63,8 @@ export class EventFeed {
   #wake = (): void => undefined;
 
   /** Watches from the start until it is closed, since clients also request past events. */
-  constructor({ cluster, clock, log }: { cluster: () => ClusterApi; clock: Clock; log: Log }) {
-    this.#cluster = cluster;
+  constructor({ reads, clock, log }: { reads: () => ClusterReads; clock: Clock; log: Log }) {
+    this.#reads = reads;
     this.#clock = clock;
     this.#log = log;
     void this.#run(this.#stop.signal);
@@ -98,7 +98,7 @@ export class EventFeed {
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        await this.#watch(this.#manager(), signal);
+        await this.#watch(this.#source(), signal);
       } catch (error) {
         this.#log.debug({ reason: messageOf(error) }, 'cannot get events of the cluster now');
       }
@@ -112,16 +112,16 @@ export class EventFeed {
     }
   }
 
-  #manager(): ClusterApi {
+  #source(): ClusterReads {
     try {
-      return this.#cluster();
+      return this.#reads();
     } catch (error) {
       this.#known = undefined; // the next manager may belong to another cluster
       throw error;
     }
   }
 
-  async #watch(cluster: ClusterApi, signal: AbortSignal): Promise<void> {
+  async #watch(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
     const request = { service_ids: [], nodes: false, kinds: [...SWARM_TYPES] };
     const before = this.#known;
     const present = new Map<string, Known>();
@@ -143,11 +143,11 @@ export class EventFeed {
       return true;
     };
     const call = { caller: { kind: 'local' }, signal } as const;
-    const forget = cluster.containers.onVisit((visit) => this.#visit(visit));
+    const forget = cluster.containers?.onVisit((visit) => this.#visit(visit));
     try {
       await cluster.watch(request, call, { write, onDrain: () => undefined });
     } finally {
-      forget();
+      forget?.();
     }
   }
 
@@ -179,7 +179,7 @@ export class EventFeed {
    */
   session(visit: Visit): void {
     this.#visit(visit);
-    this.#cluster().containers.announce(visit);
+    this.#reads().containers?.announce(visit);
   }
   #visit({ action, container_id: ID, attributes }: Visit): void {
     this.#publish(TASK_TYPE, action, { ID, Attributes: attributes }, this.#clock.now());

@@ -5,7 +5,7 @@ import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import { CODE_HEADER, messageOf, swarmError, type ErrorCode, type SwarmError } from '../lib/errors.js';
 import { readBytes } from './body.js';
-import type { Call, ClusterApi } from './cluster.js';
+import type { Call, ClusterApi, ClusterReads } from './cluster.js';
 import { inDocker } from './docker-words.js';
 import type { EngineDoor } from './engine.js';
 import type { EngineEvents } from './engine-events.js';
@@ -17,6 +17,8 @@ import type { Overlays } from './overlays.js';
 export interface Backend {
   /** Throws an error with the reason if this host cannot serve the cluster's API. */
   cluster: () => ClusterApi;
+  /** The same for reads, which some workers serve too. */
+  reads: () => ClusterReads;
   host: HostApi;
   engine: EngineDoor;
   overlays: Overlays;

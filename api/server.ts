@@ -15,7 +15,7 @@ import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { HostPort } from '../proto/rpc/address.js';
 import { callOf } from './call.js';
-import type { ClusterApi } from './cluster.js';
+import type { ClusterApi, ClusterReads } from './cluster.js';
 import { EngineEvents } from './engine-events.js';
 import { Elsewhere } from './elsewhere.js';
 import { EngineDoor } from './engine.js';
@@ -36,6 +36,8 @@ import { NEWEST, versionText, wantsPlainErrors } from './versions.js';
 export interface DockerApiOptions {
   /** Throws an error with the reason if this host cannot serve the cluster's API. */
   cluster: () => ClusterApi;
+  /** The same for reads, which some workers serve too. */
+  reads: () => ClusterReads;
   host: HostApi;
   /** Address of the container engine. */
   engine: string;
@@ -61,14 +63,14 @@ export class DockerApi {
   readonly #mounted: MountedSockets;
   #door: NetworkDoor | undefined;
 
-  constructor({ cluster, host, engine: addr, socket, version, clock, log }: DockerApiOptions) {
+  constructor({ cluster, reads, host, engine: addr, socket, version, clock, log }: DockerApiOptions) {
     const engine = new EngineDoor(addr, clock);
     const overlays = new Overlays(engine);
-    const events = new EventFeed({ cluster, clock, log });
+    const events = new EventFeed({ reads, clock, log });
     const engineEvents = new EngineEvents(engine, overlays, log);
     this.#elsewhere = new Elsewhere({ cluster, host, engine, events, clock, log });
     this.#mounted = new MountedSockets({ engine, socket, mountOver, clock, log });
-    this.#backend = { cluster, host, engine, overlays, events, engineEvents, socket, version, clock, log };
+    this.#backend = { cluster, reads, host, engine, overlays, events, engineEvents, socket, version, clock, log };
   }
 
   /** Serves this host, and its containers that mount the sockets. Throws ADDRESS_IN_USE. */

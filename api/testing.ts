@@ -99,11 +99,13 @@ export async function stage(t: Pick<TestContext, 'after'>, options: StageOptions
     init: options.init,
     join: options.join,
   } as HostApi;
+  const served = (): ClusterApi => {
+    if (!cluster) throw swarmError('NO_MANAGER', {});
+    return cluster as ClusterApi;
+  };
   const api = new DockerApi({
-    cluster: () => {
-      if (!cluster) throw swarmError('NO_MANAGER', {});
-      return cluster as ClusterApi;
-    },
+    cluster: served,
+    reads: served,
     host,
     engine: `unix://${path}`,
     socket: join(dir, 'docker.sock'),

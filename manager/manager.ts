@@ -58,6 +58,7 @@ import { untilExpelled } from './members/standing.js';
 import type { ManagerOptions, Standing } from './options.js';
 import { patientProposer } from './proposer.js';
 import { backupOf } from './recovery/backup.js';
+import { isReader } from './readers.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { ApplyResult, Store } from './store/types.js';
 import { Tunnels } from './tunnels/tunnels.js';
@@ -119,7 +120,8 @@ export class Manager {
     const isRemoved = (nodeId: string): boolean =>
       departed.has(nodeId) || (manager !== undefined && manager.#leading && !store.view.nodes.get(nodeId));
     const isDemoted = (facts: NodeCertificateFacts): boolean => wasDemoted(store.view.nodes.get(facts.nodeId), facts);
-    const server = new RpcServer({ clock, log, isRemoved, wasDemoted: isDemoted });
+    const mayRead = (nodeId: string): boolean => isReader(store.view.nodes.get(nodeId));
+    const server = new RpcServer({ clock, log, isRemoved, wasDemoted: isDemoted, isReader: mayRead });
     let listening: Promise<unknown> | undefined;
     const listen = async (): Promise<void> => {
       await (listening ??= server.listenTls(options.listenAddr, identity));

@@ -6,7 +6,7 @@
  * Never: runs two changes of the membership at the same time; leaves a half-made membership behind.
  */
 import { existsSync } from 'node:fs';
-import type { ClusterApi } from '../api/cluster.js';
+import type { ClusterApi, ClusterReads } from '../api/cluster.js';
 import type { PublishedAt } from '../api/host.js';
 import { DockerApi } from '../api/server.js';
 import { makeFolder, shareWithGroup } from '../api/unix-socket.js';
@@ -16,7 +16,6 @@ import { assert, must } from '../lib/assert.js';
 import type { Clock } from '../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import { metric, type Metric } from '../lib/metrics.js';
 import type { Random } from '../lib/random.js';
 import type { InitRequest } from '../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../proto/gen/swarm/v1/InitResponse.js';
@@ -38,11 +37,12 @@ import { switched, type SwitchedHandlers } from './control-switch.js';
 import { logDamaged, restoreFailed } from './damage.js';
 import { foundCluster, joinCluster, learnManager, untilJoined } from './enter.js';
 import { KeyFile } from './keys/key-file.js';
+import { otherManagers } from './known-managers.js';
 import { assertMayLeave, isOneOfSeveral, whatStays } from './leaving.js';
 import { localNodeHandlers, type LocalNodeApi } from './local-service.js';
 import { isHeld, leaveHeld, openMembership } from './held.js';
 import { Member, type MemberDependencies } from './member.js';
-import { MetricsDoor } from './metrics-door.js';
+import { MetricsDoor, metricsOf } from './metrics-door.js';
 import { aloneState, rebuildAlone, restoreCluster, stateAnew } from './recover.js';
 import { refuseAll } from './refuse.js';
 import { clearNodeState, isBereft, raftFolder, saveNodeState, setAside } from './state.js';
@@ -301,7 +301,7 @@ export class Daemon implements LocalNodeApi {
     if (!member) throw swarmError('RECOVERY_NO_STATE', {});
     const state = aloneState(member.state, request, this.#options.interfaces());
     const identity = member.identity.current;
-    const others = member.state.managers.filter((addr) => addr !== member.state.advertiseAddr);
+    const others = otherManagers(member.state);
     const keys = member.keys ?? (await KeyFile.open(this.#options.stateDir));
     await member.stop();
     this.#dismiss();
@@ -430,7 +430,8 @@ export class Daemon implements LocalNodeApi {
       if (!manager) throw this.#whyNoControl();
       return manager.api;
     };
-    const api = new DockerApi({ cluster, host: this, engine, socket, version, clock, log });
+    const reads = (): ClusterReads => this.#member?.remote.api ?? cluster();
+    const api = new DockerApi({ cluster, reads, host: this, engine, socket, version, clock, log });
     this.#dockerApi = api;
     if (at) api.listenNetwork(at, () => clientNames(names, this.status().advertise_addr, this.#options.interfaces()));
     try {
@@ -443,20 +444,7 @@ export class Daemon implements LocalNodeApi {
 
   #serveMetrics(): void {
     const { metricsAt: at, clock, log } = this.#options;
-    if (at) this.#metricsDoor = new MetricsDoor({ at, metrics: () => this.#metrics(), clock, log });
-  }
-  #metrics(): Metric[] {
-    const { manager, identity } = this.#member ?? {};
-    const info = identity && { node_id: identity.current.nodeId, swarm_id: identity.current.clusterId };
-    return [
-      {
-        name: 'swarm_node_info',
-        help: 'The ids of this node and its swarm',
-        samples: info ? [{ labels: info, value: 1 }] : [],
-      },
-      metric('swarm_node_manager', 'Whether this node is a manager', manager !== undefined),
-      ...(manager?.metrics ?? []),
-    ];
+    if (at) this.#metricsDoor = new MetricsDoor({ at, metrics: () => metricsOf(this.#member), clock, log });
   }
 
   #assertTakenUp(): void {

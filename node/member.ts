@@ -36,7 +36,9 @@ import { expiryOf } from './identity/files.js';
 import { IdentityKeeper } from './identity/keeper.js';
 import { Renewal, throughManagers } from './identity/renewal.js';
 import { RootKeeper } from './identity/root-keeper.js';
+import { otherManagers, withOwnManager } from './known-managers.js';
 import { KeyFile } from './keys/key-file.js';
+import { RemoteReads } from './remote-reads.js';
 import { RoleKeeper } from './role-keeper.js';
 import { raftFolder, removeLog, saveNodeState, wipeRaft, type NodeState } from './state.js';
 import { NodeTunnels } from './tunnels.js';
@@ -72,6 +74,7 @@ export interface MemberDependencies {
 
 export class Member {
   readonly identity: LiveIdentity;
+  readonly remote: RemoteReads;
   readonly #dependencies: MemberDependencies;
   readonly #agent: Agent;
   readonly #tunnels: NodeTunnels | undefined;
@@ -131,6 +134,7 @@ export class Member {
     this.identity = identity;
     this.#keys = keys;
     this.#identities = new IdentityKeeper(stateDir, identity, keys?.cipher);
+    this.remote = new RemoteReads({ identity, absence: () => this.#agent.absence, clock, log });
     const start = newId(random);
     this.#tunnels =
       dependencies.engineAddr === undefined
@@ -167,13 +171,14 @@ export class Member {
       onCopied: (reason) => this.#standDown(reason),
       onNotice: (notice) => this.#note(notice),
       onRole: (role) => this.#keeper.told(role),
+      onSession: (session) => this.remote.follow(session),
       beforeTasks: async () => this.#tunnels?.volumeWork.removeLeft(),
       checkVolume: async (name) => this.#tunnels?.volumeWork.check(name),
       onTunnelRequest: (request) => this.#tunnels?.open(request),
       onRoots: (roots, within) => this.#roots.told(roots, within),
       tlsInfo: () => tlsInfoOf(identity.current),
     });
-    const others = throughManagers(identity, () => this.#others());
+    const others = throughManagers(identity, () => otherManagers(this.#state));
     this.#renewal = new Renewal({
       identity,
       save: (next) => this.#identities.save(next),
@@ -196,7 +201,7 @@ export class Member {
         record: (role) => this.#recordRole(role),
         open: async () => {
           if (this.isCopy) throw this.#whyCopy();
-          await this.#open({ kind: 'resume', via: () => this.#others() });
+          await this.#open({ kind: 'resume', via: () => otherManagers(this.#state) });
           if (!this.isCopy) return;
           await this.#close(); // it was refused as a copy meanwhile
           throw this.#whyCopy();
@@ -344,7 +349,7 @@ export class Member {
     } catch (error) {
       if (isDiskFull(error)) this.#room.ranOut();
       this.#isLogOld ||= hasCode(error, 'RAFT_LOG_OLD');
-      throw logDamaged(error, this.identity.current.nodeId, this.#others());
+      throw logDamaged(error, this.identity.current.nodeId, otherManagers(this.#state));
     }
     this.#room.suffices();
   }
@@ -393,7 +398,7 @@ export class Member {
     const { clock, random } = this.#dependencies;
     const { identity } = this;
     const { signal } = this.#stopping;
-    const via = (): string[] => this.#others();
+    const via = (): string[] => otherManagers(this.#state);
     const admission = new Admission({ identity, addr: this.#state.advertiseAddr, via, clock, random, signal });
     try {
       await admission.ask({ empty: false });
@@ -428,20 +433,8 @@ export class Member {
     }
   }
 
-  /**
-   * Returns the managers' addresses for this node's agent. For its own manager, this is never the advertised address,
-   * which may work only from other hosts.
-   */
   #reachable(): string[] {
-    const { managers, advertiseAddr, listenAddr } = this.#state;
-    if (!this.#manager) return managers;
-    const own = ownAddress(listenAddr);
-    const addrs = managers.map((addr) => (addr === advertiseAddr ? own : addr));
-    return addrs.includes(own) ? addrs : [...addrs, own];
-  }
-  #others(): string[] {
-    const { managers, advertiseAddr } = this.#state;
-    return managers.filter((addr) => addr !== advertiseAddr);
+    return this.#manager ? withOwnManager(this.#state) : this.#state.managers;
   }
 
   #whyCopy(): Error {

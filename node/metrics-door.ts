@@ -2,10 +2,26 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
-import { METRICS_TYPE, metricsText, type Metric } from '../lib/metrics.js';
+import { metric, METRICS_TYPE, metricsText, type Metric } from '../lib/metrics.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
+import type { Member } from './member.js';
 
 const RETRY: Millis = 5_000;
+
+/** `member`: undefined on a host that is in no swarm. */
+export function metricsOf(member: Pick<Member, 'manager' | 'identity'> | undefined): Metric[] {
+  const { manager, identity } = member ?? {};
+  const info = identity && { node_id: identity.current.nodeId, swarm_id: identity.current.clusterId };
+  return [
+    {
+      name: 'swarm_node_info',
+      help: 'The ids of this node and its swarm',
+      samples: info ? [{ labels: info, value: 1 }] : [],
+    },
+    metric('swarm_node_manager', 'Whether this node is a manager', manager !== undefined),
+    ...(manager?.metrics ?? []),
+  ];
+}
 
 export interface MetricsDoorOptions {
   at: HostPort;

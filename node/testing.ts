@@ -1,5 +1,7 @@
 /** For tests: hosts in this process with daemons that can restart, over real sockets and real TLS on loopback ports. */
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -58,8 +60,14 @@ export class Host {
   get stateDir(): string {
     return join(this.dir, 'state');
   }
-  async start(): Promise<this> {
+  get dockerSocket(): string {
+    return join(this.dir, 'docker.sock');
+  }
+  /** `dockerApi`: also serves the Docker API, in front of an engine that has nothing. */
+  async start({ dockerApi = false } = {}): Promise<this> {
+    const sockets = { socket: this.dockerSocket, readOnlySocket: join(this.dir, 'read-only.sock') };
     this.#daemon = await Daemon.start({
+      ...(dockerApi && { dockerApi: { ...sockets, engine: await this.#emptyEngine() } }),
       stateDir: this.stateDir,
       tasksDir: join(this.stateDir, 'run'),
       allowed: [],
@@ -109,6 +117,13 @@ export class Host {
     const { version, spec } = await unary(this.control, 'GetNode', { ref: id });
     const request = { ref: id, version: must(version, 'version').index, spec: { ...spec, role } };
     await unary(this.control, 'UpdateNode', request);
+  }
+  /** Returns its address. */
+  async #emptyEngine(): Promise<string> {
+    const path = join(this.dir, 'engine.sock');
+    const server = createServer((_, response) => response.end('[]'));
+    await once(this.#closing(server).listen(path), 'listening');
+    return `unix://${path}`;
   }
   #closing<C extends { close(): void }>(client: C): C {
     this.#t.after(() => client.close());

@@ -17,19 +17,19 @@ interface Subject {
 }
 
 export const serviceLogs: Route = async (exchange) => {
-  const { cluster, params, call } = exchange;
-  const { id, spec } = await cluster().getService({ ref: params.id ?? '' }, call);
+  const { reads, params, call } = exchange;
+  const { id, spec } = await reads().getService({ ref: params.id ?? '' }, call);
   return stream(exchange, { id, serviceId: id, tty: spec.task_template.container_spec.tty });
 };
 
 export const taskLogs: Route = async (exchange) => {
-  const { cluster, params, call } = exchange;
-  const { id, service_id: serviceId, spec } = await cluster().getTask({ ref: params.id ?? '' }, call);
+  const { reads, params, call } = exchange;
+  const { id, service_id: serviceId, spec } = await reads().getTask({ ref: params.id ?? '' }, call);
   return stream(exchange, { id, serviceId, tty: spec.container_spec.tty });
 };
 
 async function stream(exchange: Exchange, subject: Subject): Promise<undefined> {
-  const { cluster, query, response, call, api } = exchange;
+  const { reads, query, response, call, api } = exchange;
   const [stdout, stderr] = [flag(query, 'stdout'), flag(query, 'stderr')];
   if (!stdout && !stderr)
     throw swarmError('BODY_UNREADABLE', { problem: 'Bad parameters: you must choose at least one stream' });
@@ -56,7 +56,7 @@ async function stream(exchange: Exchange, subject: Subject): Promise<undefined> 
   };
   const missing: string[] = [];
   try {
-    await cluster().serviceLogs({ ref: subject.id, options }, call, {
+    await reads().serviceLogs({ ref: subject.id, options }, call, {
       write: ({ lines = [], notice = '', is_removed = false }) => {
         // `docker container prune` removes the containers of ended tasks. Docker does not
         // report them as missing either.

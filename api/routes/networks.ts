@@ -25,11 +25,11 @@ export const listNetworks: Route = async (exchange) => {
   return ok([...(await overlaysOf(exchange, wanted)), ...own]);
 };
 
-/** Returns the cluster's networks from a manager. On other hosts: those that the engine has. */
+/** Returns the cluster's networks. If this host cannot read them: those that the engine has. */
 async function overlaysOf(exchange: Exchange, wanted: ListRequest['filters']): Promise<object[]> {
-  const { cluster, engine, call } = exchange;
+  const { reads, engine, call } = exchange;
   try {
-    const { networks } = await cluster().listNetworks({ filters: wanted }, call);
+    const { networks } = await reads().listNetworks({ filters: wanted }, call);
     // A removed network may stay until its last tasks have ended. `docker stack deploy` would
     // use it instead of creating one.
     return networks.filter((one) => !one.pending_delete).map((one) => inVersion(listed(one), exchange));
@@ -97,9 +97,9 @@ export const inspectNetwork: Route = async (exchange) => {
 };
 
 /** Throws NOT_FOUND. With a manager, the error is the cluster's, which also suggests the name that may be meant. */
-async function missing({ cluster, call }: Exchange, ref: string): Promise<never> {
+async function missing({ reads, call }: Exchange, ref: string): Promise<never> {
   try {
-    await cluster().getNetwork({ ref }, call);
+    await reads().getNetwork({ ref }, call);
   } catch (error) {
     if (!cannotSay(error)) throw error;
   }
@@ -154,9 +154,9 @@ const nameConflict = (name: string): Answer => ({
 });
 
 /** Whether the cluster has a network of that name, as far as this host can tell. */
-async function isTaken({ cluster, call }: Exchange, name: string): Promise<boolean> {
+async function isTaken({ reads, call }: Exchange, name: string): Promise<boolean> {
   try {
-    const { networks } = await cluster().listNetworks({ filters: { name: { values: [name] } } }, call);
+    const { networks } = await reads().listNetworks({ filters: { name: { values: [name] } } }, call);
     return networks.some(({ spec }) => spec.name === name);
   } catch (error) {
     if (cannotSay(error)) return false;
@@ -262,9 +262,9 @@ function isManager({ cluster }: Exchange): boolean {
 }
 
 async function described(exchange: Exchange, ref: string): Promise<object> {
-  const { cluster, call, query } = exchange;
-  const answer = await cluster().getNetwork({ ref }, call);
-  const [{ nodes }, tasks] = await Promise.all([cluster().listNodes({ filters: {} }, call), tasksOf(exchange, answer)]);
+  const { reads, call, query } = exchange;
+  const answer = await reads().getNetwork({ ref }, call);
+  const [{ nodes }, tasks] = await Promise.all([reads().listNodes({ filters: {} }, call), tasksOf(exchange, answer)]);
   if (!tasks) return described(exchange, ref);
   return inVersion(describeNetwork(answer, { nodes, tasks, verbose: flag(query, 'verbose') }), exchange);
 }
@@ -276,11 +276,11 @@ const inVersion = (network: object, { api }: Exchange): object =>
   Object.fromEntries(Object.entries(network).filter(([field]) => api >= (TELLS_SINCE[field] ?? 0)));
 
 /** Returns undefined if one of the services was removed meanwhile. */
-async function tasksOf({ cluster, call }: Exchange, { services }: GetNetworkResponse): Promise<Task[] | undefined> {
+async function tasksOf({ reads, call }: Exchange, { services }: GetNetworkResponse): Promise<Task[] | undefined> {
   if (services.length === 0) return [];
   const service = { values: services.map(({ id }) => id) };
   try {
-    return (await cluster().listTasks({ filters: { service } }, call)).tasks;
+    return (await reads().listTasks({ filters: { service } }, call)).tasks;
   } catch (error) {
     if (hasCode(error, 'NOT_FOUND')) return undefined;
     throw error;

@@ -8,15 +8,15 @@ import { filters, flag, versionOf } from '../query.js';
 import { clusterOf } from './swarm.js';
 
 export const listNodes: Route = async (exchange) => {
-  const { cluster, query, call } = exchange;
-  const { nodes } = await cluster().listNodes({ filters: filters(query) }, call);
+  const { reads, query, call } = exchange;
+  const { nodes } = await reads().listNodes({ filters: filters(query) }, call);
   const settings = await clusterOf(exchange);
   return ok(nodes.map((node) => nodeJson(node, settings)));
 };
 
 export const inspectNode: Route = async (exchange) => {
-  const { cluster, params, call } = exchange;
-  const node = await cluster().getNode({ ref: params.id ?? '' }, call);
+  const { reads, params, call } = exchange;
+  const node = await reads().getNode({ ref: params.id ?? '' }, call);
   return ok(nodeJson(node, await clusterOf(exchange)));
 };
 

@@ -16,11 +16,11 @@ function payloadFilters(query: URLSearchParams) {
   return { filters: names ? { ...wanted, name: names } : wanted };
 }
 
-export const listSecrets: Route = async ({ cluster, query, call }) =>
-  ok((await cluster().listSecrets(payloadFilters(query), call)).secrets.map(dockerJson));
+export const listSecrets: Route = async ({ reads, query, call }) =>
+  ok((await reads().listSecrets(payloadFilters(query), call)).secrets.map(dockerJson));
 
-export const inspectSecret: Route = async ({ cluster, params, call }) =>
-  ok(dockerJson(await cluster().getSecret(refOf(params), call)));
+export const inspectSecret: Route = async ({ reads, params, call }) =>
+  ok(dockerJson(await reads().getSecret(refOf(params), call)));
 
 export const createSecret: Route = async (exchange) => {
   const { spec } = makeSecret({ spec: fromApiJson<SecretSpecInput>('SecretSpec', await readBody(exchange)) });
@@ -42,11 +42,11 @@ export const removeSecret: Route = async ({ cluster, params, call }) => {
 };
 
 /** The list contains the data, as in Docker, since proxies read their configuration from it. */
-export const listConfigs: Route = async ({ cluster, query, call }) => {
-  const { configs } = await cluster().listConfigs(payloadFilters(query), call);
+export const listConfigs: Route = async ({ reads, query, call }) => {
+  const { configs } = await reads().listConfigs(payloadFilters(query), call);
   const whole = await Promise.all(
     configs.map(({ id }) =>
-      cluster()
+      reads()
         .getConfig({ ref: id }, call)
         .catch((error: unknown) => {
           if (hasCode(error, 'NOT_FOUND')) return []; // it was removed meanwhile
@@ -57,8 +57,8 @@ export const listConfigs: Route = async ({ cluster, query, call }) => {
   return ok(whole.flat().map(dockerJson));
 };
 
-export const inspectConfig: Route = async ({ cluster, params, call }) =>
-  ok(dockerJson(await cluster().getConfig(refOf(params), call)));
+export const inspectConfig: Route = async ({ reads, params, call }) =>
+  ok(dockerJson(await reads().getConfig(refOf(params), call)));
 
 export const createConfig: Route = async (exchange) => {
   const { spec } = makeConfig({ spec: fromApiJson<ConfigSpecInput>('ConfigSpec', await readBody(exchange)) });

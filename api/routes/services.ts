@@ -12,13 +12,13 @@ import { listedServiceJson, serviceJson } from '../json/service.js';
 import { readServiceSpec, withOwnFields } from '../json/service-spec.js';
 import { filters, flag, versionOf } from '../query.js';
 
-export const listServices: Route = async ({ cluster, query, call, api }) => {
-  const { services } = await cluster().listServices({ filters: filters(query) }, call);
+export const listServices: Route = async ({ reads, query, call, api }) => {
+  const { services } = await reads().listServices({ filters: filters(query) }, call);
   return ok(services.map((service) => listedServiceJson(service, api, flag(query, 'status'))));
 };
 
-export const inspectService: Route = async ({ cluster, params, query, call, api }) => {
-  const service = await cluster().getService({ ref: params.id ?? '' }, call);
+export const inspectService: Route = async ({ reads, params, query, call, api }) => {
+  const service = await reads().getService({ ref: params.id ?? '' }, call);
   return ok(serviceJson(service, { api, insertDefaults: flag(query, 'insertDefaults') }));
 };
 

@@ -144,4 +144,4 @@ export const unlockSwarm: Route = async (exchange) => {
 };
 
 /** Returns the cluster, which all answers about the swarm need. */
-export const clusterOf = ({ cluster, call }: Exchange) => cluster().getCluster({}, call);
+export const clusterOf = ({ reads, call }: Exchange) => reads().getCluster({}, call);

@@ -75,6 +75,18 @@ docker stack rm shop >/dev/null; deploy; until [ "$(running)" = running ]; do sl
 docker network ls -q -f name=shop_default | wc -l
 docker stack rm shop >/dev/null`;
 
+const TALK = 'trap exit TERM; echo hello; sleep 1000000 & wait';
+const READS = [
+  'docker service ls',
+  'docker service inspect web talk',
+  'docker inspect $(docker service ps -q talk)',
+  'docker node inspect h1 h2',
+  'docker network ls --filter scope=swarm',
+  'docker network inspect elsewhere',
+  'docker secret inspect key',
+  'docker config inspect file',
+];
+
 interface Shown {
   Id: string;
   Name: string;
@@ -228,7 +240,7 @@ test("docker api: the docker command and other clients see the swarm and the hos
 
   await chapter('clients of every age find the version that they speak', async () => {
     const { ApiVersion: newest } = await manager.get<{ ApiVersion: string }>('/version');
-    for (const version of ['1.24', '1.30', '1.41', newest, '1.54']) {
+    for (const version of ['1.24', '1.30', '1.41', newest, '1.57']) {
       const names = await manager.get<{ Names: string[] }[]>(`/v${version}/containers/json`, { name: ['near'] });
       assert.deepEqual(
         names.map(({ Names }) => Names),
@@ -259,6 +271,29 @@ test("docker api: the docker command and other clients see the swarm and the hos
       label: ['kind=page'],
     });
     assert.equal(ofTask?.HostConfig.NetworkMode, 'default');
+  });
+
+  await chapter('a worker that may read shows the same as a manager, and changes nothing', async () => {
+    const isRefused = async (...args: string[]): Promise<boolean> =>
+      /This node is not a swarm manager/.test((await worker.tryDocker(args)).stderr);
+    assert.ok(await isRefused('service', 'ls'));
+    await manager.docker('network', 'create', '-d', 'overlay', 'elsewhere');
+    const onManager = ['--constraint', 'node.role==manager', '--network', 'elsewhere'];
+    await manager.docker('service', 'create', '-q', '--name', 'talk', ...onManager, 'busybox', 'sh', '-c', TALK);
+    await manager.docker('node', 'update', '--label-add', 'swarm-ts.api=read', 'h2');
+    await until('the worker reads', async () => !(await isRefused('service', 'ls')));
+    for (const read of READS)
+      await until(
+        `both show the same: ${read}`,
+        async () => (await worker.shell(read)) === (await manager.shell(read)),
+      );
+    assert.equal(await worker.docker('service', 'logs', '--raw', 'talk'), 'hello');
+    assert.equal(await worker.docker('run', '--rm', '--network', 'tools', 'busybox', 'echo', 'attached'), 'attached');
+    for (const change of ['service rm talk', 'service scale talk=2', 'network rm elsewhere', 'swarm join-token worker'])
+      assert.ok(await isRefused(...change.split(' ')), change);
+    await manager.docker('node', 'update', '--label-rm', 'swarm-ts.api', 'h2');
+    assert.ok(await isRefused('service', 'ls'));
+    await manager.shell('docker service rm talk; until docker network rm elsewhere; do sleep 0.2; done');
   });
 
   await chapter('the buttons of a panel work, whose server hands on what the browser sends', async () => {

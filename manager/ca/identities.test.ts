@@ -17,7 +17,7 @@ import type { NodeRole } from '../../proto/types.js';
 import { createRoot } from './issue.js';
 import { forge, startCa } from './testing.js';
 
-const IDENTITIES = ['none', 'foreign', 'expired', 'removed', 'demoted', 'worker', 'manager'] as const;
+const IDENTITIES = ['none', 'foreign', 'expired', 'removed', 'demoted', 'worker', 'reader', 'manager'] as const;
 type Who = (typeof IDENTITIES)[number];
 
 /** Results of a call; "heard": its handler ran. */
@@ -28,6 +28,7 @@ const ONLY_MANAGERS: Record<Who, string> = {
   removed: 'NODE_REMOVED',
   demoted: 'ROLE_REFUSED',
   worker: 'ROLE_REFUSED',
+  reader: 'ROLE_REFUSED',
   manager: 'heard',
 };
 const EXPECTED: Record<string, Record<Who, string>> = {
@@ -35,13 +36,14 @@ const EXPECTED: Record<string, Record<Who, string>> = {
   Membership: ONLY_MANAGERS,
   Raft: ONLY_MANAGERS,
   Tunnels: ONLY_MANAGERS,
-  Dispatcher: { ...ONLY_MANAGERS, demoted: 'heard', worker: 'heard' },
+  Dispatcher: { ...ONLY_MANAGERS, demoted: 'heard', worker: 'heard', reader: 'heard' },
   // Only for the local socket.
   LocalNode: {
     ...ONLY_MANAGERS,
     removed: 'METHOD_REFUSED',
     demoted: 'METHOD_REFUSED',
     worker: 'METHOD_REFUSED',
+    reader: 'METHOD_REFUSED',
     manager: 'METHOD_REFUSED',
   },
   // Callers without a certificate get one here. The handlers require a token, or a valid certificate: refusals.test.ts.
@@ -52,9 +54,13 @@ const EXPECTED: Record<string, Record<Who, string>> = {
     removed: 'NODE_REMOVED',
     demoted: 'heard',
     worker: 'heard',
+    reader: 'heard',
     manager: 'heard',
   },
 };
+
+/** The exceptions for a worker that may read. */
+const FOR_READERS = /Control\/(GetCluster|(Get|List)(Node|Service|Task|Secret|Config|Network)s?|Watch|ServiceLogs)$/;
 
 const services = Object.entries(proto).flatMap(([name, value]): [string, ServiceDefinition][] =>
   typeof value === 'function' && 'service' in value ? [[name, value.service as ServiceDefinition]] : [],
@@ -93,6 +99,7 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
   const certificate = { role: 'manager', certificate: Buffer.from(demoted.certificatePem) } as const;
   await ca.store.update(() => [
     { action: 'create', kind: 'node', object: makeNode({ id: 'w1' }) },
+    { action: 'create', kind: 'node', object: makeNode({ id: 'w2', spec: { labels: { 'swarm-ts.api': 'read' } } }) },
     { action: 'create', kind: 'node', object: makeNode({ id: 'demoted', certificate }) },
   ]);
   const identities: Record<Exclude<Who, 'none'>, Identity> = {
@@ -101,6 +108,7 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
     removed: await made('gone', 'manager'),
     demoted,
     worker: await made('w1', 'worker'),
+    reader: await made('w2', 'worker'),
     manager: await made('m1', 'manager'),
   };
 
@@ -119,7 +127,7 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
         });
         assert.ok(failure, path);
         const { code } = asThrown(client, path, failure);
-        const expected = EXPECTED[name]?.[who];
+        const expected = who === 'reader' && FOR_READERS.test(path) ? 'heard' : EXPECTED[name]?.[who];
         assert.equal(heard.pop() === path ? 'heard' : code, expected, `${path} by ${who}`);
       }
     client.close();

@@ -28,6 +28,7 @@ import type { SignRequest } from './external.js';
 import { crossSign, issue, type Root } from './issue.js';
 import { nodeCaHandlers } from './node-ca.js';
 import { wasDemoted } from './demoted.js';
+import { isReader } from '../readers.js';
 
 const random = new SystemRandom();
 
@@ -59,6 +60,7 @@ export async function startCa(
     ...more,
     isRemoved: (id) => !store.view.nodes.get(id),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
+    isReader: (id) => isReader(store.view.nodes.get(id)),
   });
   server.addService(NodeCa.service, nodeCaHandlers({ store, clock, random, log: silentLog, barrier }));
   const addr = await server.listenTls('127.0.0.1:0', identity);

@@ -1,26 +1,24 @@
 import type { Call, ClusterApi, TaskContainers } from '../../api/cluster.js';
 import type { Clock } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { Task } from '../../proto/types.js';
-import type { Caller } from '../../proto/rpc/caller.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
 import type { GroupMember } from '../members/group.js';
-import { roleOf } from '../members/role.js';
 import { notLeader } from '../not-leader.js';
 import type { Registry } from '../options.js';
 import { rebalance } from '../rebalance/rebalance.js';
 import { explainTask } from '../scheduler/explain.js';
-import type { Store, StoreView } from '../store/types.js';
+import type { Store } from '../store/types.js';
 import { issueApiCertificate } from './api-certificates.js';
+import { whileAllowed, whyRefused, type Audience } from './callers.js';
 import { resolveImage } from './images.js';
 import { NetworkApi } from './networks.js';
 import { NodeApi } from './nodes.js';
 import { configApi, secretApi } from './payload-api.js';
 import { previewOf } from './preview.js';
-import { shownTask } from './redact.js';
+import { onlyRoots, shownTask } from './redact.js';
 import { forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
 import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
@@ -57,16 +55,19 @@ export function clusterApi(options: Options): ClusterApi {
   const networks = new NetworkApi(options);
   const settings = new SettingsApi(options);
 
-  const upToDate = async ({ caller }: Call): Promise<void> => {
+  const upToDate = async ({ caller }: Call, audience: Audience = 'managers'): Promise<void> => {
     await barrier();
-    checkCaller(store.view, caller);
+    const refusal = whyRefused(store.view, caller, audience);
+    if (refusal) throw refusal;
   };
-  const method =
-    <Request, Answer>(handle: (request: Request) => Promise<Answer> | Answer) =>
+  const methodFor =
+    (audience: Audience) =>
+    <Request, Answer>(handle: (request: Request, call: Call) => Promise<Answer> | Answer) =>
     async (request: Request, call: Call): Promise<Answer> => {
-      await upToDate(call);
-      return handle(request);
+      await upToDate(call, audience);
+      return handle(request, call);
     };
+  const [method, read] = [methodFor('managers'), methodFor('readers')];
 
   return {
     containers: {
@@ -82,13 +83,15 @@ export function clusterApi(options: Options): ClusterApi {
       onVisit: (listener) => options.visits.onVisit(listener),
     },
 
-    getCluster: method(() => settings.get()),
+    getCluster: read((_, { caller }) =>
+      whyRefused(store.view, caller, 'managers') ? onlyRoots(settings.get()) : settings.get(),
+    ),
     updateCluster: method((request) => settings.update(request)),
     getUnlockKey: method(() => settings.getUnlockKey()),
     issueApiCertificate: method((request) => issueApiCertificate(options, request)),
 
-    listNodes: method((request) => ({ nodes: nodes.list(request) })),
-    getNode: method(({ ref }) => nodes.get(ref)),
+    listNodes: read((request) => ({ nodes: nodes.list(request) })),
+    getNode: read(({ ref }) => nodes.get(ref)),
     updateNode: async (request, call) => {
       await upToDate(call);
       return updateNode(nodes, request, options, call.caller);
@@ -96,13 +99,13 @@ export function clusterApi(options: Options): ClusterApi {
     removeNode: method((request) => emptyAnswer(nodes.remove(request))),
 
     createService: method((request) => services.create(request)),
-    listServices: method((request) => ({ services: services.list(request) })),
-    getService: method(({ ref }) => services.get(ref)),
+    listServices: read((request) => ({ services: services.list(request) })),
+    getService: read(({ ref }) => services.get(ref)),
     updateService: method((request) => services.update(request)),
     removeService: method((request) => emptyAnswer(services.remove(request))),
 
-    listTasks: method((request) => ({ tasks: tasks.list(request) })),
-    getTask: method(({ ref }) => tasks.get(ref)),
+    listTasks: read((request) => ({ tasks: tasks.list(request) })),
+    getTask: read(({ ref }) => tasks.get(ref)),
     explainTask: method(({ ref }) => {
       const now = clock.now();
       return explained(explainTask(store.view, tasks.toExplain(ref, now), now));
@@ -112,21 +115,21 @@ export function clusterApi(options: Options): ClusterApi {
     resolveImage: method((request) => resolveImage(options, store.view, request)),
 
     createSecret: method((request) => secrets.create(request)),
-    listSecrets: method((request) => ({ secrets: secrets.list(request) })),
-    getSecret: method(({ ref }) => secrets.get(ref)),
+    listSecrets: read((request) => ({ secrets: secrets.list(request) })),
+    getSecret: read(({ ref }) => secrets.get(ref)),
     updateSecret: method((request) => secrets.update(request)),
     removeSecret: method((request) => emptyAnswer(secrets.remove(request))),
     matchSecret: method((request) => ({ same: secrets.match(request) })),
 
     createConfig: method((request) => configs.create(request)),
-    listConfigs: method((request) => ({ configs: configs.list(request) })),
-    getConfig: method(({ ref }) => configs.get(ref)),
+    listConfigs: read((request) => ({ configs: configs.list(request) })),
+    getConfig: read(({ ref }) => configs.get(ref)),
     updateConfig: method((request) => configs.update(request)),
     removeConfig: method((request) => emptyAnswer(configs.remove(request))),
 
     createNetwork: method((request) => networks.create(request)),
-    listNetworks: method((request) => ({ networks: networks.list(request) })),
-    getNetwork: method(({ ref }) => networks.get(ref)),
+    listNetworks: read((request) => ({ networks: networks.list(request) })),
+    getNetwork: read(({ ref }) => networks.get(ref)),
     removeNetwork: method((request) => emptyAnswer(networks.remove(request))),
     verifyNetworks: async (_, call) => {
       await upToDate(call);
@@ -138,16 +141,18 @@ export function clusterApi(options: Options): ClusterApi {
     },
 
     watch: async (request, call, sink) => {
-      await upToDate(call);
-      await serveWatch({ store, barrier, clock }, request, sink, call.signal);
+      await upToDate(call, 'readers');
+      await whileAllowed(store, call, (signal) => serveWatch({ store, barrier, clock }, request, sink, signal));
     },
     serviceLogs: async (request, call, sink) => {
-      await upToDate(call);
-      const elsewhere = options.leaderAddr();
-      if (elsewhere === undefined || !hasOlderAgents(store.view)) return serveLogs(options, request, sink, call.signal);
-      // The managers do not agree on the leader yet. Forwarding the call again might send it back.
-      if (call.isForwarded) throw notLeader(elsewhere);
-      return forwardLogs({ addr: elsewhere, identity: options.identity }, request, sink, call.signal);
+      await upToDate(call, 'readers');
+      await whileAllowed(store, call, (signal) => {
+        const elsewhere = options.leaderAddr();
+        if (elsewhere === undefined || !hasOlderAgents(store.view)) return serveLogs(options, request, sink, signal);
+        // The managers do not agree on the leader yet. Forwarding the call again might send it back.
+        if (call.isForwarded) throw notLeader(elsewhere);
+        return forwardLogs({ addr: elsewhere, identity: options.identity }, request, sink, signal);
+      });
     },
   };
 }
@@ -160,18 +165,4 @@ async function emptyAnswer(work: Promise<void>): Promise<Record<string, never>> 
 /** Hides the parts of the stored task that no answer may contain. The scheduler needs the whole task. */
 function explained(answer: ExplainTaskResponse): ExplainTaskResponse {
   return { ...answer, task: answer.task && shownTask(answer.task as Task) };
-}
-
-/**
- * Refuses a node that is not a manager any more, since its certificate may say so for longer. A manager calls on behalf
- * of its users.
- */
-function checkCaller(view: StoreView, caller: Caller): void {
-  if (caller.kind !== 'node') return;
-  const { nodeId: id } = caller;
-  const node = view.nodes.get(id);
-  if (!node) throw swarmError('NODE_REMOVED', { id });
-  if (roleOf(node) === 'worker') {
-    throw swarmError('ROLE_REFUSED', { method: 'Control', needed_role: 'manager', id, role: 'worker' });
-  }
 }

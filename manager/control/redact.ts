@@ -1,7 +1,8 @@
 /** Hides the parts of objects that no user may see. Every answer and every watch uses this. */
 import { limits } from '../../lib/limits.js';
 import { cut } from '../../lib/cut.js';
-import type { Config, Secret, Service, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
+import { makeCluster } from '../../proto/objects.js';
+import type { Cluster, Config, Secret, Service, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
 
 const NOTHING = Buffer.alloc(0);
 
@@ -11,6 +12,11 @@ const NOTHING = Buffer.alloc(0);
  */
 export function withoutData<T extends Secret | Config>(payload: T): T {
   return { ...payload, spec: { ...payload.spec, data: NOTHING } };
+}
+
+/** Returns what a worker may see of the cluster object. With a join token, it could become a manager. */
+export function onlyRoots({ id, root_ca: { certificate, rotation } }: Cluster): Cluster {
+  return makeCluster({ id, root_ca: { certificate, rotation: rotation && { certificate: rotation.certificate } } });
 }
 
 /** Removes the registry credentials, and the versions that only managers need. */

@@ -1,10 +1,10 @@
-import { Metadata, type ServiceError } from '@grpc/grpc-js';
+import { Metadata } from '@grpc/grpc-js';
 import type { Sink } from '../../api/cluster.js';
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceLogsRequest } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
-import type { ServiceLogsResponse, ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Control } from '../../proto/load.js';
-import { asThrown, connect } from '../../proto/rpc/client.js';
+import { connect, relay } from '../../proto/rpc/client.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -42,18 +42,7 @@ export function forwardLogs(
   const metadata = new Metadata();
   metadata.set(FORWARDED, 'yes');
   const lines = client.ServiceLogs(request, metadata);
-  const forwarded = new Promise<void>((resolve, reject) => {
-    lines.on('data', (message: ServiceLogsResponse) => {
-      if (reader.write(message)) return;
-      lines.pause();
-      reader.onDrain(() => lines.resume());
-    });
-    lines.on('end', resolve);
-    lines.on('error', (error: ServiceError) => reject(asThrown(client, 'ServiceLogs', error)));
-  });
-  if (signal.aborted) lines.cancel();
-  signal.addEventListener('abort', () => lines.cancel(), { once: true });
-  return forwarded.finally(() => client.close());
+  return relay(client, 'ServiceLogs', lines, reader, signal).finally(() => client.close());
 }
 
 export function isForwarded(metadata: Metadata): boolean {

@@ -28,6 +28,7 @@ import type { Node } from '../../proto/types.js';
 import { rootsOf } from '../ca/cluster.js';
 import type { LoopOptions } from '../keyed-loop.js';
 import { roleOf } from '../members/role.js';
+import { isReader } from '../readers.js';
 import { notLeader } from '../not-leader.js';
 import type { Commit, LeaderLoop } from '../store/types.js';
 import { assignmentChanges, isAssigned } from './assignments.js';
@@ -323,7 +324,8 @@ export class Dispatcher implements LeaderLoop {
     const cluster = view.cluster();
     const roots = Buffer.from(cluster ? rootsOf(cluster) : '');
     const roots_within = view.nodes.size * RENEWAL_MS;
-    return { managers: { addrs: this.#managers, role: roleOf(node), notice: noticeFor(node), roots, roots_within } };
+    const own = { role: roleOf(node), notice: noticeFor(node), may_read: isReader(node) };
+    return { managers: { addrs: this.#managers, ...own, roots, roots_within } };
   }
 
   /**
@@ -376,4 +378,4 @@ export class Dispatcher implements LeaderLoop {
 const noticeFor = ({ status }: Node): string => (status.message.startsWith(NOT_ALONE) ? status.message : '');
 /** Whether the node's agent must learn about the change. */
 const isNews = (before: Node, now: Node): boolean =>
-  roleOf(before) !== roleOf(now) || noticeFor(before) !== noticeFor(now);
+  roleOf(before) !== roleOf(now) || noticeFor(before) !== noticeFor(now) || isReader(before) !== isReader(now);

@@ -48,6 +48,7 @@ async function served(t: TestContext) {
   const interceptor = gate({
     caller,
     veto: () => undefined,
+    isReader: () => false,
     peer: '[::ffff:10.0.0.1]:4711',
     log: silentLog,
     refusals: silentLog,

@@ -166,7 +166,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "PublishedPort": () => ({ key: "", service_id: "", protocol: "tcp", published_port: 0, target_port: 0, host_ip: "", sticky: false }),
   "NetworkPeer": () => ({ node_id: "", addr: "", ingress_address: "", ingress_mac: "", wireguard_key: "", ingress_address6: "" }),
   "StatusAck": () => ({ sequence: 0 }),
-  "ManagerList": () => ({ addrs: [], role: "worker", notice: "", roots: Buffer.alloc(0), roots_within: 0 }),
+  "ManagerList": () => ({ addrs: [], role: "worker", notice: "", roots: Buffer.alloc(0), roots_within: 0, may_read: false }),
   "NetworkCheck": () => ({ ports: [], check_id: "" }),
   "LogRequest": () => ({ task_ids: [], subscription_id: "", options: null }),
   "LogCancel": () => ({ subscription_id: "" }),

@@ -3959,6 +3959,10 @@ export const schema: object = {
         "roots_within": {
          "type": "uint32",
          "id": 5
+        },
+        "may_read": {
+         "type": "bool",
+         "id": 6
         }
        }
       },

@@ -39,6 +39,8 @@ export interface GateOptions {
   veto: (nodeId: string) => SwarmError | undefined;
   /** Whether the caller was demoted after its manager's certificate was issued. Checked with each call. */
   wasDemoted?: () => boolean;
+  /** Whether this worker may read the swarm. Checked with each call. */
+  isReader: (nodeId: string) => boolean;
   peer: string;
   log: Log;
   /** Log of refused calls. */
@@ -52,7 +54,9 @@ export function gate(options: GateOptions): ServerInterceptor {
       .withOnReceiveMetadata((metadata, next) => {
         const caller = presently(options);
         const error =
-          refusal(descriptor.path, caller) ?? (caller.kind === 'node' ? options.veto(caller.nodeId) : undefined);
+          caller.kind === 'node'
+            ? (refusal(descriptor.path, caller, options.isReader(caller.nodeId)) ?? options.veto(caller.nodeId))
+            : refusal(descriptor.path, caller);
         if (error) {
           options.refusals.info({ method: descriptor.path, peer: options.peer, code: error.code }, error.message);
           return call.sendStatus(toStatus(error));

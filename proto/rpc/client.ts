@@ -7,6 +7,7 @@ import {
   type CallOptions,
   type ChannelOptions,
   type Client,
+  type ClientReadableStream,
   type ClientUnaryCall,
   type requestCallback,
   type ServiceError,
@@ -126,6 +127,30 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
     });
     const abort = (): void => call.cancel();
     signal?.addEventListener('abort', abort, { once: true });
+  });
+}
+
+/**
+ * Passes the messages of a stream to `sink`, no faster than it reads them. Resolves at the end of the stream. Rejects
+ * with the error of the other side, and with CANCELLED if `signal` was aborted.
+ */
+export function relay<Message>(
+  client: Client,
+  method: string,
+  stream: ClientReadableStream<Message>,
+  sink: { write(message: Message): boolean; onDrain(listener: () => void): void },
+  signal: AbortSignal,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    stream.on('data', (message: Message) => {
+      if (sink.write(message)) return;
+      stream.pause();
+      sink.onDrain(() => stream.resume());
+    });
+    stream.on('end', resolve);
+    stream.on('error', (error: ServiceError) => reject(asThrown(client, method, error)));
+    if (signal.aborted) stream.cancel();
+    signal.addEventListener('abort', () => stream.cancel(), { once: true });
   });
 }
 

@@ -6,7 +6,8 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { assertNever } from '../../lib/assert.js';
 import type { Caller } from './caller.js';
 
-type Right = 'local' | 'manager' | 'worker' | 'anonymous';
+/** `reader`: a worker that an administrator has allowed to read the swarm. */
+type Right = 'local' | 'manager' | 'worker' | 'reader' | 'anonymous';
 
 /**
  * The effect of a call on stored objects. If a caller gets no answer, this shows what may have happened. Calls that
@@ -22,6 +23,7 @@ interface Row {
 
 const LOCAL: readonly Right[] = ['local'];
 const USERS: readonly Right[] = ['local', 'manager'];
+const READERS: readonly Right[] = [...USERS, 'reader'];
 const MANAGERS: readonly Right[] = ['manager'];
 const NODES: readonly Right[] = ['worker', 'manager'];
 const ANYONE: readonly Right[] = ['local', 'worker', 'manager', 'anonymous'];
@@ -39,44 +41,44 @@ const [reads, creates, updates, removes, acts] = [
 
 const table: Record<string, Record<string, Row>> = {
   Control: {
-    GetCluster: reads(USERS),
+    GetCluster: reads(READERS),
     UpdateCluster: updates(USERS),
     GetUnlockKey: reads(USERS),
     IssueApiCertificate: acts(USERS),
-    ListNodes: reads(USERS),
-    GetNode: reads(USERS),
+    ListNodes: reads(READERS),
+    GetNode: reads(READERS),
     UpdateNode: updates(USERS),
     RemoveNode: removes(USERS),
     CreateService: creates(USERS),
-    ListServices: reads(USERS),
-    GetService: reads(USERS),
+    ListServices: reads(READERS),
+    GetService: reads(READERS),
     UpdateService: updates(USERS),
     RemoveService: removes(USERS),
-    ListTasks: reads(USERS),
-    GetTask: reads(USERS),
+    ListTasks: reads(READERS),
+    GetTask: reads(READERS),
     ExplainTask: reads(USERS),
     Preview: reads(USERS),
     Rebalance: acts(USERS),
     ResolveImage: reads(USERS),
     CreateSecret: creates(USERS),
-    ListSecrets: reads(USERS),
-    GetSecret: reads(USERS),
+    ListSecrets: reads(READERS),
+    GetSecret: reads(READERS),
     UpdateSecret: updates(USERS),
     RemoveSecret: removes(USERS),
     MatchSecret: reads(USERS),
     CreateConfig: creates(USERS),
-    ListConfigs: reads(USERS),
-    GetConfig: reads(USERS),
+    ListConfigs: reads(READERS),
+    GetConfig: reads(READERS),
     UpdateConfig: updates(USERS),
     RemoveConfig: removes(USERS),
     CreateNetwork: creates(USERS),
-    ListNetworks: reads(USERS),
-    GetNetwork: reads(USERS),
+    ListNetworks: reads(READERS),
+    GetNetwork: reads(READERS),
     RemoveNetwork: removes(USERS),
     VerifyNetworks: reads(USERS),
     FindListeners: reads(USERS),
-    Watch: reads(USERS),
-    ServiceLogs: reads(USERS),
+    Watch: reads(READERS),
+    ServiceLogs: reads(READERS),
   },
   Dispatcher: {
     Session: acts(NODES),
@@ -115,10 +117,10 @@ export const policy: ReadonlyMap<string, Row> = new Map(
 );
 
 /** Returns why `caller` may not call `path`, or undefined if it may. */
-export function refusal(path: string, caller: Caller): SwarmError | undefined {
+export function refusal(path: string, caller: Caller, isReader = false): SwarmError | undefined {
   const rights = policy.get(path)?.rights ?? [];
   const right = caller.kind === 'node' ? caller.role : caller.kind;
-  if (rights.includes(right)) return undefined;
+  if (rights.includes(right) || (isReader && rights.includes('reader'))) return undefined;
   const method = methodName(path);
   if (rights.length === 0) return swarmError('METHOD_REFUSED', { method, detail: 'is not available' });
   switch (caller.kind) {

@@ -56,6 +56,7 @@ export class RpcServer {
   readonly #log: Log;
   readonly #isRemoved: (nodeId: string) => boolean;
   readonly #wasDemoted: (facts: NodeCertificateFacts) => boolean;
+  readonly #isReader: (nodeId: string) => boolean;
   readonly #grpc: Server;
   /** For callers without a valid certificate: the same services and checks, with lower limits. */
   readonly #forStrangers: Server;
@@ -68,7 +69,8 @@ export class RpcServer {
 
   /**
    * `isRemoved`: whether a node with a valid certificate was removed from the cluster. `wasDemoted`: whether a node
-   * with a manager's certificate has become a worker since that was issued.
+   * with a manager's certificate has become a worker since that was issued. `isReader`: whether a worker may read the
+   * swarm.
    */
   constructor(options: {
     clock: Clock;
@@ -77,11 +79,13 @@ export class RpcServer {
     strangersMax?: number;
     isRemoved?: (nodeId: string) => boolean;
     wasDemoted?: (facts: NodeCertificateFacts) => boolean;
+    isReader?: (nodeId: string) => boolean;
   }) {
     this.#clock = options.clock;
     this.#log = options.log;
     this.#isRemoved = options.isRemoved ?? (() => false);
     this.#wasDemoted = options.wasDemoted ?? (() => false);
+    this.#isReader = options.isReader ?? (() => false);
     const always = {
       'grpc.max_send_message_length': limits.message_bytes_max,
       'grpc.keepalive_time_ms': PING_EVERY_MS,
@@ -203,7 +207,15 @@ export class RpcServer {
     const veto = (id: string): SwarmError | undefined =>
       this.#isRemoved(id) ? swarmError('NODE_REMOVED', { id }) : undefined;
     const credentials = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
-      gate({ caller, veto, ...(wasDemoted && { wasDemoted }), peer, log: this.#log, refusals }),
+      gate({
+        caller,
+        veto,
+        ...(wasDemoted && { wasDemoted }),
+        isReader: this.#isReader,
+        peer,
+        log: this.#log,
+        refusals,
+      }),
     ]);
     const injector = (isStranger ? this.#forStrangers : this.#grpc).createConnectionInjector(credentials);
     if (isStranger) this.#strangers.hold(socket, parseAddr(peer, 'peer').host);

@@ -1,6 +1,7 @@
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { NodeSpec } from '../../../proto/types.js';
+import { allowsReads, READER_LABEL, READER_VALUE } from '../../readers.js';
 import { checkLabels } from './labels.js';
 import { invalid, problem } from './problem.js';
 
@@ -11,6 +12,9 @@ export function validateNodeSpec(spec: NodeSpec): void {
   checkWord('Role', spec.role);
   checkWord('Availability', spec.availability);
   checkLabels(spec.labels, 'node label');
+  const access = spec.labels[READER_LABEL];
+  if (access !== undefined && !allowsReads(spec.labels))
+    throw invalid(`node label ${READER_LABEL}`, access, `use "${READER_VALUE}", which lets a worker read the swarm`);
   if (spec.name.length > limits.name_length_max)
     throw problem(`name must be ${limits.name_length_max} characters or fewer`);
   const { drain_deadline: deadline } = spec;

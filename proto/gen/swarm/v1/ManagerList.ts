@@ -8,6 +8,7 @@ export interface ManagerListInput {
   'notice'?: (string);
   'roots'?: (Buffer | Uint8Array | string);
   'roots_within'?: (number);
+  'may_read'?: (boolean);
 }
 
 export interface ManagerList {
@@ -16,4 +17,5 @@ export interface ManagerList {
   'notice': (string);
   'roots': (Buffer);
   'roots_within': (number);
+  'may_read': (boolean);
 }

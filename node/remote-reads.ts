@@ -1,0 +1,147 @@
+/**
+ * Reads the swarm for the Docker API of a worker, if the managers allow it. The reads go to the manager that has the
+ * agent's session, since the agent already finds a manager that works, and notices when it is lost.
+ *
+ * Owns: one connection, which ends with that session. Never: keeps an answer, or decides who may read.
+ */
+import type { ClientReadableStream } from '@grpc/grpc-js';
+import type { SessionFacts } from '../agent/agent.js';
+import type { Call, ClusterReads, Sink } from '../api/cluster.js';
+import { sleep, type Clock, type Millis } from '../lib/clock.js';
+import { hasCode, SwarmError, swarmError } from '../lib/errors.js';
+import type { Log } from '../lib/log.js';
+import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
+import { Control } from '../proto/load.js';
+import { connect, relay, unary, type RequestOf, type UnaryMethod } from '../proto/rpc/client.js';
+import type { LiveIdentity } from '../proto/rpc/identity.js';
+
+/** How long reads wait after a manager was lost. An election and a new session take much less. */
+const PATIENCE: Millis = 5_000;
+const RETRY: Millis = 100;
+/** Long, because a busy manager is slow, and the session notices a dead one. */
+const ANSWER_WITHIN: Millis = 60_000;
+
+export interface RemoteReadsOptions {
+  identity: LiveIdentity;
+  /** Returns why the agent has no session, or "". */
+  absence: () => string;
+  clock: Clock;
+  log: Log;
+}
+
+export class RemoteReads {
+  readonly #options: RemoteReadsOptions;
+  /** What the managers said last. It stays while there is no session. */
+  #mayRead = false;
+  #client: ControlClient | undefined;
+  /** When the last session ended. Undefined while there is one. */
+  #lostAt: Millis | undefined;
+  /** One for each call over `#client`. */
+  readonly #open = new Set<AbortController>();
+
+  readonly #api: ClusterReads = {
+    getCluster: this.#method('GetCluster'),
+    listNodes: this.#method('ListNodes'),
+    getNode: this.#method('GetNode'),
+    listServices: this.#method('ListServices'),
+    getService: this.#method('GetService'),
+    listTasks: this.#method('ListTasks'),
+    getTask: this.#method('GetTask'),
+    listSecrets: this.#method('ListSecrets'),
+    getSecret: this.#method('GetSecret'),
+    listConfigs: this.#method('ListConfigs'),
+    getConfig: this.#method('GetConfig'),
+    listNetworks: this.#method('ListNetworks'),
+    getNetwork: this.#method('GetNetwork'),
+    watch: (request, call, sink) => this.#stream('Watch', (client) => client.Watch(request), call, sink),
+    serviceLogs: (request, call, sink) =>
+      this.#stream('ServiceLogs', (client) => client.ServiceLogs(request), call, sink),
+  };
+
+  constructor(options: RemoteReadsOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined unless the managers let this node read. */
+  get api(): ClusterReads | undefined {
+    return this.#mayRead ? this.#api : undefined;
+  }
+
+  /** Must be called with the facts of each session, also when they change, and with undefined at its end. */
+  follow(session: SessionFacts | undefined): void {
+    const { identity, clock, log } = this.#options;
+    if (!session) {
+      this.#lostAt ??= clock.monotonic();
+      return this.#disconnect();
+    }
+    const { addr, mayRead } = session;
+    if (mayRead !== this.#mayRead) log.info({}, `this node ${mayRead ? 'may' : 'may no longer'} read the swarm`);
+    this.#mayRead = mayRead;
+    this.#lostAt = undefined;
+    if (mayRead) this.#client ??= connect(Control, { addr, identity }, { keepalive: true });
+    else this.#disconnect();
+  }
+
+  #disconnect(): void {
+    for (const call of this.#open) call.abort();
+    this.#client?.close();
+    this.#client = undefined;
+  }
+
+  /** The answers are objects of a manager's store, which are complete. */
+  #method<Name extends UnaryMethod<ControlClient>, Answer>(name: Name) {
+    return (request: RequestOf<ControlClient, Name>, { signal }: Call): Promise<Answer> =>
+      this.#patiently(signal, (client, over) =>
+        unary(client, name, request, { signal: over, timeoutMs: ANSWER_WITHIN }),
+      ) as Promise<Answer>;
+  }
+
+  /** A stream is not repeated, since its reader has seen a part of it. */
+  #stream<Message>(
+    name: string,
+    open: (client: ControlClient) => ClientReadableStream<Message>,
+    { signal }: Call,
+    sink: Sink<Message>,
+  ): Promise<void> {
+    return this.#once(signal, (client, over) => relay(client, name, open(client), sink, over));
+  }
+
+  async #patiently<Answer>(signal: AbortSignal, work: Work<Answer>): Promise<Answer> {
+    const { clock } = this.#options;
+    let failedAt: Millis | undefined;
+    for (;;) {
+      try {
+        return await this.#once(signal, work);
+      } catch (error) {
+        if (hasCode(error, 'ROLE_REFUSED')) throw swarmError('NOT_A_MANAGER', {}); // this node will be told soon
+        if (!(error instanceof SwarmError) || error.httpStatus !== 503 || !this.#mayRead) throw error;
+        // During a long outage, reads fail at once: requests for this host's own networks must not wait.
+        failedAt ??= this.#lostAt ?? clock.monotonic();
+        if (clock.monotonic() - failedAt >= PATIENCE) throw error;
+      }
+      await sleep(clock, RETRY, signal);
+    }
+  }
+
+  /** Runs `work` over the present connection. Throws UNREACHABLE if there is none, or if it ends first. */
+  async #once<Answer>(signal: AbortSignal, work: Work<Answer>): Promise<Answer> {
+    if (!this.#client) throw this.#whyNoClient();
+    const call = new AbortController();
+    this.#open.add(call);
+    try {
+      return await work(this.#client, AbortSignal.any([signal, call.signal]));
+    } catch (error) {
+      throw call.signal.aborted ? this.#whyNoClient() : error;
+    } finally {
+      this.#open.delete(call);
+    }
+  }
+
+  #whyNoClient(): SwarmError {
+    if (!this.#mayRead) return swarmError('NOT_A_MANAGER', {});
+    const detail = this.#options.absence() || 'the connection was ended';
+    return swarmError('UNREACHABLE', { addr: 'a manager', detail });
+  }
+}
+
+type Work<Answer> = (client: ControlClient, signal: AbortSignal) => Promise<Answer>;
