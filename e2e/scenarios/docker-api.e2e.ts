@@ -79,7 +79,7 @@ const TALK = 'trap exit TERM; echo hello; sleep 1000000 & wait';
 const READS = [
   'docker service ls',
   'docker service inspect web talk',
-  'docker inspect $(docker service ps -q talk)',
+  'docker inspect --type task $(docker service ps -q talk)',
   'docker node inspect h1 h2',
   'docker network ls --filter scope=swarm',
   'docker network inspect elsewhere',
