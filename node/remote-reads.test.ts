@@ -26,10 +26,10 @@ async function swarm(t: TestContext, managers = 1) {
   }
   const worker = await (await Host.make(t)).start({ dockerApi: true });
   const { node_id: id } = await worker.joinAs('worker', first);
-  const label = async (value?: string, through = first): Promise<void> => {
-    const { version, spec } = await unary(through.control, 'GetNode', { ref: id });
-    const labels = value === undefined ? {} : { 'swarm-ts.api': value };
-    await unary(through.control, 'UpdateNode', { ref: id, version: version!.index, spec: { ...spec, labels } });
+  const label = async (value?: string, name = 'swarm-ts.api'): Promise<void> => {
+    const { version, spec } = await unary(first.control, 'GetNode', { ref: id });
+    const labels = value === undefined ? {} : { [name]: value };
+    await unary(first.control, 'UpdateNode', { ref: id, version: version!.index, spec: { ...spec, labels } });
   };
   const docker = async (line: string, body?: object) => {
     const { status, text } = await ask(worker.dockerSocket, line, { ...(body && { body: JSON.stringify(body) }) });
@@ -123,10 +123,11 @@ test('reads: managers enforce the label, whatever the worker’s daemon does', a
   assert.deepEqual(await Promise.all(ends), ['ROLE_REFUSED', 'ROLE_REFUSED']);
 });
 
-test('reads: another value of the label is refused with the right one', async (t) => {
+test('reads: a misspelled label is refused with the right one', async (t) => {
   const { label } = await swarm(t);
-  for (const value of ['true', 'write', ''])
-    await assert.rejects(label(value), { code: 'INVALID_FIELD', message: /node label swarm-ts\.api .*use "read"/ });
+  const refusal = { code: 'INVALID_FIELD', message: /^invalid node label ".*": use swarm-ts\.api=read / };
+  for (const value of ['true', 'write', '']) await assert.rejects(label(value), refusal);
+  await assert.rejects(label('read', 'Swarm-TS.API'), refusal);
 });
 
 test('reads: they and the events continue when the leader stops, and when the worker is promoted', async (t) => {

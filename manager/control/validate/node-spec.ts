@@ -12,9 +12,7 @@ export function validateNodeSpec(spec: NodeSpec): void {
   checkWord('Role', spec.role);
   checkWord('Availability', spec.availability);
   checkLabels(spec.labels, 'node label');
-  const access = spec.labels[READER_LABEL];
-  if (access !== undefined && !allowsReads(spec.labels))
-    throw invalid(`node label ${READER_LABEL}`, access, `use "${READER_VALUE}", which lets a worker read the swarm`);
+  checkReaderLabel(spec.labels);
   if (spec.name.length > limits.name_length_max)
     throw problem(`name must be ${limits.name_length_max} characters or fewer`);
   const { drain_deadline: deadline } = spec;
@@ -22,6 +20,18 @@ export function validateNodeSpec(spec: NodeSpec): void {
   if (spec.availability !== 'drain') throw invalid('drain deadline', deadline, 'none without the availability drain');
   if (!TIME.test(deadline) || Number.isNaN(parseTime(deadline))) {
     throw invalid('drain deadline', deadline, 'a time such as 2026-01-31T12:00:00Z');
+  }
+}
+
+/** Another spelling would allow nothing, without a word. */
+function checkReaderLabel(labels: NodeSpec['labels']): void {
+  for (const [name, value] of Object.entries(labels)) {
+    if (name.toLowerCase() !== READER_LABEL || allowsReads({ [name]: value })) continue;
+    throw invalid(
+      'node label',
+      `${name}=${value}`,
+      `use ${READER_LABEL}=${READER_VALUE} to let a worker read the swarm`,
+    );
   }
 }
 
