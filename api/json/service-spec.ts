@@ -14,11 +14,8 @@ interface DockerSpec {
   Mode?: { Replicated?: { Replicas?: number | null } | null } | null;
 }
 
-/** Since this version, only `TaskTemplate` contains a service's networks. */
-export const NETWORKS_IN_TEMPLATE_SINCE = 44;
-
-/** `api`: the client's version. Throws REQUEST_UNFIT. */
-export function readServiceSpec(json: unknown, api: number): ServiceSpecInput {
+/** Throws REQUEST_UNFIT. */
+export function readServiceSpec(json: unknown): ServiceSpecInput {
   const spec = fromApiJson<ServiceSpecInput>('ServiceSpec', json);
   const { Networks: former, TaskTemplate: template, Mode: mode } = (json ?? {}) as DockerSpec;
   if (template?.Runtime && template.Runtime !== 'container')
@@ -46,7 +43,7 @@ export function readServiceSpec(json: unknown, api: number): ServiceSpecInput {
       ...spec.task_template,
       ...fromApiJson<object>('TaskSpec', { Networks: former }),
     };
-    spec.networks_beside = api < NETWORKS_IN_TEMPLATE_SINCE;
+    spec.networks_beside = true;
   }
   return spec;
 }

@@ -2,7 +2,6 @@ import { isJob } from '../../proto/service-mode.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import type { ListedService } from '../cluster.js';
 import { dockerJson } from './docker-json.js';
-import { NETWORKS_IN_TEMPLATE_SINCE } from './service-spec.js';
 import { templateJson } from './task.js';
 import { withDefaults } from './service-defaults.js';
 
@@ -37,13 +36,16 @@ export function serviceJson(service: Service, { api, insertDefaults = false }: H
   };
 }
 
+/** Since this version, some clients look for networks only in `TaskTemplate`. Their updates would drop any others. */
+const NETWORKS_IN_TEMPLATE_SINCE = 44;
+
 function specJson({ task_template: template, mode, networks_beside, ...spec }: ServiceSpec, api: number): Json {
   const { Networks, ...rest } = templateJson(template) as Json;
-  const isBeside = networks_beside && api < NETWORKS_IN_TEMPLATE_SINCE;
+  const isInTemplate = !networks_beside || api >= NETWORKS_IN_TEMPLATE_SINCE;
   return {
     ...dockerJson({ ...spec, mode: settled(mode) }),
-    ...(isBeside && { Networks }),
-    TaskTemplate: { ...rest, ...(Networks !== undefined && !isBeside && { Networks }), Runtime: 'container' },
+    ...(networks_beside && { Networks }),
+    TaskTemplate: { ...rest, ...(Networks !== undefined && isInTemplate && { Networks }), Runtime: 'container' },
   };
 }
 

@@ -62,8 +62,8 @@ test('service json: a port that the node will choose has no number', () => {
 });
 
 test('service json: with defaults it has every part that templates read, even if the client sent none', () => {
-  const spec = readServiceSpec({ Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'x' } } }, 41);
-  assert.throws(() => readServiceSpec({ Name: 'web', Mode: { Global: {}, Replicated: { Replicas: 2 } } }, 41), {
+  const spec = readServiceSpec({ Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'x' } } });
+  assert.throws(() => readServiceSpec({ Name: 'web', Mode: { Global: {}, Replicated: { Replicas: 2 } } }), {
     message: /invalid Mode "Global, Replicated" in the request: must specify only one service mode/,
   });
   const partsOf = (insertDefaults: boolean) => {
@@ -101,21 +101,19 @@ test('service json: networks are where the client has put them, and in the templ
   }
   const Networks = [{ Target: 'n1' }];
   const RestartPolicy = { Condition: 'any', MaxAttempts: 0, Window: 0 };
-  const shown = (json: object, written: number, read: number): Shown => {
-    const service = makeService({ spec: readServiceSpec(json, written) });
+  const shown = (json: object, read: number): Shown => {
+    const service = makeService({ spec: readServiceSpec(json) });
     return (serviceJson(service, { api: read }) as { Spec: Shown }).Spec;
   };
   const old = { Networks, TaskTemplate: { RestartPolicy } };
-  const sent = shown(old, 41, 41);
+  const sent = shown(old, 41);
   assert.deepEqual([sent.Networks, sent.TaskTemplate.Networks], [Networks, undefined]);
   assert.deepEqual(sent.TaskTemplate.RestartPolicy, RestartPolicy, 'a window of nothing was said');
-  assert.deepEqual(shown(sent, 41, 41), sent, 'what is read can be sent back');
-  for (const { Networks: beside, TaskTemplate } of [
-    shown(old, 41, 44),
-    shown(old, 44, 41),
-    shown({ TaskTemplate: { Networks } }, 41, 41),
-  ])
-    assert.deepEqual([beside, TaskTemplate.Networks], [undefined, Networks]);
+  assert.deepEqual(shown(sent, 41), sent, 'what is read can be sent back');
+  const places = ({ Networks: beside, TaskTemplate }: Shown) => [beside, TaskTemplate.Networks];
+  assert.deepEqual(places(shown(old, 44)), [Networks, Networks], 'docker-py 7.1 reads one, and docker 29 the other');
+  for (const api of [41, 44])
+    assert.deepEqual(places(shown({ TaskTemplate: { Networks } }, api)), [undefined, Networks]);
 });
 
 test('service update: a client that sends back what it has read changes nothing', () => {
@@ -125,7 +123,7 @@ test('service update: a client that sends back what it has read changes nothing'
     task_template: { container_spec: { image: 'nginx' } },
   });
   const { Spec } = serviceJson(makeService({ spec: stored }), { api: 41 });
-  assert.deepEqual(makeServiceSpec(readServiceSpec(Spec, 41)), stored);
+  assert.deepEqual(makeServiceSpec(readServiceSpec(Spec)), stored);
 });
 
 test('service update: an old client does not remove options that it does not know', () => {
@@ -134,7 +132,7 @@ test('service update: an old client does not remove options that it does not kno
   const { spec } = makeService({ spec: { name: 'web', task_template } });
   const updated = (api: number) => {
     const TaskTemplate = { ContainerSpec: { Image: 'x:2' }, Resources: { Limits: { MemoryBytes: 5 } } };
-    const read = readServiceSpec({ Name: 'web', TaskTemplate }, api);
+    const read = readServiceSpec({ Name: 'web', TaskTemplate });
     const {
       container_spec: made,
       placement,
@@ -151,7 +149,7 @@ test('service update: clients before 1.52 do not know swap, and keep it while th
   const stored = { limits: { memory_bytes: 5 }, swap_bytes: 0, memory_swappiness: 0 };
   const { spec } = makeService({ spec: { task_template: { resources: stored } } });
   const updated = (api: number, MemoryBytes: number) => {
-    const read = readServiceSpec({ TaskTemplate: { Resources: { Limits: { MemoryBytes } } } }, api);
+    const read = readServiceSpec({ TaskTemplate: { Resources: { Limits: { MemoryBytes } } } });
     const { resources } = makeService({ spec: withNewerFields(read, spec, api) }).spec.task_template;
     return [resources?.limits?.memory_bytes, resources?.swap_bytes, resources?.memory_swappiness];
   };
@@ -161,7 +159,7 @@ test('service update: clients before 1.52 do not know swap, and keep it while th
 });
 
 test('service spec: without a mode, as some Go programs send it, a service has one replica', () => {
-  const modeOf = (Mode?: object) => makeService({ spec: readServiceSpec({ Mode }, 44) }).spec.mode;
+  const modeOf = (Mode?: object) => makeService({ spec: readServiceSpec({ Mode }) }).spec.mode;
   for (const mode of [undefined, {}, { Replicated: null, Global: null }, { Replicated: {} }])
     assert.deepEqual(modeOf(mode), { replicated: { replicas: 1 } });
   assert.deepEqual(modeOf({ Replicated: { Replicas: 0 } }), { replicated: { replicas: 0 } });

@@ -23,7 +23,7 @@ export const inspectService: Route = async ({ reads, params, query, call, api })
 };
 
 export const createService: Route = async (exchange) => {
-  const spec = withRegistryAuth(exchange, readServiceSpec(await readBody(exchange), exchange.api));
+  const spec = withRegistryAuth(exchange, readServiceSpec(await readBody(exchange)));
   const { id: ID, spec: stored } = await (spec.name ? create(exchange, spec) : createNamed(exchange, spec));
   const Warnings = [...placementWarnings(stored), ...(await portWarnings(exchange, stored))];
   return { status: 201, body: { ID, ...(Warnings.length > 0 && { Warnings }) } };
@@ -58,7 +58,7 @@ export const updateService: Route = async (exchange) => {
   if (!['', 'spec', 'previous-spec'].includes(from))
     throw swarmError('REQUEST_UNFIT', { field: 'registryAuthFrom', value: from, expected: 'spec or previous-spec' });
   const { id, spec: stored } = await cluster().getService({ ref: params.id ?? '' }, call);
-  const read = readServiceSpec(await readBody(exchange), exchange.api);
+  const read = readServiceSpec(await readBody(exchange));
   const asked = withOwnFields(withNewerFields(read, stored, exchange.api), stored);
   const wanted = makeServiceSpec(withRegistryAuth(exchange, asked));
   const { spec } = await cluster().updateService(

@@ -1,7 +1,6 @@
 /** Plans what to create here for a saved Docker Swarm, and what to tell the user. Pure. */
 import { readNetworkSpec } from '../../api/json/network-spec.js';
 import { readServiceSpec } from '../../api/json/service-spec.js';
-import { NEWEST } from '../../api/versions.js';
 import { messageOf } from '../../lib/errors.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { makePlacement } from '../../proto/blank.js';
@@ -116,7 +115,7 @@ function serviceFor(
   saved: DockerSwarm,
   warnings: string[],
 ): MigrationPlan['services'][number] | undefined {
-  const spec = makeServiceSpec(readServiceSpec(Spec, NEWEST));
+  const spec = makeServiceSpec({ ...readServiceSpec(Spec), networks_beside: false });
   if (isJob(spec)) {
     warnings.push(`service ${spec.name} is left out: it is a job, and would run again`);
     return undefined;
