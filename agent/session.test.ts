@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Backoff } from '../lib/backoff.js';
 import { SimClock } from '../lib/clock.js';
+import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import { makeNodeDescription } from '../proto/objects.js';
@@ -161,6 +162,23 @@ test('session: gives the reason for its absence once all managers were tried, or
   assert.equal(sessions.absence(false), '');
   sessions.describe(undefined);
   assert.equal(sessions.absence(true), 'its container engine does not answer');
+  await end();
+});
+
+test('session: a manager without a leader is the reason for its absence, rather than one that is off', async () => {
+  const { clock, transport, sessions, end } = setUp(['a', 'b']);
+  const round = async (...reasons: Error[]): Promise<string> => {
+    for (const reason of reasons) {
+      transport.fail(reason);
+      await clock.advance(0);
+    }
+    await clock.advance(1_000);
+    return sessions.absence(false);
+  };
+  const off = swarmError('UNREACHABLE', { addr: 'b', detail: 'refused' });
+  await clock.advance(0);
+  assert.match(await round(swarmError('RAFT_NOT_LEADER', { hint: '' }), off), /^the managers have no leader: /);
+  assert.equal(await round(off, off), 'cannot reach b: refused');
   await end();
 });
 

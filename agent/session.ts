@@ -10,7 +10,7 @@
 import { must } from '../lib/assert.js';
 import type { Backoff } from '../lib/backoff.js';
 import { nanosToMillis, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../lib/errors.js';
+import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
@@ -70,6 +70,9 @@ export interface SessionsOptions {
 const WELCOME_TIMEOUT: Millis = 20_000;
 
 const ENGINE_AWAY = 'its container engine does not answer';
+const NO_LEADER = 'the managers have no leader: a majority of them must run, and reach each other';
+const knowsNoLeader = (reason: Error): boolean =>
+  reason instanceof SwarmError && reason.code === 'RAFT_NOT_LEADER' && reason.leader === undefined;
 /** Time for the last message of a session to leave this host. */
 const FAREWELL: Millis = 100;
 
@@ -153,6 +156,8 @@ export class Sessions {
   async run(signal: AbortSignal): Promise<void> {
     const { log, managers, handlers } = this.#options;
     let last = '';
+    /** Whether a manager knew no leader in this round. That says more than the address of one that is off. */
+    let isLeaderless = false;
     while (!signal.aborted) {
       if (!this.#description) {
         await this.#untilDescribed(signal);
@@ -160,7 +165,8 @@ export class Sessions {
       }
       const step = this.#route.next(managers());
       if ('pause' in step) {
-        this.#absence = last;
+        this.#absence = isLeaderless ? NO_LEADER : last;
+        isLeaderless = false;
         if (step.isDead) this.#lookOut(signal);
         await this.#pause(step.pause, signal);
         continue;
@@ -168,6 +174,7 @@ export class Sessions {
       const ended = await this.#session(step.addr, step.connectTimeout, signal);
       if (signal.aborted) break;
       last = messageOf(ended.reason);
+      isLeaderless = knowsNoLeader(ended.reason) || (isLeaderless && ended.lasted === 0);
       log[this.#told ? 'debug' : 'warn']({ manager: step.addr, err: last }, 'session ended');
       this.#told = true;
       if (hasCode(ended.reason, 'NODE_COPIED')) handlers.onCopied(ended.reason);
