@@ -1,6 +1,6 @@
 /** Logs of services and tasks, in the frames of the Docker API. */
 import { rfc3339 } from '../../lib/clock.js';
-import { hasCode, swarmError } from '../../lib/errors.js';
+import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { Exchange, Route } from '../exchange.js';
 import { flag } from '../query.js';
@@ -67,15 +67,20 @@ async function stream(exchange: Exchange, subject: Subject): Promise<undefined> 
       onDrain: (listener) => response.once('drain', listener),
     });
     // The docker command shows this as an error. It would also stop following, although the node may come back.
-    if (missing.length > 0 && !options.follow && !subject.tty)
-      response.write(framed(STREAMS.system, Buffer.from(`Error grabbing logs: ${missing.join('; ')}`), false));
+    if (missing.length > 0 && !options.follow && !subject.tty) response.write(errorFrame(missing.join('; ')));
     response.end();
   } catch (error) {
-    if (!hasCode(error, 'CANCELLED')) exchange.log.info({ err: error }, 'logs ended early');
-    response.destroy(); // a regular end would mean that the logs are complete
+    const reason = messageOf(error);
+    if (!hasCode(error, 'CANCELLED')) exchange.log.info({ reason }, 'logs ended early');
+    // A regular end would mean that the logs are complete.
+    if (subject.tty) response.destroy();
+    else response.write(errorFrame(reason), () => response.destroy());
   }
   return undefined;
 }
+
+const errorFrame = (reason: string): Buffer =>
+  framed(STREAMS.system, Buffer.from(`Error grabbing logs: ${reason}`), false);
 
 function tailOf(text: string): number {
   if (text === 'all' || text === '') return -1;
