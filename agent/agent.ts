@@ -42,7 +42,7 @@ import { Worker } from './worker.js';
 export interface SessionFacts {
   /** Address of the manager that has the session. */
   addr: string;
-  /** Whether this node is a worker that may read the swarm. */
+  /** Whether this node may read the swarm, even as a worker. */
   mayRead: boolean;
 }
 

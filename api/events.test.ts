@@ -3,13 +3,16 @@ import { once } from 'node:events';
 import { request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import test from 'node:test';
+import { SimClock } from '../lib/clock.js';
+import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
+import { silentLog } from '../lib/log.js';
 import type { Visit, VisitInput } from '../proto/gen/swarm/v1/Visit.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeSecret, makeService } from '../proto/objects.js';
-import type { Sink, TaskContainers } from './cluster.js';
+import type { ClusterReads, Sink, TaskContainers } from './cluster.js';
 import { fits, type EventFilters } from './event-filters.js';
-import type { ApiEvent } from './events.js';
+import { EventFeed, type ApiEvent } from './events.js';
 import { linesOf } from './lines.js';
 import { ask, stage } from './testing.js';
 
@@ -257,4 +260,31 @@ test('filters are Docker’s', () => {
     const filters: EventFilters = Object.fromEntries(Object.entries(wanted).map(([key, values]) => [key, { values }]));
     assert.equal(fits(filters, event), isShown, JSON.stringify(wanted));
   }
+});
+
+test('events: a new source is watched without a pause, and changes in between are published', async (t) => {
+  const clock = new SimClock();
+  const sources: Watched[] = [];
+  const reads = (): ClusterReads => {
+    if (sources.length === 0) throw swarmError('NOT_A_MANAGER', {});
+    return sources.at(-1) as Partial<ClusterReads> as ClusterReads;
+  };
+  const feed = new EventFeed({ reads, clock, log: silentLog });
+  t.after(() => feed.close());
+  const names: string[] = [];
+  feed.subscribe(({ event }) => names.push(event.Actor.Attributes['name'] ?? ''));
+  const created = (name: string) => ({ action: 'create', secret: makeSecret({ id: name, spec: { name } }) }) as const;
+  const use = async (source: Watched): Promise<void> => {
+    await clock.advance(0);
+    sources.push(source);
+    feed.watchAgain();
+    await clock.advance(0);
+  };
+
+  const [first, second] = [new Watched(), new Watched()];
+  await use(first);
+  first.tell(created('a'));
+  second.present = [created('a'), created('b')];
+  await use(second);
+  assert.deepEqual([names, first.sinks.size, second.sinks.size], [['a', 'b'], 0, 1]);
 });

@@ -1,5 +1,5 @@
 /** The cluster's changes as events of the Docker API. However many clients listen, the cluster is watched once. */
-import { millisToNanos, parseTime, type Cancel, type Clock, type Millis } from '../lib/clock.js';
+import { millisToNanos, parseTime, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Visit } from '../proto/gen/swarm/v1/Visit.js';
@@ -59,15 +59,16 @@ export class EventFeed {
    */
   #known: Map<string, Known> | undefined;
   readonly #recent: ToldEvent[] = [];
-  readonly #stop = new AbortController();
-  #wake = (): void => undefined;
+  #isClosed = false;
+  /** Ends the present watch, and the pause after it. */
+  #attempt = new AbortController();
 
   /** Watches from the start until it is closed, since clients also request past events. */
   constructor({ reads, clock, log }: { reads: () => ClusterReads; clock: Clock; log: Log }) {
     this.#reads = reads;
     this.#clock = clock;
     this.#log = log;
-    void this.#run(this.#stop.signal);
+    void this.#run();
   }
 
   /** Returns the events between two times, as far as they are still kept. */
@@ -88,27 +89,28 @@ export class EventFeed {
     return () => void this.#listeners.delete(listener);
   }
 
+  /** Begins a new watch at once. It publishes what has changed since the last one. */
+  watchAgain(): void {
+    this.#attempt.abort(swarmError('CANCELLED', { why: 'the watch has ended' }));
+  }
+
   close(): void {
-    this.#stop.abort(swarmError('CANCELLED', { why: 'the API is closed' }));
+    this.#isClosed = true;
     this.#listeners.clear();
-    this.#wake();
+    this.watchAgain();
   }
 
   /** Watches again after each end: this host's manager may stop and start, and may lose contact with the others. */
-  async #run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      this.#attempt = new AbortController();
+      const { signal } = this.#attempt;
       try {
         await this.#watch(this.#source(), signal);
       } catch (error) {
         this.#log.debug({ reason: messageOf(error) }, 'cannot get events of the cluster now');
       }
-      await new Promise<void>((resolve) => {
-        const cancel = this.#clock.after(RETRY, resolve);
-        this.#wake = () => {
-          cancel();
-          resolve();
-        };
-      });
+      await Promise.allSettled([sleep(this.#clock, RETRY, signal)]);
     }
   }
 

@@ -106,6 +106,11 @@ export class DockerApi {
   /** Must be called when this host's manager has started or stopped. */
   managerChanged(): void {
     this.#door?.changed();
+    this.readsChanged();
+  }
+  /** Must be called when `reads` has another source, so that no events are missed. */
+  readsChanged(): void {
+    this.#backend.events.watchAgain();
   }
 
   async close(): Promise<void> {

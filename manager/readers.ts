@@ -3,7 +3,6 @@
  * node allows it: only managers set labels, every client can, and a constraint on it places those services.
  */
 import type { Node } from '../proto/types.js';
-import { roleOf } from './members/role.js';
 
 export const READER_LABEL = 'swarm-ts.api';
 export const READER_VALUE = 'read';
@@ -12,5 +11,5 @@ export const READER_VALUE = 'read';
 export const allowsReads = (labels: Node['spec']['labels']): boolean =>
   labels[READER_LABEL]?.toLowerCase() === READER_VALUE;
 
-export const isReader = (node: Node | undefined): boolean =>
-  node !== undefined && roleOf(node) === 'worker' && allowsReads(node.spec.labels);
+/** Ignores the role, so that a node's reads continue while it is promoted or demoted. */
+export const isReader = (node: Node | undefined): boolean => node !== undefined && allowsReads(node.spec.labels);

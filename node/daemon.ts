@@ -430,7 +430,11 @@ export class Daemon implements LocalNodeApi {
       if (!manager) throw this.#whyNoControl();
       return manager.api;
     };
-    const reads = (): ClusterReads => this.#member?.remote.api ?? cluster();
+    const reads = (): ClusterReads => {
+      const source = this.#control ? cluster() : this.#member?.remote.api;
+      if (!source) throw this.#whyNoControl();
+      return source;
+    };
     const api = new DockerApi({ cluster, reads, host: this, engine, socket, version, clock, log });
     this.#dockerApi = api;
     if (at) api.listenNetwork(at, () => clientNames(names, this.status().advertise_addr, this.#options.interfaces()));
@@ -481,6 +485,9 @@ export class Daemon implements LocalNodeApi {
       onManager: (manager) => {
         this.#serveControl(manager);
         this.#dockerApi?.managerChanged();
+      },
+      onRemoteReads: () => {
+        if (!this.#control) this.#dockerApi?.readsChanged();
       },
     };
   }

@@ -70,6 +70,8 @@ export interface MemberDependencies {
   onFatal: (error: unknown) => void;
   /** Called with the manager as soon as it runs, and with undefined before it closes. */
   onManager: (manager: Manager | undefined) => void;
+  /** Called when `remote` begins to work, at first or through another manager. */
+  onRemoteReads: () => void;
 }
 
 export class Member {
@@ -134,7 +136,9 @@ export class Member {
     this.identity = identity;
     this.#keys = keys;
     this.#identities = new IdentityKeeper(stateDir, identity, keys?.cipher);
-    this.remote = new RemoteReads({ identity, absence: () => this.#agent.absence, clock, log });
+    const absence = (): string => this.#agent.absence;
+    const onConnected = dependencies.onRemoteReads;
+    this.remote = new RemoteReads({ identity, mayRead: state.mayRead ?? false, absence, onConnected, clock, log });
     const start = newId(random);
     this.#tunnels =
       dependencies.engineAddr === undefined
@@ -171,7 +175,10 @@ export class Member {
       onCopied: (reason) => this.#standDown(reason),
       onNotice: (notice) => this.#note(notice),
       onRole: (role) => this.#keeper.told(role),
-      onSession: (session) => this.remote.follow(session),
+      onSession: (session) => {
+        this.remote.follow(session);
+        if (session && session.mayRead !== (this.#state.mayRead ?? false)) this.#remember({ mayRead: session.mayRead });
+      },
       beforeTasks: async () => this.#tunnels?.volumeWork.removeLeft(),
       checkVolume: async (name) => this.#tunnels?.volumeWork.check(name),
       onTunnelRequest: (request) => this.#tunnels?.open(request),

@@ -131,7 +131,7 @@ test('reads: a misspelled label is refused with the right one', async (t) => {
 });
 
 test('reads: they and the events continue when the leader stops, and when the worker is promoted', async (t) => {
-  const { manager, hosts, worker, id, label, answers } = await swarm(t, 3);
+  const { manager, hosts, worker, id, label, docker, answers } = await swarm(t, 3);
   await label('read');
   await answers(200);
   const hasSeen = await followSecrets(t, worker);
@@ -150,16 +150,57 @@ test('reads: they and the events continue when the leader stops, and when the wo
   await until('the change meanwhile is an event', async () => hasSeen('second-'));
 
   await next.setRole(id, 'manager');
-  await until('it is a manager', async () => (await worker.status()).manager?.voter === true);
+  const refusals: string[] = [];
+  await until('it is a manager', async () => {
+    const { text } = await docker('GET /services');
+    if (text.includes('not a swarm manager')) refusals.push(text);
+    return (await worker.status()).manager?.voter === true;
+  });
+  assert.deepEqual(refusals, []);
   await answers(200);
   await until('a manager shows the tokens', async () => (await ask(worker.dockerSocket, 'GET /swarm')).status === 200);
+});
+
+test('reads: a worker that restarts without a manager says that, and not that it may not read', async (t) => {
+  const { manager, worker, label, docker, answers } = await swarm(t);
+  await label('read');
+  await answers(200);
+  await manager.stop();
+  await worker.stop();
+  await worker.start({ dockerApi: true });
+  const { status, json } = await docker('GET /services');
+  assert.equal(status, 503);
+  assert.match(String(json['message']), /^cannot reach a manager: /);
+  await manager.start();
+  await answers(200);
+});
+
+test('reads: an answer that is too large is refused with the remedy', async (t) => {
+  const { manager, label, docker, answers } = await swarm(t);
+  await label('read');
+  await answers(200);
+  const task_template = {
+    container_spec: { image: 'busybox', env: ['a', 'b', 'c', 'd'].map((name) => `${name}=${'x'.repeat(120_000)}`) },
+  };
+  for (let i = 0; i < 36; i++)
+    await unary(manager.control, 'CreateService', { spec: { ...web(0).spec, name: `web-${i}`, task_template } });
+  const message = 'an answer on a worker is limited to 16 MiB: filter the list, or ask a manager';
+  assert.deepEqual((await docker('GET /services')).json, { message });
+  assert.equal((await docker('GET /services/web-1')).status, 200);
 });
 
 test('reads: one waits for the next session for a while, and in a long outage fails at once', async (t) => {
   const { manager, label, identity } = await swarm(t);
   await label('read');
   const clock = new SimClock();
-  const remote = new RemoteReads({ identity: await identity(), absence: () => 'all are off', clock, log: silentLog });
+  const remote = new RemoteReads({
+    identity: await identity(),
+    mayRead: false,
+    onConnected: () => undefined,
+    absence: () => 'all are off',
+    clock,
+    log: silentLog,
+  });
   t.after(() => remote.follow(undefined));
   const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
   const list = () => must(remote.api, 'reads').listNodes({ filters: {} }, call);

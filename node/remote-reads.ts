@@ -9,6 +9,7 @@ import type { SessionFacts } from '../agent/agent.js';
 import type { Call, ClusterReads, Sink } from '../api/cluster.js';
 import { sleep, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../lib/errors.js';
+import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import { Control } from '../proto/load.js';
@@ -23,8 +24,12 @@ const ANSWER_WITHIN: Millis = 60_000;
 
 export interface RemoteReadsOptions {
   identity: LiveIdentity;
+  /** What the managers said before this start. */
+  mayRead: boolean;
   /** Returns why the agent has no session, or "". */
   absence: () => string;
+  /** Called when reads begin to work, at first or through another manager. */
+  onConnected: () => void;
   clock: Clock;
   log: Log;
 }
@@ -32,9 +37,9 @@ export interface RemoteReadsOptions {
 export class RemoteReads {
   readonly #options: RemoteReadsOptions;
   /** What the managers said last. It stays while there is no session. */
-  #mayRead = false;
+  #mayRead: boolean;
   #client: ControlClient | undefined;
-  /** When the last session ended. Undefined while there is one. */
+  /** Since when there is no session. Undefined while there is one. */
   #lostAt: Millis | undefined;
   /** One for each call over `#client`. */
   readonly #open = new Set<AbortController>();
@@ -60,6 +65,8 @@ export class RemoteReads {
 
   constructor(options: RemoteReadsOptions) {
     this.#options = options;
+    this.#mayRead = options.mayRead;
+    this.#lostAt = options.clock.monotonic();
   }
 
   /** Undefined unless the managers let this node read. */
@@ -69,7 +76,7 @@ export class RemoteReads {
 
   /** Must be called with the facts of each session, also when they change, and with undefined at its end. */
   follow(session: SessionFacts | undefined): void {
-    const { identity, clock, log } = this.#options;
+    const { identity, onConnected, clock, log } = this.#options;
     if (!session) {
       this.#lostAt ??= clock.monotonic();
       return this.#disconnect();
@@ -78,8 +85,10 @@ export class RemoteReads {
     if (mayRead !== this.#mayRead) log.info({}, `this node ${mayRead ? 'may' : 'may no longer'} read the swarm`);
     this.#mayRead = mayRead;
     this.#lostAt = undefined;
-    if (mayRead) this.#client ??= connect(Control, { addr, identity }, { keepalive: true });
-    else this.#disconnect();
+    if (!mayRead) return this.#disconnect();
+    if (this.#client) return;
+    this.#client = connect(Control, { addr, identity }, { keepalive: true });
+    onConnected();
   }
 
   #disconnect(): void {
@@ -114,6 +123,7 @@ export class RemoteReads {
         return await this.#once(signal, work);
       } catch (error) {
         if (hasCode(error, 'ROLE_REFUSED')) throw swarmError('NOT_A_MANAGER', {}); // this node will be told soon
+        if (hasCode(error, 'LIMIT_REACHED')) throw tooLarge();
         if (!(error instanceof SwarmError) || error.httpStatus !== 503 || !this.#mayRead) throw error;
         // During a long outage, reads fail at once: requests for this host's own networks must not wait.
         failedAt ??= this.#lostAt ?? clock.monotonic();
@@ -142,6 +152,11 @@ export class RemoteReads {
     const detail = this.#options.absence() || 'the connection was ended';
     return swarmError('UNREACHABLE', { addr: 'a manager', detail });
   }
+}
+
+function tooLarge(): SwarmError {
+  const limit = `${limits.message_bytes_max / 2 ** 20} MiB: filter the list, or ask a manager`;
+  return swarmError('LIMIT_REACHED', { what: 'an answer on a worker', limit });
 }
 
 type Work<Answer> = (client: ControlClient, signal: AbortSignal) => Promise<Answer>;

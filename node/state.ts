@@ -29,6 +29,8 @@ export interface NodeState {
   managers: string[];
   /** The directory was copied, and another machine runs as this node, according to the managers or to that machine. */
   isCopy?: boolean;
+  /** The managers last said that this node may read the swarm. They check it with each read. */
+  mayRead?: boolean;
 }
 
 const FILE = 'node.json';

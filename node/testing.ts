@@ -37,6 +37,7 @@ export class Host {
   readonly engine = new FakeEngine({ clock });
   readonly #t: TestContext;
   #daemon: Daemon | undefined;
+  #emptyEngine: Promise<string> | undefined;
 
   static async make(t: TestContext): Promise<Host> {
     return new Host(t, await mkdtemp(join(tmpdir(), 'swarmd-')));
@@ -67,7 +68,7 @@ export class Host {
   async start({ dockerApi = false } = {}): Promise<this> {
     const sockets = { socket: this.dockerSocket, readOnlySocket: join(this.dir, 'read-only.sock') };
     this.#daemon = await Daemon.start({
-      ...(dockerApi && { dockerApi: { ...sockets, engine: await this.#emptyEngine() } }),
+      ...(dockerApi && { dockerApi: { ...sockets, engine: await (this.#emptyEngine ??= this.#serveEmptyEngine()) } }),
       stateDir: this.stateDir,
       tasksDir: join(this.stateDir, 'run'),
       allowed: [],
@@ -119,7 +120,7 @@ export class Host {
     await unary(this.control, 'UpdateNode', request);
   }
   /** Returns its address. */
-  async #emptyEngine(): Promise<string> {
+  async #serveEmptyEngine(): Promise<string> {
     const path = join(this.dir, 'engine.sock');
     const server = createServer((_, response) => response.end('[]'));
     await once(this.#closing(server).listen(path), 'listening');
