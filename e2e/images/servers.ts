@@ -20,6 +20,12 @@ export const caddyImage = (name: string): Promise<Image> =>
 export const pebbleImage = (name: string): Promise<Image> =>
   serverImage(name, ['pebble'], ['pebble'], { Cmd: ['pebble', '-config', '/pebble.json'] });
 
+export const prometheusImage = (name: string): Promise<Image> =>
+  serverImage(name, ['prometheus'], ['prometheus'], {
+    Cmd: ['prometheus', '--config.file=/etc/prometheus/prometheus.yml', '--storage.tsdb.path=/tmp/prometheus'],
+    User: '65534',
+  });
+
 /** The proxy Traefik, from conda-forge. Throws SoftwareUnavailable. */
 export async function traefikImage(name: string): Promise<Image> {
   // Traefik needs the loader (ld.so) but no library, so `ldd` does not list the loader. `env` brings it into the image.

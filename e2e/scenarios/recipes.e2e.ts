@@ -10,7 +10,7 @@ import { SystemRandom } from '../../lib/random.js';
 import { createRoot, issueForApi } from '../../manager/ca/issue.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.js';
 import { loadImage } from '../images/load.js';
-import { caddyImage, etcdImage, pebbleImage, traefikImage } from '../images/servers.js';
+import { caddyImage, etcdImage, pebbleImage, prometheusImage, traefikImage } from '../images/servers.js';
 import { CHECKOUT } from '../lab/programs.js';
 import { until } from '../lab/run.js';
 import { PROBE_IMAGE, loadProbeImage } from '../load/probe-image.js';
@@ -88,6 +88,27 @@ test('recipes: Traefik finds a website by its labels, gets a certificate, and fo
   await reaches(cluster, 'shop_pebble', SITE, 443);
   await deploy(t, cluster, files);
   await isServed(cluster);
+});
+
+test('recipes: Prometheus runs on a worker that may read, not as root, and finds the tasks of other nodes', async (t) => {
+  const cluster = await Cluster.up(t, 2);
+  await loadImage(cluster.lab, await prometheusImage('prom/prometheus'), ['h2']);
+  const [, , group = ''] = (await cluster.lab.must('h2', ['getent', 'group', 'docker'])).split(':');
+  const file = printed('docker-api.md', '### On a worker').replace('108', group);
+  const web = {
+    image: 'busybox',
+    command: 'sleep 1000000',
+    init: true,
+    deploy: { placement: { constraints: ['node.role == manager'] } },
+  };
+  await cluster.swarm('node', 'update', '--label-add', 'swarm-ts.api=read', 'h2');
+  await deploy(t, cluster, [file, { services: { web, prometheus: { depends_on: ['web'] } } }]); // it looks once a minute
+  const prometheus = must(cluster.running('shop_prometheus')[0], 'its task');
+  assert.equal(hostOf(cluster, prometheus), 'h2');
+  await until('Prometheus has found the website', async () => {
+    const { stdout } = await inTask(cluster, prometheus, ['wget', '-qO-', 'http://127.0.0.1:9090/api/v1/targets']);
+    return stdout.includes('"__meta_dockerswarm_service_name":"shop_web"');
+  });
 });
 
 const SITE = 'shop.example.com';
