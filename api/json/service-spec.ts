@@ -4,8 +4,9 @@ import { makeDnsConfig } from '../../proto/blank.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import { swarmError } from '../../lib/errors.js';
-import { sameMessage } from '../../proto/objects.js';
+import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import type { PortConfig, ServiceSpec } from '../../proto/types.js';
 
 interface DockerSpec {
@@ -13,6 +14,9 @@ interface DockerSpec {
   TaskTemplate?: { Networks?: unknown[] | null; Runtime?: string } | null;
   Mode?: { Replicated?: { Replicas?: number | null } | null } | null;
 }
+
+/** Since this version, some clients look for networks only in `TaskTemplate`. Their updates would drop any others. */
+export const NETWORKS_IN_TEMPLATE_SINCE = 44;
 
 /** Throws REQUEST_UNFIT. */
 export function readServiceSpec(json: unknown): ServiceSpecInput {
@@ -39,14 +43,30 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
     container.dns_config = null;
   // Clients older than 1.25 put the networks here, and so do some newer ones.
   if (former?.length && !template?.Networks?.length) {
-    spec.task_template = {
-      ...spec.task_template,
-      ...fromApiJson<object>('TaskSpec', { Networks: former }),
-    };
+    spec.task_template = withNetworks(spec, former);
     spec.networks_beside = true;
   }
   return spec;
 }
+
+/**
+ * The same for an update. Newer clients may have read the networks in both places, so the place that they send back is
+ * no change. If they send both, the list that they have edited counts.
+ */
+export function readServiceUpdate(json: unknown, stored: ServiceSpec, api: number): ServiceSpecInput {
+  const spec = readServiceSpec(json);
+  if (api < NETWORKS_IN_TEMPLATE_SINCE) return spec;
+  const { Networks: beside } = (json ?? {}) as DockerSpec;
+  const { networks_beside, task_template: template } = stored;
+  if (networks_beside && beside?.length && sameMessage(makeServiceSpec(spec).task_template.networks, template.networks))
+    spec.task_template = withNetworks(spec, beside);
+  return { ...spec, networks_beside };
+}
+
+const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]): TaskSpecInput => ({
+  ...task_template,
+  ...fromApiJson<object>('TaskSpec', { Networks }),
+});
 
 /**
  * Options that Docker's services lack. Docker's clients drop them from what they read, and do not mean to change them.

@@ -4,6 +4,7 @@ import type { ListedService } from '../cluster.js';
 import { dockerJson } from './docker-json.js';
 import { templateJson } from './task.js';
 import { withDefaults } from './service-defaults.js';
+import { NETWORKS_IN_TEMPLATE_SINCE } from './service-spec.js';
 
 type Json = Record<string, unknown>;
 
@@ -35,9 +36,6 @@ export function serviceJson(service: Service, { api, insertDefaults = false }: H
     },
   };
 }
-
-/** Since this version, some clients look for networks only in `TaskTemplate`. Their updates would drop any others. */
-const NETWORKS_IN_TEMPLATE_SINCE = 44;
 
 function specJson({ task_template: template, mode, networks_beside, ...spec }: ServiceSpec, api: number): Json {
   const { Networks, ...rest } = templateJson(template) as Json;

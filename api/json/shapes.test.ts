@@ -10,7 +10,7 @@ import { errorAnswer } from '../exchange.js';
 import { describeNetwork } from './network.js';
 import { nodeJson } from './node.js';
 import { withNewerFields } from './older-clients.js';
-import { readServiceSpec } from './service-spec.js';
+import { readServiceSpec, readServiceUpdate } from './service-spec.js';
 import { serviceJson } from './service.js';
 import { clusterInfoJson } from './swarm.js';
 import { taskJson } from './task.js';
@@ -114,6 +114,20 @@ test('service json: networks are where the client has put them, and in the templ
   assert.deepEqual(places(shown(old, 44)), [Networks, Networks], 'docker-py 7.1 reads one, and docker 29 the other');
   for (const api of [41, 44])
     assert.deepEqual(places(shown({ TaskTemplate: { Networks } }, api)), [undefined, Networks]);
+});
+
+test('service update: a client that has read the networks in both places may edit or send either', () => {
+  const [one, other] = [[{ Target: 'n1' }], [{ Target: 'n2' }]];
+  const json = (Networks?: object[], inTemplate?: object[]) => ({ Networks, TaskTemplate: { Networks: inTemplate } });
+  const [beside, within] = [json(one), json(undefined, one)].map((each) => makeServiceSpec(readServiceSpec(each)));
+  const updated = (sent: object, stored = beside!) => makeServiceSpec(readServiceUpdate(sent, stored, 44));
+  for (const sent of [json(one, one), json(one), json(undefined, one)])
+    for (const stored of [beside, within]) assert.deepEqual(updated(sent, stored), stored, 'no change');
+  for (const sent of [json(other, one), json(one, other), json(other), json(undefined, other)])
+    assert.deepEqual(
+      updated(sent).task_template.networks.map(({ target }) => target),
+      ['n2'],
+    );
 });
 
 test('service update: a client that sends back what it has read changes nothing', () => {

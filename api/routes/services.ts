@@ -9,7 +9,7 @@ import type { Service, ServiceSpec } from '../../proto/types.js';
 import { ok, readBody, type Exchange, type Route } from '../exchange.js';
 import { withNewerFields } from '../json/older-clients.js';
 import { listedServiceJson, serviceJson } from '../json/service.js';
-import { readServiceSpec, withOwnFields } from '../json/service-spec.js';
+import { readServiceSpec, readServiceUpdate, withOwnFields } from '../json/service-spec.js';
 import { filters, flag, versionOf } from '../query.js';
 
 export const listServices: Route = async ({ reads, query, call, api }) => {
@@ -58,7 +58,7 @@ export const updateService: Route = async (exchange) => {
   if (!['', 'spec', 'previous-spec'].includes(from))
     throw swarmError('REQUEST_UNFIT', { field: 'registryAuthFrom', value: from, expected: 'spec or previous-spec' });
   const { id, spec: stored } = await cluster().getService({ ref: params.id ?? '' }, call);
-  const read = readServiceSpec(await readBody(exchange));
+  const read = readServiceUpdate(await readBody(exchange), stored, exchange.api);
   const asked = withOwnFields(withNewerFields(read, stored, exchange.api), stored);
   const wanted = makeServiceSpec(withRegistryAuth(exchange, asked));
   const { spec } = await cluster().updateService(
