@@ -179,6 +179,8 @@ test('session: a manager without a leader is the reason for its absence, rather 
   await clock.advance(0);
   assert.match(await round(swarmError('RAFT_NOT_LEADER', { hint: '' }), off), /^the managers have no leader: /);
   assert.equal(await round(off, off), 'cannot reach b: refused');
+  const removed = swarmError('NODE_REMOVED', { id: 'n1' });
+  assert.equal(await round(swarmError('RAFT_NOT_LEADER', { hint: '' }), removed), removed.message);
   await end();
 });
 

@@ -174,7 +174,8 @@ export class Sessions {
       const ended = await this.#session(step.addr, step.connectTimeout, signal);
       if (signal.aborted) break;
       last = messageOf(ended.reason);
-      isLeaderless = knowsNoLeader(ended.reason) || (isLeaderless && ended.lasted === 0);
+      isLeaderless =
+        knowsNoLeader(ended.reason) || (isLeaderless && ended.lasted === 0 && hasCode(ended.reason, 'UNREACHABLE'));
       log[this.#told ? 'debug' : 'warn']({ manager: step.addr, err: last }, 'session ended');
       this.#told = true;
       if (hasCode(ended.reason, 'NODE_COPIED')) handlers.onCopied(ended.reason);
