@@ -106,7 +106,6 @@ export class DockerApi {
   /** Must be called when this host's manager has started or stopped. */
   managerChanged(): void {
     this.#door?.changed();
-    this.readsChanged();
   }
   /** Must be called when `reads` has another source, so that no events are missed. */
   readsChanged(): void {

@@ -408,6 +408,7 @@ export class Daemon implements LocalNodeApi {
   #adopt(member: Member): void {
     assert(!this.#member, 'a host is a member of one cluster');
     this.#member = member;
+    this.#dockerApi?.readsChanged();
   }
   #dismiss(): void {
     this.#member = undefined;
@@ -431,9 +432,9 @@ export class Daemon implements LocalNodeApi {
       return manager.api;
     };
     const reads = (): ClusterReads => {
-      const source = this.#control ? cluster() : this.#member?.remote.api;
-      if (!source) throw this.#whyNoControl();
-      return source;
+      const { remote, manager } = this.#member ?? {};
+      // A manager refuses calls while it joins or leaves its group.
+      return remote?.api && !(this.#control && manager?.standing.voter) ? remote.api : cluster();
     };
     const api = new DockerApi({ cluster, reads, host: this, engine, socket, version, clock, log });
     this.#dockerApi = api;
@@ -485,6 +486,7 @@ export class Daemon implements LocalNodeApi {
       onManager: (manager) => {
         this.#serveControl(manager);
         this.#dockerApi?.managerChanged();
+        void manager?.voting().then(() => this.#dockerApi?.readsChanged());
       },
       onRemoteReads: () => {
         if (!this.#control) this.#dockerApi?.readsChanged();

@@ -161,6 +161,14 @@ test('reads: they and the events continue when the leader stops, and when the wo
   await until('a manager shows the tokens', async () => (await ask(worker.dockerSocket, 'GET /swarm')).status === 200);
 });
 
+test('events: those right after init are published', async (t) => {
+  const host = await (await Host.make(t)).start({ dockerApi: true });
+  const hasSeen = await followSecrets(t, host);
+  await host.init();
+  await unary(host.control, 'CreateSecret', secret('first'));
+  await until('the event arrives', async () => hasSeen('first'));
+});
+
 test('reads: a worker that restarts without a manager says that, and not that it may not read', async (t) => {
   const { manager, worker, label, docker, answers } = await swarm(t);
   await label('read');

@@ -122,9 +122,8 @@ export class RemoteReads {
       try {
         return await this.#once(signal, work);
       } catch (error) {
-        if (hasCode(error, 'ROLE_REFUSED')) throw swarmError('NOT_A_MANAGER', {}); // this node will be told soon
         if (hasCode(error, 'LIMIT_REACHED')) throw tooLarge();
-        if (!(error instanceof SwarmError) || error.httpStatus !== 503 || !this.#mayRead) throw error;
+        if (!(error instanceof SwarmError) || error.httpStatus !== 503 || hasCode(error, 'NOT_A_MANAGER')) throw error;
         // During a long outage, reads fail at once: requests for this host's own networks must not wait.
         failedAt ??= this.#lostAt ?? clock.monotonic();
         if (clock.monotonic() - failedAt >= PATIENCE) throw error;
@@ -141,7 +140,10 @@ export class RemoteReads {
     try {
       return await work(this.#client, AbortSignal.any([signal, call.signal]));
     } catch (error) {
-      throw call.signal.aborted ? this.#whyNoClient() : error;
+      if (hasCode(error, 'ROLE_REFUSED')) throw swarmError('NOT_A_MANAGER', {}); // the session will say so soon
+      // These errors speak of the manager as "this node".
+      const hasGone = hasCode(error, 'NOT_A_MANAGER') || (hasCode(error, 'CANCELLED') && !signal.aborted);
+      throw call.signal.aborted || hasGone ? this.#whyNoClient() : error;
     } finally {
       this.#open.delete(call);
     }

@@ -141,7 +141,8 @@ export function relay<Message>(
   sink: { write(message: Message): boolean; onDrain(listener: () => void): void },
   signal: AbortSignal,
 ): Promise<void> {
-  return new Promise((resolve, reject) => {
+  const cancel = (): void => stream.cancel();
+  const relayed = new Promise<void>((resolve, reject) => {
     stream.on('data', (message: Message) => {
       if (sink.write(message)) return;
       stream.pause();
@@ -149,9 +150,10 @@ export function relay<Message>(
     });
     stream.on('end', resolve);
     stream.on('error', (error: ServiceError) => reject(asThrown(client, method, error)));
-    if (signal.aborted) stream.cancel();
-    signal.addEventListener('abort', () => stream.cancel(), { once: true });
   });
+  if (signal.aborted) cancel();
+  signal.addEventListener('abort', cancel, { once: true });
+  return relayed.finally(() => signal.removeEventListener('abort', cancel));
 }
 
 /**
