@@ -40,7 +40,7 @@ import { Shortcomings } from './shortcomings.js';
 import { Worker } from './worker.js';
 
 export interface SessionFacts {
-  /** Address of the manager that has the session. */
+  /** Address of the manager that this agent is connected to. */
   addr: string;
   /** Whether this node may read the swarm, even as a worker. */
   mayRead: boolean;
@@ -115,7 +115,7 @@ export interface AgentOptions {
    * same as before.
    */
   onRole?: (role: NodeRole) => void;
-  /** Called in each session and on each change, and with undefined when a session or an attempt has ended. */
+  /** Called when a session begins or its facts change. Called with undefined when a session or an attempt ends. */
   onSession?: (session: SessionFacts | undefined) => void;
 }
 

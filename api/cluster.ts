@@ -164,7 +164,7 @@ export interface ClusterApi {
   serviceLogs: Stream<ServiceLogsRequest, ServiceLogsResponseInput>;
 }
 
-/** The part that a worker has too, if the managers let it read. Its `getCluster` only shows the roots. */
+/** The methods that a worker serves too, if it may read. There, `getCluster` returns only the root certificates. */
 export type ClusterReads = Pick<
   ClusterApi,
   | 'getCluster'

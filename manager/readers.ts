@@ -1,6 +1,6 @@
 /**
- * Decides which workers may read the swarm, for proxies and monitors that should not run on managers. A label of the
- * node allows it: only managers set labels, every client can, and a constraint on it places those services.
+ * Decides which workers may read the swarm, for proxies and monitors that should not run on managers. The permission
+ * is a node label: a worker cannot set it, every Docker client can, and a constraint on it places those services.
  */
 import type { Node } from '../proto/types.js';
 

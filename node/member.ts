@@ -76,6 +76,7 @@ export interface MemberDependencies {
 
 export class Member {
   readonly identity: LiveIdentity;
+  /** Reads the swarm through another node's manager. */
   readonly remote: RemoteReads;
   readonly #dependencies: MemberDependencies;
   readonly #agent: Agent;

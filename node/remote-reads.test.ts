@@ -53,7 +53,7 @@ async function followSecrets(t: TestContext, { dockerSocket: socketPath }: Host)
 
 const secret = (name: string) => ({ spec: { name, data: Buffer.from('password') } });
 
-test('reads: a worker answers them while it has the label, and otherwise refuses in Docker’s words', async (t) => {
+test('reads: a labelled worker answers them, and any other refuses with Docker’s message', async (t) => {
   const { manager, id, label, docker, answers } = await swarm(t);
   await unary(manager.control, 'CreateService', web(1));
   await unary(manager.control, 'CreateSecret', secret('key'));

@@ -1,6 +1,6 @@
 /**
- * Reads the swarm for the Docker API of a worker, if the managers allow it. The reads go to the manager that has the
- * agent's session, since the agent already finds a manager that works, and notices when it is lost.
+ * Reads the swarm for the Docker API of a worker, if the managers allow it. It asks the manager that the agent is
+ * connected to, since the agent already finds a working manager and notices when it is lost.
  *
  * Owns: one connection, which ends with that session. Never: keeps an answer, or decides who may read.
  */
@@ -24,7 +24,7 @@ const ANSWER_WITHIN: Millis = 60_000;
 
 export interface RemoteReadsOptions {
   identity: LiveIdentity;
-  /** What the managers said before this start. */
+  /** The stored permission. It applies until the first session. */
   mayRead: boolean;
   /** Returns why the agent has no session, or "". */
   absence: () => string;
@@ -39,7 +39,7 @@ export class RemoteReads {
   /** What the managers said last. It stays while there is no session. */
   #mayRead: boolean;
   #client: ControlClient | undefined;
-  /** Since when there is no session. Undefined while there is one. */
+  /** When the last session ended, or this daemon started. Undefined during a session. */
   #lostAt: Millis | undefined;
   /** One for each call over `#client`. */
   readonly #open = new Set<AbortController>();

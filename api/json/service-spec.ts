@@ -50,8 +50,8 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
 }
 
 /**
- * The same for an update. Newer clients may have read the networks in both places, so the place that they send back is
- * no change. If they send both, the list that they have edited counts.
+ * The same for an update. Newer clients may have read the networks in both places, so they can send either one back
+ * without changing the service. If they send both, the list that they have edited counts.
  */
 export function readServiceUpdate(json: unknown, stored: ServiceSpec, api: number): ServiceSpecInput {
   const spec = readServiceSpec(json);

@@ -23,7 +23,7 @@ export function validateNodeSpec(spec: NodeSpec): void {
   }
 }
 
-/** Another spelling would allow nothing, without a word. */
+/** Refuses another value or letter case, which would silently allow nothing. */
 function checkReaderLabel(labels: NodeSpec['labels']): void {
   for (const [name, value] of Object.entries(labels)) {
     if (name.toLowerCase() !== READER_LABEL || allowsReads({ [name]: value })) continue;
