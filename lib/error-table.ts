@@ -1,58 +1,5 @@
-/** Names of the gRPC status codes that we use (grpc/grpc, doc/statuscodes.md). */
-export type GrpcStatusName =
-  | 'INVALID_ARGUMENT'
-  | 'NOT_FOUND'
-  | 'ALREADY_EXISTS'
-  | 'PERMISSION_DENIED'
-  | 'UNAUTHENTICATED'
-  | 'RESOURCE_EXHAUSTED'
-  | 'FAILED_PRECONDITION'
-  | 'ABORTED'
-  | 'UNAVAILABLE'
-  | 'DEADLINE_EXCEEDED'
-  | 'CANCELLED'
-  | 'UNIMPLEMENTED'
-  | 'INTERNAL';
-
-interface Row {
-  /**
-   * What happened, to what, and what to do. `{name}` is replaced. Scripts compare Docker's texts, so those must not
-   * change.
-   */
-  message: string;
-  grpcStatus: GrpcStatusName;
-  /** Whether the same call may succeed later, because the cause can disappear. */
-  retryable: boolean;
-  /** Status code in the Docker API. */
-  httpStatus: number;
-}
-
-/**
- * HTTP status of each gRPC status in the Docker API. A row may have another one if clients rely on Docker's status
- * there.
- */
-const HTTP_STATUS: Readonly<Record<GrpcStatusName, number>> = {
-  INVALID_ARGUMENT: 400,
-  NOT_FOUND: 404,
-  ALREADY_EXISTS: 409,
-  PERMISSION_DENIED: 403,
-  UNAUTHENTICATED: 401,
-  RESOURCE_EXHAUSTED: 429,
-  FAILED_PRECONDITION: 400,
-  ABORTED: 500,
-  UNAVAILABLE: 503,
-  DEADLINE_EXCEEDED: 503,
-  CANCELLED: 500,
-  UNIMPLEMENTED: 501,
-  INTERNAL: 500,
-};
-
-const row = <const M extends string>(
-  message: M,
-  grpcStatus: GrpcStatusName,
-  retryable = false,
-  httpStatus = HTTP_STATUS[grpcStatus],
-) => ({ message, grpcStatus, retryable, httpStatus });
+import { row, type Row } from './error-row.js';
+import { cliErrors } from './error-table-cli.js';
 
 /**
  * Every error that a caller may get, grouped by the folder that throws it. `npm run errors-doc` writes docs/errors.md
@@ -452,48 +399,5 @@ export const errorTable = {
   ),
   PORT_SILENT: row('nothing answers at port {port} of the container: {why}', 'UNAVAILABLE'),
   NOT_FOR_MANAGERS: row('managers may not call {method} {path} of the Docker API on other nodes', 'PERMISSION_DENIED'),
-  // stackfiles/
-  FILE_UNREADABLE: row('cannot read {path}: {detail}', 'NOT_FOUND'),
-  STACK_FILE_INVALID: row('{problems}', 'INVALID_ARGUMENT'),
-  SECRET_NOT_FOUND: row('secret not found: {name}', 'NOT_FOUND'),
-  CONFIG_NOT_FOUND: row('config not found: {name}', 'NOT_FOUND'),
-  STACK_NAME_TAKEN: row(
-    '{kind} {name} belongs to stack {owner}: choose another name, or use it with "external: true"',
-    'ALREADY_EXISTS',
-  ),
-  PORTS_SWAPPED: row(
-    'services {names} exchange published ports, which one deploy cannot do: first deploy one of them without the port, then with the new one',
-    'INVALID_ARGUMENT',
-  ),
-  // cli
-  NO_CONTAINER: row('{ref} has no running task: "swarm service ps {ref}" shows why', 'FAILED_PRECONDITION'),
-  TAR_FAILED: row('tar failed: {detail}', 'FAILED_PRECONDITION'),
-  NODE_TOO_OLD: row('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
-  NODE_LOST: row('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),
-  DAEMON_LOST: row(
-    'swarmd on this host has ended: when "swarm node ls" works again, run this command again',
-    'UNAVAILABLE',
-  ),
-  COPY_FAILED: row('{why}. {left}', 'ABORTED'),
-  CONNECTION_LOST: row('the connection to {task} on {node} broke: {what}', 'UNAVAILABLE'),
-  NO_ANSWER: row('no answer from swarmd at {addr}: {why}', 'UNAVAILABLE', true),
-  OUTCOME_UNKNOWN: row('the change may or may not have been made: {why}. Run "{command}" to find out', 'ABORTED'),
-  ROLE_PENDING: row(
-    'node {ref} is not a {role} yet, and keeps trying: "swarm info" on it shows the reason',
-    'DEADLINE_EXCEEDED',
-  ),
-  ROLE_AWAITS_NODE: row('node {ref} is {state}: it becomes a {role} when it is back', 'DEADLINE_EXCEEDED'),
-  DRAIN_ENDED: row('stopped waiting for node {ref}: {why}, with {left} tasks left on it', 'FAILED_PRECONDITION'),
-  FILE_UNWRITABLE: row('cannot write {path}: {detail}', 'FAILED_PRECONDITION'),
-  FLAG_ALONE: row('{flag} requires {other}', 'INVALID_ARGUMENT'),
-  FLAG_OUT_OF_PLACE: row('{flag} cannot be used with {other}: {instead}', 'INVALID_ARGUMENT'),
-  USAGE: row('{why}', 'INVALID_ARGUMENT'),
-  REGISTRY_CREDENTIALS: row('cannot read credentials for {server} from {path}: {detail}', 'FAILED_PRECONDITION'),
-  HOST_UNFIT: row('this host cannot be a node: {why}. Run `swarm check` for details', 'FAILED_PRECONDITION'),
-  NO_SERVICE: row(
-    'swarm-ts has set up no service for swarmd at {host}: restart your own service, or end the process and start swarmd again with the same flags',
-    'FAILED_PRECONDITION',
-  ),
-  ROOT_NEEDED: row('only root can start swarmd: run this command with sudo ({why})', 'FAILED_PRECONDITION'),
-  DAEMON_FAILED: row('swarmd did not start: {why}. Last lines of {log}:{lines}', 'FAILED_PRECONDITION'),
+  ...cliErrors,
 } satisfies Record<string, Row>;

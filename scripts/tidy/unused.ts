@@ -4,6 +4,7 @@ import { isGenerated, isTypeScript } from './project.js';
 /** Tables whose rows other files use by name, and the pattern of a row. */
 const TABLES: Readonly<Record<string, RegExp>> = {
   'lib/error-table.ts': /^ {2}(\w+): row\(/,
+  'lib/error-table-cli.ts': /^ {2}(\w+): row\(/,
   'lib/limits.ts': /^ {2}(\w+): /,
 };
 
