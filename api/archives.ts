@@ -3,30 +3,34 @@
  * unparsed, with the engine's own headers and chunks. To parse and rebuild them in each program on the way
  * would cost more than all its other work.
  */
-import type { Agent, IncomingMessage, ServerResponse } from 'node:http';
+import type { Agent, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { must } from '../lib/assert.js';
 import type { Clock } from '../lib/clock.js';
 import { pour } from '../lib/pour.js';
-import { headText, HOP_BY_HOP, pairs } from './headers.js';
+import { headText } from './headers.js';
 
 const ARCHIVE = /^(\/v[\d.]+)?\/(containers\/[^/]+\/(archive|export)|images\/(.+\/)?get)(\?|$)/;
 
-/** Clients of HTTP/1.0 do not understand chunks. */
-export const asksForArchive = ({ method, httpVersion }: IncomingMessage, path: string): boolean =>
-  method === 'GET' && httpVersion === '1.1' && ARCHIVE.test(path);
+/** Clients of HTTP/1.0 do not understand chunks. A response has no socket while earlier ones still use it. */
+export const asksForArchive = ({ req: { method, httpVersion }, socket }: ServerResponse, path: string): boolean =>
+  method === 'GET' && httpVersion === '1.1' && socket !== null && ARCHIVE.test(path);
+
+interface Download {
+  agent: Agent;
+  path: string;
+  /** Headers of a request without a body. */
+  headers: Readonly<Record<string, string | string[]>>;
+  clock: Clock;
+}
 
 /** Both connections close after the answer. Resolves when the answer begins. Rejects if there is none. */
-export async function passArchive(
-  request: IncomingMessage,
-  response: ServerResponse,
-  { agent, path, clock }: { agent: Agent; path: string; clock: Clock },
-): Promise<void> {
+export async function passArchive(response: ServerResponse, { agent, path, headers, clock }: Download): Promise<void> {
   const engine = await connection(agent);
   response.on('close', () => engine.destroy()); // the client has disconnected, or has everything
   if (response.destroyed) return void engine.destroy();
-  const headers = pairs(request.rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
-  engine.write(headText(`GET ${path} HTTP/1.1`, [...headers, ['Connection', 'close']]), 'latin1');
+  const lines = Object.entries(headers).flatMap(([name, values]) => [values].flat().map((one) => [name, one] as const));
+  engine.write(headText(`GET ${path} HTTP/1.1`, [...lines, ['Connection', 'close']]), 'latin1');
   await answerOf(engine);
   const client = must(response.socket, 'the connection of a client that is there');
   void pour(engine, client, clock).then(

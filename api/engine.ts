@@ -10,7 +10,7 @@ import { limits } from '../lib/limits.js';
 import { asksForArchive, passArchive } from './archives.js';
 import { dialEngine, EngineAgent } from './engine-socket.js';
 import { flow } from './gather.js';
-import { HOP_BY_HOP, passedOn, setHeaders } from './headers.js';
+import { framingOf, passedOn, setHeaders } from './headers.js';
 import { hijack } from './hijack.js';
 import { replyTo } from './reply.js';
 import { minorOf, NEWEST, OLDEST, versionText } from './versions.js';
@@ -145,15 +145,14 @@ export class EngineDoor {
    */
   async forward(request: IncomingMessage, response: ServerResponse, path: string, body?: Buffer): Promise<void> {
     if (response.destroyed) return;
-    const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
-    const headers = passedOn(request.rawHeaders, [...HOP_BY_HOP, 'expect']);
-    if (body) headers['content-length'] = String(body.length);
-    const isEmpty = !body && (length ?? '0') === '0' && encoding === undefined;
+    const framing = body?.length ?? framingOf(request);
+    const headers = passedOn(request, framing);
+    const isEmpty = !body && framing === 0;
     let call: ClientRequest | undefined;
     response.on('close', () => call?.destroy()); // the client has disconnected, or has everything
     try {
-      if (isEmpty && asksForArchive(request, path))
-        return await passArchive(request, response, { agent: this.#way.agent, path, clock: this.#clock });
+      if (isEmpty && asksForArchive(response, path))
+        return await passArchive(response, { agent: this.#way.agent, path, headers, clock: this.#clock });
       const { answer } = await replyTo(() => {
         call = connect({ ...this.#way.target, agent: this.#way.agent, method: request.method, path, headers });
         if (response.destroyed) return call.destroy(); // a retry, but the client has disconnected meanwhile

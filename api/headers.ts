@@ -1,5 +1,6 @@
 /** Headers of messages that this API passes on. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { swarmError } from '../lib/errors.js';
 
 /** Headers that belong to one connection, not to the message (RFC 9110, 7.6.1). */
 export const HOP_BY_HOP: ReadonlySet<string> = new Set([
@@ -16,20 +17,47 @@ export function pairs(rawHeaders: readonly string[]): [name: string, value: stri
   return rawHeaders.flatMap((name, i): [string, string][] => (i % 2 === 0 ? [[name, rawHeaders[i + 1] ?? '']] : []));
 }
 
-/** Returns the headers for a request that passes on another one. A header may occur several times, as BuildKit's do. */
+/** Headers that say where the body of a request ends, or when it is sent. */
+const FRAMING: ReadonlySet<string> = new Set(['content-length', 'transfer-encoding', 'trailer', 'expect']);
+
+/** The length of a body in bytes, or "chunked" if it is not known in advance. */
+export type Framing = number | 'chunked';
+
+/** Returns how the client has framed its body. Throws BODY_UNREADABLE for a coding that we cannot remove. */
+export function framingOf({ headers }: IncomingMessage): Framing {
+  const { 'content-length': length = '0', 'transfer-encoding': coding = '' } = headers;
+  if (coding === '') return Number(length);
+  if (coding.toLowerCase() === 'chunked') return 'chunked';
+  throw swarmError('BODY_UNREADABLE', { problem: `unsupported Transfer-Encoding (${coding.slice(0, 100)})` });
+}
+
+/**
+ * Returns the headers for a request that passes on another one. They always state the framing: Node.js adds none for
+ * GET, HEAD, DELETE and OPTIONS, and the engine would read the body as another request, which nobody has checked.
+ * `kept`: hop-by-hop headers that are passed on too. A header may occur several times, as BuildKit's do.
+ */
 export function passedOn(
-  rawHeaders: readonly string[],
-  without: readonly string[] = [],
+  { rawHeaders }: IncomingMessage,
+  framing: Framing,
+  kept: readonly string[] = [],
 ): Record<string, string | string[]> {
   const grouped = new Map<string, string[]>();
   for (const [name, value] of pairs(rawHeaders)) {
     const small = name.toLowerCase();
-    if (!without.includes(small)) grouped.set(small, [...(grouped.get(small) ?? []), value]);
+    if (FRAMING.has(small) || (HOP_BY_HOP.has(small) && !kept.includes(small))) continue;
+    const values = grouped.get(small);
+    if (values) values.push(value);
+    else grouped.set(small, [value]);
   }
+  if (framing === 'chunked') grouped.set('transfer-encoding', ['chunked']);
+  else grouped.set('content-length', [String(framing)]);
   return Object.fromEntries(
     [...grouped].map(([name, values]) => [name, values.length > 1 ? values : (values[0] ?? '')]),
   );
 }
+
+/** Whether the client asks for another protocol. An offer of HTTP/2 does not count: some clients add it to everything. */
+export const offersProtocol = ({ headers: { upgrade = '' } }: IncomingMessage): boolean => !/^(h2c)?$/i.test(upgrade);
 
 /** Replaces our headers by those of another answer. `without`: names in lower case. */
 export function setHeaders(

@@ -3,12 +3,10 @@ import { request as connect } from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { swarmError } from '../lib/errors.js';
-import { limits } from '../lib/limits.js';
-import { readBytes } from './body.js';
 import { flow } from './gather.js';
 import { headText, HOP_BY_HOP, pairs, passedOn } from './headers.js';
 import { replyTo } from './reply.js';
+import { bodyOf } from './upgrade-body.js';
 
 interface Client {
   request: IncomingMessage;
@@ -32,10 +30,7 @@ const LOOK_EVERY: Millis = 5_000;
  */
 export async function hijack({ request, client, head }: Client, { way, path, clock }: Engine): Promise<void> {
   const { body, rest } = await bodyOf(request, client, head);
-  const headers = {
-    ...passedOn(request.rawHeaders, ['transfer-encoding']),
-    'content-length': String(body.length),
-  };
+  const headers = passedOn(request, body.length, ['connection', 'upgrade', 'http2-settings']);
   let call: ClientRequest | undefined;
   client.on('close', () => call?.destroy());
   const { answer, stream } = await replyTo(() => {
@@ -88,75 +83,4 @@ function lookFor(client: Duplex, clock: Clock): Cancel {
   };
   look();
   return () => cancel();
-}
-
-/**
- * Whether Node.js reads the body of a request to upgrade its connection. Versions before 26 leave it in the connection.
- */
-const READS_BODIES = Number(process.versions.node.split('.')[0]) >= 26;
-
-interface Beginning {
-  body: Buffer;
-  /** Bytes after the body. */
-  rest: Buffer;
-}
-
-/** Returns the body of a request whose connection will be upgraded. Throws LIMIT_REACHED, BODY_UNREADABLE. */
-export async function bodyOf(request: IncomingMessage, client: Duplex, head: Buffer): Promise<Beginning> {
-  const { 'content-length': said = '0', 'transfer-encoding': encoding } = request.headers;
-  const length = Number(said);
-  if (READS_BODIES) return { body: await readBytes(request), rest: head };
-  const isWhole = (bytes: Buffer): Beginning | undefined =>
-    bytes.length < length ? undefined : { body: bytes.subarray(0, length), rest: bytes.subarray(length) };
-  const read = encoding === undefined ? isWhole : joined;
-  let bytes = head;
-  for (;;) {
-    const found = read(bytes);
-    if (found) return found;
-    if (Math.max(length, bytes.length) > limits.message_bytes_max)
-      throw swarmError('LIMIT_REACHED', { what: 'the body of a request', limit: limits.message_bytes_max });
-    const more = await nextBytes(client);
-    if (!more) throw swarmError('BODY_UNREADABLE', { problem: 'the request ended before its body did' });
-    bytes = Buffer.concat([bytes, more]);
-  }
-}
-
-/**
- * Decodes a chunked body (RFC 9112, 7.1). dockerode even sends empty bodies in this form. Returns
- * undefined while a part is missing.
- */
-function joined(bytes: Buffer): Beginning | undefined {
-  const pieces: Buffer[] = [];
-  let at = 0;
-  const nextLine = (): string | undefined => {
-    const end = bytes.indexOf('\r\n', at);
-    const line = end < 0 ? undefined : bytes.toString('latin1', at, end);
-    at = end + 2;
-    return line;
-  };
-  for (;;) {
-    const line = nextLine();
-    if (line === undefined) return undefined;
-    const [, digits] = /^([\da-f]{1,8})\s*(?:;|$)/i.exec(line) ?? [];
-    if (digits === undefined) throw swarmError('BODY_UNREADABLE', { problem: 'a piece of the body has no length' });
-    const length = parseInt(digits, 16);
-    if (length === 0) break;
-    if (bytes.length < at + length + 2) return undefined;
-    pieces.push(bytes.subarray(at, at + length));
-    at += length + 2;
-  }
-  for (let trailer = nextLine(); trailer !== ''; trailer = nextLine()) if (trailer === undefined) return undefined;
-  return { body: Buffer.concat(pieces), rest: bytes.subarray(at) };
-}
-
-function nextBytes(from: Duplex): Promise<Buffer | undefined> {
-  return new Promise((resolve) => {
-    const done = (bytes?: Buffer): void => {
-      from.pause();
-      from.off('data', done).off('end', end).off('close', end);
-      resolve(bytes);
-    };
-    const end = (): void => done();
-    from.on('data', done).on('end', end).on('close', end).resume();
-  });
 }

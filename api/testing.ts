@@ -11,9 +11,9 @@ import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import type { ClusterApi } from './cluster.js';
-import { bodyOf } from './hijack.js';
 import type { HostApi } from './host.js';
 import { DockerApi } from './server.js';
+import { bodyOf } from './upgrade-body.js';
 
 export interface Seen {
   method: string;
