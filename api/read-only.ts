@@ -1,28 +1,67 @@
 /**
  * The requests that the read-only socket allows. It is for proxies and monitors, which run in containers that others
- * can reach. Only harmless requests are listed, and all others refused, since engines may get new ones.
+ * can reach. Only harmless paths and parameters are listed, since engines may get new ones.
  */
+import type { IncomingMessage } from 'node:http';
+import { swarmError } from '../lib/errors.js';
+import { offersProtocol } from './headers.js';
+import { showsEnvironment } from './ps-args.js';
+import type { Target } from './target.js';
+
+const LOGS = ['stdout', 'stderr', 'follow', 'since', 'until', 'tail', 'timestamps', 'details'];
 
 /**
- * Requests that show objects and their state. Left out: join tokens and keys, files of containers and images, and
- * requests that make the engine contact other hosts.
+ * Requests that show objects and their state, with their parameters. Left out: join tokens and keys, files of
+ * containers and images, and requests that make the engine contact other hosts.
  */
-const READABLE = [
-  /^\/(_ping|version|info|events)$/,
-  /^\/system\/df$/,
-  /^\/containers\/json$/,
-  /^\/containers\/[^/]+\/(json|top|stats|logs|changes)$/,
-  /^\/exec\/[^/]+\/json$/,
-  /^\/images\/json$/,
-  /^\/images\/.+\/(json|history)$/,
-  /^\/(networks|volumes|plugins|nodes|services|tasks|secrets|configs)$/,
-  /^\/(networks|nodes|services|tasks|secrets|configs)\/[^/]+$/,
-  /^\/volumes\/(?!.+\/archive$).+$/,
-  /^\/plugins\/.+\/json$/,
-  /^\/(services|tasks)\/[^/]+\/logs$/,
+const READS: readonly (readonly [path: RegExp, parameters: readonly string[]])[] = [
+  [/^\/(_ping|version|info)$/, []],
+  [/^\/events$/, ['since', 'until', 'filters']],
+  [/^\/system\/df$/, ['type', 'verbose']],
+  [/^\/containers\/json$/, ['all', 'limit', 'size', 'since', 'before', 'filters']],
+  [/^\/containers\/[^/]+\/json$/, ['size']],
+  [/^\/containers\/[^/]+\/top$/, ['ps_args']],
+  [/^\/containers\/[^/]+\/stats$/, ['stream', 'one-shot']],
+  [/^\/containers\/[^/]+\/changes$/, []],
+  [/^\/(containers|services|tasks)\/[^/]+\/logs$/, LOGS],
+  [/^\/exec\/[^/]+\/json$/, []],
+  [/^\/images\/json$/, ['all', 'filter', 'filters', 'digests', 'shared-size', 'manifests', 'identity']],
+  [/^\/images\/.+\/json$/, ['manifests', 'platform']],
+  [/^\/images\/.+\/history$/, ['platform']],
+  [/^\/(networks|volumes|plugins|nodes|tasks|secrets|configs)$/, ['filters']],
+  [/^\/services$/, ['filters', 'status']],
+  [/^\/services\/[^/]+$/, ['insertDefaults']],
+  [/^\/networks\/[^/]+$/, ['verbose', 'scope']],
+  [/^\/(nodes|tasks|secrets|configs)\/[^/]+$/, []],
+  [/^\/volumes\/(?!.+\/archive$).+$/, []],
+  [/^\/plugins\/.+\/json$/, []],
 ];
 
-/** `path`: decoded, and without the version. */
-export function isReadable(method: string, path: string): boolean {
-  return (method === 'GET' || method === 'HEAD') && READABLE.some((one) => one.test(path));
+/**
+ * Returns the target of an allowed read, with a query that is written again from the listed parameters. Others are
+ * dropped and not refused: engines ignore unknown ones, so clients send some. Throws READ_ONLY.
+ */
+export async function checkedRead(request: IncomingMessage, target: Target): Promise<Target> {
+  const { method = '' } = request;
+  const refused = (detail = ''): Error => swarmError('READ_ONLY', { method, path: target.path + detail });
+  const parameters = READS.find(([path]) => path.test(target.path))?.[1];
+  if (!parameters || (method !== 'GET' && method !== 'HEAD')) throw refused();
+  if (offersProtocol(request)) throw refused(' with an upgrade');
+  if (await hasBody(request)) throw refused(' with a body');
+  const query = new URLSearchParams([...target.query].filter(([name]) => parameters.includes(name)));
+  if (showsEnvironment(query)) throw refused(' with options of ps other than "-ef" or "aux"');
+  const [path = ''] = target.url.split('?');
+  return { ...target, query, url: query.size > 0 ? `${path}?${query.toString()}` : path };
+}
+
+/** A chunked body may be empty, which only its first chunk shows. */
+function hasBody(request: IncomingMessage): Promise<boolean> | boolean {
+  const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
+  if (Number(length) > 0) return true;
+  if (encoding === undefined) return false;
+  return new Promise((resolve) => {
+    request.once('data', () => resolve(true));
+    request.once('end', () => resolve(false));
+    request.once('close', () => resolve(true));
+  });
 }

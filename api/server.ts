@@ -21,12 +21,12 @@ import { Elsewhere } from './elsewhere.js';
 import { EngineDoor } from './engine.js';
 import { EventFeed } from './events.js';
 import { errorAnswer, responseOn, send, type Backend, type Exchange } from './exchange.js';
-import { withoutOffer } from './headers.js';
+import { offersProtocol, withoutOffer } from './headers.js';
 import type { HostApi } from './host.js';
 import { MountedSockets, mountOver } from './mounted-sockets.js';
 import { NetworkDoor } from './network-door.js';
 import { Overlays } from './overlays.js';
-import { isReadable } from './read-only.js';
+import { checkedRead } from './read-only.js';
 import { findRoute } from './routes/table.js';
 import { isAtDockers } from './socket-mounts.js';
 import { targetOf } from './target.js';
@@ -129,7 +129,7 @@ export class DockerApi {
       void this.#answerOrRefuse(request, response, door);
     });
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      if (door.readOnly || !isHijack(request)) {
+      if (door.readOnly ? !offersProtocol(request) : !isHijack(request)) {
         // Node.js before 24.9 cannot choose which requests to upgrade. Here the server gets the request once more,
         // without its offer to switch to another protocol.
         socket.unshift(Buffer.concat([Buffer.from(withoutOffer(request), 'latin1'), head]));
@@ -137,7 +137,8 @@ export class DockerApi {
         return;
       }
       socket.on('error', () => undefined); // the client has disconnected
-      void this.#upgrade(request, socket, head);
+      if (door.readOnly) void this.#answerOrRefuse(request, responseOn(socket, request), door);
+      else void this.#upgrade(request, socket, head);
     });
   }
 
@@ -158,8 +159,7 @@ export class DockerApi {
     if (engine.newest !== undefined) response.setHeader('Api-Version', versionText(engine.newest));
     refuseOtherSites(request);
     const { method = '', url: whole = '/' } = request;
-    const target = targetOf(whole);
-    if (readOnly && !isReadable(method, target.path)) throw swarmError('READ_ONLY', { method, path: target.path });
+    const target = readOnly ? await checkedRead(request, targetOf(whole)) : targetOf(whole);
     const call = callOf(response);
     const found = await this.#elsewhere.find(request, target, call);
     if ('there' in found) return this.#elsewhere.answer(found.there, request, response, call);
