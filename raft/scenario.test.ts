@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { assert, must } from '../lib/assert.js';
 import { messageOf } from '../lib/errors.js';
 import { dataDriven, type Command } from '../lib/testing/datadriven.js';
@@ -6,7 +7,7 @@ import type { Entry, Message } from './messages.js';
 import { Group } from './testing/group.js';
 import { renderMembership, renderMessage, renderReady } from './testing/render.js';
 
-const testdata = new URL('../../raft/testdata/', import.meta.url).pathname;
+const testdata = fileURLToPath(new URL('../../raft/testdata/', import.meta.url));
 
 /**
  * Parses `2/1:x 3/2`: index, term and command, as printed. Without a command, it is the first entry of a new leader.

@@ -6,7 +6,6 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { ROOT } from './tidy/project.js';
 
 interface Prepared {
   dir: string;
@@ -25,7 +24,7 @@ function prepare(t: TestContext, files: Record<string, string>): Prepared {
   const program = join(dir, 'program.mjs');
   const options = JSON.stringify({ files: paths, perCore: 1, verbose: false });
   const lines = [
-    `import { runTests } from '${ROOT}/dist/scripts/run-tests.js';`,
+    `import { runTests } from "${import.meta.resolve('./run-tests.js')}";`,
     `console.log(JSON.stringify(await runTests(${options})));`,
   ];
   writeFileSync(program, lines.join('\n'));

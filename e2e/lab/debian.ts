@@ -6,7 +6,7 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import { messageOf } from '../../lib/errors.js';
 import { cached, SoftwareUnavailable } from './cache.js';
-import { must, run } from './run.js';
+import { must, run, shellWord } from './run.js';
 
 export type Kind = 'engine' | 'tools';
 
@@ -50,7 +50,7 @@ export async function programsOf(kind: Kind, release: string): Promise<string> {
     for (const program of PACKAGES[kind].programs) {
       const path = find(join(draft, 'root'), ['usr/sbin', 'usr/bin', 'sbin', 'bin'], (name) => name === program);
       if (path === undefined) continue; // this release does not have the program
-      const script = PACKAGES[kind].withLibraries ? withLibraries(draft, path) : `exec ${path} "$@"`;
+      const script = PACKAGES[kind].withLibraries ? withLibraries(draft, path) : `exec ${shellWord(path)} "$@"`;
       const text = `#!/bin/sh\n${script.replaceAll(draft, place)}\n`;
       writeFileSync(join(draft, 'bin', program), text, { mode: 0o755 });
     }
@@ -130,5 +130,5 @@ function withLibraries(folder: string, program: string): string {
     .flatMap((each) => readdirSync(each).flatMap((name) => (name.endsWith('-linux-gnu') ? [join(each, name)] : [])));
   const loader = libraries.flatMap((each) => find(each, ['.'], (name) => /^ld-.*\.so/.test(name)) ?? [])[0];
   if (loader === undefined) throw new Error(`${root} has no C library`);
-  return `exec ${loader} --library-path ${libraries.join(':')} ${program} "$@"`;
+  return `exec ${[loader, '--library-path', libraries.join(':'), program].map(shellWord).join(' ')} "$@"`;
 }

@@ -4,7 +4,8 @@
 # When everything is ready, prints its pid and start time as the machine sees them.
 set -euo pipefail
 name=$1 dir=$2
-here=$(dirname "$(readlink -f "$0")")
+cd -P "$(dirname "$0")/../.." # the working folder stays reachable even if a mount hides its path
+checkout=$PWD
 
 read -r -a stat </proc/self/stat # the machine's /proc is still mounted here
 
@@ -37,6 +38,11 @@ mount --bind "$dir/hosts" /etc/hosts
 case $resolv in /run/*) mkdir -p "$(dirname "$resolv")" && touch "$resolv" ;; esac
 [ ! -e "$resolv" ] || mount --bind "$dir/resolv.conf" "$resolv"
 mount --bind "$dir/var-lib" /var/lib # last, because it hides the folders of all labs
+if [ ! . -ef "$checkout" ]; then
+  mkdir -p "$checkout"
+  mount --no-canonicalize --rbind . "$checkout"
+fi
+cd /
 ip link set lo up
 
 trap 'exit 0' TERM

@@ -21,7 +21,7 @@ import { LOCAL_IMAGE } from './image.js';
 import type { ProcessId } from './processes.js';
 import { CHECKOUT, mainFile } from './programs.js';
 import { bootId, hasErrno, processStat } from './processes.js';
-import { must, PATH, until } from './run.js';
+import { must, PATH, shellWord, until } from './run.js';
 import { layOut } from './software.js';
 import { hostDir, labDir } from './state.js';
 
@@ -89,7 +89,7 @@ export function furnish(lab: string, host: string, { hosts, engine = {}, program
     ['swarmd', mainFile('node'), DAEMON_FLAGS],
   ] as const) {
     // Without the dashes, Node.js 20 would treat the command's `--env-file` as its own option.
-    const command = [node, ...flags, '--', main].join(' ');
+    const command = [node, ...flags, '--', main].map(shellWord).join(' ');
     writeFileSync(join(dir, 'bin', program), `#!/bin/sh\nexec ${command} "$@"\n`);
     chmodSync(join(dir, 'bin', program), 0o755);
   }
@@ -111,6 +111,15 @@ export function inHost({ lab, name, init }: RunningHost, argv: readonly string[]
   const path = `PATH=/run/lab/bin:/usr/local/sbin:${PATH}`;
   const enter = ['bash', join(SCRIPTS, 'host-enter.sh'), String(init.pid), ...cgroupFiles(lab, name), '--'];
   return [...enter, 'env', '-C', CHECKOUT, path, ...argv];
+}
+
+/**
+ * Returns the command line that runs `argv` in a host as a user other than root. The user may read every file, because
+ * the checkout or Node.js may be in a folder that only root can enter. It has no other privileges.
+ */
+export function asUser(argv: readonly string[]): string[] {
+  const reading = ['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search'];
+  return ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', ...reading, '--', ...argv];
 }
 
 /** Returns the command line that runs `argv` in the network namespace of the switch. */

@@ -5,7 +5,6 @@ import { killAll, removeCgroups } from './cgroups.js';
 import * as hosts from './host.js';
 import { makeLocalImage } from './image.js';
 import type { ProcessId } from './processes.js';
-import { CHECKOUT } from './programs.js';
 import { isAlive, thisProcess } from './processes.js';
 import { labProblem } from './ready.js';
 import type { Result, RunOptions } from './run.js';
@@ -165,7 +164,7 @@ export class Lab {
 
   /** Returns the text at a URL, requested from a host. Fails if there is no answer within some seconds. */
   fetch(host: string, url: string): Promise<string> {
-    const program = `import { afterTurns } from '${CHECKOUT}/dist/e2e/lab/turns.js';
+    const program = `import { afterTurns } from "${import.meta.resolve('./turns.js')}";
       const answer = await fetch(process.argv[1], { signal: afterTurns(4000) });
       process.stdout.write(await answer.text());`;
     return this.must(host, [process.execPath, '--input-type=module', '-e', program, url]);

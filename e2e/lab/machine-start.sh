@@ -2,7 +2,7 @@
 # Runs inside a lab host. Boots this machine's Debian there, with systemd as the first process.
 # Usage: machine-start.sh DISK HIDDEN...
 # DISK is a folder for everything that is written. All other files are read from this machine. The folders HIDDEN are
-# empty. The pid of the first process, in the host's pid namespace, is written to /run/lab/first.pid.
+# empty or missing. The pid of the first process, in the host's pid namespace, is written to /run/lab/first.pid.
 set -euo pipefail
 disk=$1
 shift
@@ -42,7 +42,8 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   for target in sysinit multi-user graphical timers; do
     [ ! -d "$root/lib/systemd/system/$target.target.wants" ] || mount -t tmpfs tmpfs "$root/lib/systemd/system/$target.target.wants"
   done
-  for hidden; do mount -t tmpfs tmpfs "$root$hidden"; done
+  # The overlay has no folders of other file systems, and none below /run or /tmp.
+  for hidden; do [ ! -d "$root$hidden" ] || mount -t tmpfs tmpfs "$root$hidden"; done
 
   read -r pid _ </proc/self/stat # the /proc of the host is still mounted here
   echo "$pid" >/run/lab/first.new

@@ -27,6 +27,9 @@ export class CommandFailure extends Error {
 /** The path for commands. It includes the folders for administration, which not every root shell has in its PATH. */
 export const PATH = `${process.env['PATH'] ?? '/usr/local/bin:/usr/bin:/bin'}:/usr/sbin:/sbin`;
 
+/** Quotes a text, such as a path with blanks, so that a shell reads it as one word. */
+export const shellWord = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+
 /** Starts a command with pipes to its input and outputs. */
 export function start(argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
   const [command = '', ...args] = argv;

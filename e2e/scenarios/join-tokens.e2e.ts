@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { asUser } from '../lab/host.js';
 import { Cluster } from './cluster.js';
 
 /** Returns the token with a different last character. */
@@ -10,8 +11,8 @@ function altered(token: string): string {
 test('join: wrong, old, malformed and foreign tokens are refused with a reason; the right one works', async (t) => {
   const cluster = await Cluster.up(t, 3, 1);
   const { lab } = cluster;
-  const asUser = ['setpriv', '--reuid=65534', '--clear-groups', 'swarm', 'init'];
-  assert.match((await lab.exec('h2', asUser)).stderr, /only root can start swarmd: run this command with sudo/);
+  const { stderr } = await lab.exec('h2', asUser(['swarm', 'init']));
+  assert.match(stderr, /only root can start swarmd: run this command with sudo/);
   await Promise.all(['h2', 'h3'].map((host) => lab.startSwarmd(host)));
   const token = await cluster.token();
   // h3 gets another cluster.

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'node:test';
 import { processesOf } from '../lab/cgroups.js';
-import { CHECKOUT } from '../lab/programs.js';
+import { asUser } from '../lab/host.js';
 import { Lab } from '../lab/lab.js';
+import { CHECKOUT } from '../lab/programs.js';
 import { must } from '../lab/run.js';
 import { labDir } from '../lab/state.js';
 
@@ -83,7 +85,7 @@ test('lab: hosts can be switched off and on by several processes at the same tim
 test('lab: the next run removes the leftovers of a killed one', async () => {
   const name = `crashed-${process.pid}`;
   const program = `
-    import { Lab } from '${CHECKOUT}/dist/e2e/lab/lab.js';
+    import { Lab } from "${import.meta.resolve('../lab/lab.js')}";
     await Lab.up({ name: '${name}', hosts: 1, owned: true });
     console.log('up');
     process.stdin.resume();
@@ -95,4 +97,17 @@ test('lab: the next run removes the leftovers of a killed one', async () => {
   await once(child, 'exit');
   await Lab.sweep();
   assertGone(name);
+});
+
+test('lab: a checkout works in a folder that only root may enter, and that hosts mount over', async (t) => {
+  const copy = mkdtempSync('/var/lib/swarm checkout-'); // has mode 700
+  t.after(() => rmSync(copy, { recursive: true }));
+  for (const part of ['package.json', 'e2e/lab', 'dist/.built', 'dist/lib', 'dist/e2e/lab', 'dist/bundle'])
+    cpSync(join(CHECKOUT, part), join(copy, part), { recursive: true });
+  const program = `
+    import { Lab } from './dist/e2e/lab/lab.js';
+    const lab = await Lab.up({ name: 'moved-${process.pid}', hosts: 1, owned: true });
+    console.log(await lab.must('h1', ${JSON.stringify(asUser(['swarm', '--help']))}).finally(() => lab.down()));
+  `;
+  assert.match(await must([process.execPath, '--input-type=module', '-e', program], { cwd: copy }), /Usage: +swarm/);
 });

@@ -1,7 +1,8 @@
+import { fileURLToPath } from 'node:url';
 import { dataDriven } from '../../lib/testing/datadriven.js';
 import { Scenario } from './testing.js';
 
-const testdata = new URL('../../../manager/scheduler/testdata/', import.meta.url).pathname;
+const testdata = fileURLToPath(new URL('../../../manager/scheduler/testdata/', import.meta.url));
 
 dataDriven('scheduler', testdata, process.env['REWRITE'] === '1', () => {
   const scenario = new Scenario();
