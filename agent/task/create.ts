@@ -5,6 +5,7 @@
  */
 import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Container, ContainerConfig, Engine } from '../engine/engine.js';
+import { loginFor } from '../../proto/registry-login.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { Gate } from './gate.js';
 import { isFixed, isSilent, isUnanswered, withoutDigest, type Images } from './images.js';
@@ -14,7 +15,7 @@ export interface CreateDeps {
   images: Images;
   gate: Gate;
   /** Whether to pull the image, and the credentials for that. */
-  spec: Pick<ContainerSpec, 'never_pull' | 'pull_options'>;
+  spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
   /** Waits for the work, and returns whether it finished before the task was cancelled. */
   whileWanted: (work: Promise<void>) => Promise<boolean>;
 }
@@ -65,8 +66,6 @@ async function makeWith(deps: CreateDeps, config: ContainerConfig, pull: Pull): 
   }
 }
 
-const registryAuth = ({ spec }: CreateDeps): string => spec.pull_options?.registry_auth ?? '';
-
 const notCopied = (image: string): SwarmError =>
   swarmError('IMAGE_NOT_FOUND', {
     image,
@@ -76,7 +75,7 @@ const notCopied = (image: string): SwarmError =>
 /** Resolves to the reason if the pull failed. That is an error only if the node does not have the image either. */
 async function pullTag(deps: CreateDeps, image: string, pull: Pull) {
   try {
-    return (await deps.whileWanted(pull(image, registryAuth(deps)))) ? 'pulled' : 'called off';
+    return (await deps.whileWanted(pull(image, loginFor(image, deps.spec)))) ? 'pulled' : 'called off';
   } catch (error) {
     if (error instanceof SwarmError && error.code === 'IMAGE_NOT_FOUND') return error;
     throw error;
@@ -101,7 +100,7 @@ async function create({ engine, gate }: CreateDeps, config: ContainerConfig): Pr
 
 async function pullAndCreate(deps: CreateDeps, config: ContainerConfig, pull: Pull): Promise<Made | undefined> {
   try {
-    if (!(await deps.whileWanted(pull(config.Image, registryAuth(deps))))) return undefined;
+    if (!(await deps.whileWanted(pull(config.Image, loginFor(config.Image, deps.spec))))) return undefined;
   } catch (error) {
     if (isUnanswered(error)) return createWithoutRegistry(deps, config, error);
     throw error;

@@ -214,6 +214,17 @@ test('task: sends credentials to the registry; the record on disk has none, so t
   assert.deepEqual(engine.pulls, [{ image: 'app', registryAuth: 'c2VjcmV0' }]);
 });
 
+test('task: a login that names another registry is not sent with the pull', async () => {
+  const registry_auth = Buffer.from('{"password":"hunter2","serveraddress":"a.test"}').toString('base64url');
+  for (const [image, registryAuth] of Object.entries({ 'a.test/app': registry_auth, 'b.test/app': '' })) {
+    const { clock, engine, run } = setUp({});
+    engine.registry.set(image, {});
+    run({ spec: { container_spec: { image, pull_options: { registry_auth } } } });
+    await clock.advance(0);
+    assert.deepEqual(engine.pulls, [{ image, registryAuth }]);
+  }
+});
+
 test('task: a shutdown does not wait for a pull', async () => {
   const { clock, engine, statuses, run } = setUp({});
   engine.latency.pull = 60_000;

@@ -2,7 +2,8 @@ import { messageOf, SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { ResolveImageRequest } from '../../proto/gen/swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponse } from '../../proto/gen/swarm/v1/ResolveImageResponse.js';
-import { registryOf, withDigest } from '../../proto/image.js';
+import { withDigest } from '../../proto/image.js';
+import { loginFor } from '../../proto/registry-login.js';
 import type { Platform } from '../../proto/types.js';
 import type { Registry } from '../options.js';
 import type { StoreView } from '../store/types.js';
@@ -30,15 +31,12 @@ export async function resolveImage(
   }
 }
 
-/**
- * Returns the credentials of one of the services, if its image is in the same registry. No other registry may receive
- * them.
- */
+/** Returns the credentials of one of the services, if they are for the image's registry. */
 function storedAuth(view: StoreView, image: string, services: readonly string[]): string {
   for (const name of services) {
     const container = view.services.byName(name)?.spec.task_template.container_spec;
-    const auth = container?.pull_options?.registry_auth ?? '';
-    if (auth !== '' && container && registryOf(container.image) === registryOf(image)) return auth;
+    const auth = container ? loginFor(image, container) : '';
+    if (auth !== '') return auth;
   }
   return '';
 }
