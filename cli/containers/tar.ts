@@ -1,4 +1,5 @@
 /** Archives of files on this host. */
+import { constants } from 'node:fs';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { pack } from 'tar-stream';
@@ -47,21 +48,36 @@ export interface Entry {
  */
 export function archiveSize(entry: Entry): number | undefined {
   const { name, size } = entry;
-  if (!/^[\x20-\x7e]{1,99}$/.test(name) || size > SIZE_MAX || hasLargeId(entry)) return undefined;
+  if (!/^[\x20-\x7e]{1,99}$/.test(name) || paxOf(entry)) return undefined;
   return BLOCK * (1 + Math.ceil(size / BLOCK) + 2);
 }
 const BLOCK = 512;
-const SIZE_MAX = 0o77777777777;
-const ID_MAX = 0o777777;
-const hasLargeId = ({ uid, gid }: Entry): boolean => uid > ID_MAX || gid > ID_MAX;
+
+/** The largest numbers that tar-stream writes into a plain header. It changes larger ones without an error. */
+const PLAIN_MAX = { size: 0o77777777777, uid: 0o777777, gid: 0o777777, mtime: 2 ** 31 - 1 };
+
+/** Returns the numbers that need a pax header (POSIX.1-2001), or undefined if there are none. */
+function paxOf({ size, uid, gid, mtime }: Entry): Record<string, string> | undefined {
+  const numbers = { size, uid, gid, mtime: Math.floor(mtime.getTime() / 1000) };
+  const fields = Object.keys(PLAIN_MAX) as (keyof typeof PLAIN_MAX)[];
+  const unfit = fields.filter((field) => numbers[field] < 0 || numbers[field] > PLAIN_MAX[field]);
+  return unfit.length > 0 ? Object.fromEntries(unfit.map((field) => [field, String(numbers[field])])) : undefined;
+}
+
+function headerOf(entry: Entry): Entry & { pax: Record<string, string> | undefined } {
+  const pax = paxOf(entry);
+  // Readers refuse a plain header with a minus sign, which tar-stream would write.
+  const mtime = pax?.['mtime'] === undefined ? entry.mtime : new Date(0);
+  // tar-stream replaces a mode of 0 with its default. It does not write the bits above the permissions.
+  return { ...entry, mode: entry.mode | constants.S_IFMT, mtime, pax };
+}
 
 /** Packs one file, folder or link, optionally under another name. */
 export function packedAs(entry: Entry, content?: Readable): Readable {
   const packing = pack();
   const archive = packing.pipe(new PassThrough()); // it breaks on an error, while `packing` only closes
   const fail = (error: Error): void => void archive.destroy(error);
-  const pax = hasLargeId(entry) ? { pax: { uid: String(entry.uid), gid: String(entry.gid) } } : {};
-  const writing = packing.entry({ ...entry, ...pax }, (error) => {
+  const writing = packing.entry(headerOf(entry), (error) => {
     if (!error) packing.finalize();
     else if (!content?.errored) fail(error); // otherwise the error of the content is reported below
   });
