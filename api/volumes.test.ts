@@ -80,6 +80,15 @@ test('volumes: the old data stays until the new data is complete, or if the clie
   assert.deepEqual([engine.content('old'), engine.volumes()], [['table: new'], ['new', 'old']]);
 });
 
+test('volumes: a name that no volume can have is refused before the archive is read', async (t) => {
+  const engine = new FakeEngine(t);
+  for (const name of ['a/b', '..', '-a', 'a b', 'a'.repeat(256)]) {
+    const archive = Readable.from([Buffer.alloc(1024)]);
+    await assert.rejects(engine.receive(name, archive), { code: 'INVALID_FIELD' });
+    assert.deepEqual([archive.readableDidRead, engine.volumes()], [false, []]);
+  }
+});
+
 test('volumes: of two copies to a new volume, the later one is refused', async (t) => {
   const engine = new FakeEngine(t);
   engine.make('a', { table: 'a' });

@@ -12,6 +12,7 @@ import { pour } from '../lib/pour.js';
 import type { Random } from '../lib/random.js';
 import { inUse, namesOf, PLACE, type VolumeDoor, type VolumeEngine } from './volume-engine.js';
 import { endedBy, exchange, flush, folderOf, isPlain, packed, unpackInto, type EngineVolume } from './volume-folder.js';
+import { checkVolumeName } from './volume-name.js';
 import { opened } from './volume-root.js';
 import { TASK_LABEL, VolumeWork, type Next, type Target } from './volume-work.js';
 
@@ -84,12 +85,13 @@ export class Volumes {
   }
 
   /**
-   * Creates the volume, or replaces its data, once the whole archive has arrived. Throws ARCHIVE_UNREADABLE,
-   * TAR_FAILED, ENGINE_REFUSED, VOLUME_AWAITED, VOLUME_NOT_FILLED, CANCELLED. If the volume exists, throws
-   * NAME_CONFLICT without `replace`, and IN_USE or VOLUME_ELSEWHERE with it.
+   * Creates the volume, or replaces its data, once the whole archive has arrived. Throws INVALID_FIELD,
+   * ARCHIVE_UNREADABLE, TAR_FAILED, ENGINE_REFUSED, VOLUME_AWAITED, VOLUME_NOT_FILLED, CANCELLED. If the volume exists,
+   * throws NAME_CONFLICT without `replace`, and IN_USE or VOLUME_ELSEWHERE with it.
    */
   receive(name: string, upload: Upload): Promise<Received> {
     const copy = async (): Promise<Received> => {
+      checkVolumeName(name);
       const unfilled = await this.work.findUnfilled(name);
       const old = await this.#checkTarget(name, upload.replace);
       const labels = { ...unfilled?.labels, ...upload.labels };

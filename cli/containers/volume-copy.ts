@@ -1,5 +1,6 @@
 /** A copy of a volume, from its start to its end. cli/containers/volume.ts has the two sides. */
 import { pipeline, Transform, type Readable, type Writable } from 'node:stream';
+import { checkVolumeName } from '../../api/volume-name.js';
 import type { Received } from '../../api/volumes.js';
 import { EngineFailure } from '../../lib/engine-client.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
@@ -66,6 +67,7 @@ export class VolumeCopy {
     const engine = new NodeEngine(this.#app);
     const volume = 'node' in from ? await this.#volumeAt(from) : undefined;
     const target = 'node' in to ? await this.#volumeAt({ ...to, name: to.name || volume?.name || '' }) : undefined;
+    if (target) checkVolumeName(target.name);
     if (volume && target?.name === volume.name && target.node.nodeId === volume.node.nodeId) throw ontoItself(volume);
     const labels = (volume && (await volumeOf(engine, volume)).Labels) ?? {};
     const opened = volume

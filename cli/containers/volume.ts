@@ -1,8 +1,10 @@
 /** The sides of a copy: a volume of a node, or an archive of one on this host. */
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream, createWriteStream, openSync } from 'node:fs';
 import { rename, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { PassThrough, Readable, type Writable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
@@ -104,17 +106,24 @@ export async function writeVolume(
   return written.value;
 }
 
-/** Writes to a temporary file first, so that an incomplete archive never looks complete. */
+/**
+ * Writes to a temporary file first, so that an incomplete archive never looks complete. That file is always new: an
+ * existing one could be a link, or readable by others, and a volume may contain files that only root may read.
+ */
 export async function writeFileOf(archive: Readable, path: string, signal: AbortSignal): Promise<void> {
-  const part = `${path}.part`;
-  // a volume may contain files that only root may read
-  const file = createWriteStream(part, { mode: 0o600, flush: true });
+  const part = join(dirname(path), `swarm-volume-${randomBytes(6).toString('hex')}.part`);
   const zipped = /\.t?gz$/i.test(path) ? [createGzip()] : [];
   try {
-    await pipeline([archive, ...zipped, file], { signal });
-    await rename(part, path);
+    // Opened at once, or a failure could remove the file before it is created.
+    const file = createWriteStream(part, { fd: openSync(part, 'wx', 0o600), flush: true });
+    try {
+      await pipeline([archive, ...zipped, file], { signal });
+      await rename(part, path);
+    } finally {
+      await rm(part, { force: true });
+    }
   } catch (error) {
-    await rm(part, { force: true });
+    archive.destroy();
     throw fileError('FILE_UNWRITABLE', path, error); // returns errors of the archive unchanged
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:http';
-import { existsSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import test, { afterEach, beforeEach } from 'node:test';
@@ -127,8 +127,34 @@ test('volume cp: an incomplete archive does not become a file, and its end gives
   const copy = () => fake.swarm(['volume', 'cp', 'n1:db', file], { terminal });
   answer = [200, Buffer.concat([Buffer.alloc(1024), endWithReason('./table: Input/output error')])];
   assert.equal((await copy()).err, 'Error: node host-1: ./table: Input/output error. No file was written\n');
-  assert.deepEqual([existsSync(file), existsSync(`${file}.part`)], [false, false]);
+  assert.deepEqual([existsSync(file), readdirSync(fake.dir).filter((name) => name.endsWith('.part'))], [false, []]);
   answer = [200, Buffer.alloc(1024)];
   assert.equal((await copy()).err, `Copied 1KiB to ${file}\n`);
   assert.ok(existsSync(file));
+});
+
+test('volume cp: an existing FILE.part is neither written nor followed, and only the owner can read FILE', async () => {
+  const [file, other] = [join(fake.dir, 'db.tar'), join(fake.dir, 'other')];
+  writeFileSync(other, 'mine', { mode: 0o644 });
+  symlinkSync(other, `${file}.part`);
+  answer = [200, Buffer.alloc(1024)];
+  assert.equal((await fake.swarm(['volume', 'cp', 'n1:db', file], { terminal })).code, 0);
+  assert.equal(readFileSync(`${file}.part`, 'utf8'), 'mine');
+  assert.deepEqual([lstatSync(file).mode, lstatSync(file).size], [0o100600, 1024]);
+});
+
+test('volume cp: a file in a missing folder is named in the error', async () => {
+  const file = join(fake.dir, 'none/db.tar');
+  answer = [200, Buffer.alloc(1024)];
+  const { err } = await fake.swarm(['volume', 'cp', 'n1:db', file], { terminal });
+  assert.ok(err.startsWith(`Error: cannot write ${file}: `), err);
+});
+
+test('volume cp: a destination that is no name of a volume is refused before anything is sent', async () => {
+  const refused = async (to: string) => (await fake.swarm(['volume', 'cp', '-', to], { terminal })).err;
+  assert.equal(
+    await refused('n1:a/b'),
+    'Error: invalid volume name "a/b": a copy fills a whole volume, so name it without a path\n',
+  );
+  assert.match(await refused('n1:..'), /^Error: invalid volume name "\.\.": use at most 255 letters/);
 });
