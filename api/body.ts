@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
-import { swarmError } from '../lib/errors.js';
+import { messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
+import { checkJsonLimits, invalidJson } from './json/scan.js';
 
 /** Reads the body of a request. Rejects with LIMIT_REACHED, and with CANCELLED if the client disconnects. */
 export function readBytes(request: IncomingMessage): Promise<Buffer> {
@@ -19,4 +20,30 @@ export function readBytes(request: IncomingMessage): Promise<Buffer> {
     request.on('end', () => resolve(Buffer.concat(parts)));
     request.on('error', cancel);
   });
+}
+
+/** Parses the JSON of a request, after checking its limits. Throws BODY_UNREADABLE. */
+export function parseJson(bytes: Buffer): unknown {
+  const text = bytes.toString();
+  checkJsonLimits(text);
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw invalidJson(messageOf(error));
+  }
+}
+
+/**
+ * The same for a body that the engine gets too. Returns undefined for invalid JSON, since clients know the engine's
+ * words for that. JSON beyond our limits may be valid for the engine, so it is refused here.
+ */
+export function parseForEngine(bytes: Buffer, parse: (text: string) => unknown = JSON.parse): unknown {
+  const text = bytes.toString();
+  checkJsonLimits(text);
+  try {
+    return parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }

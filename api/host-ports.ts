@@ -3,7 +3,7 @@ import { swarmError } from '../lib/errors.js';
 import type { HostApi } from './host.js';
 
 /** Part of a container's `HostConfig`, as clients send it. */
-export type PortBindings = Record<string, { HostIp?: string; HostPort?: string }[] | null>;
+export type PortBindings = Record<string, { HostIp?: string; HostPort?: string }[]>;
 
 /**
  * Throws PORT_OF_SERVICE. The engine does not know which ports services publish. It would start the container, which
@@ -12,7 +12,6 @@ export type PortBindings = Record<string, { HostIp?: string; HostPort?: string }
 export function refuseServicePorts(host: Pick<HostApi, 'isPublished'>, bindings: PortBindings): void {
   for (const [target, wanted] of Object.entries(bindings)) {
     const protocol = target.split('/')[1] ?? 'tcp';
-    if (!Array.isArray(wanted)) continue; // the engine reports the error
     for (const { HostIp: address = '', HostPort: port = '' } of wanted) {
       if (!/^\d+$/.test(port) || address.includes(':')) continue;
       const at = address === '0.0.0.0' ? '' : address;

@@ -35,7 +35,10 @@ export function filters(query: URLSearchParams): ListRequest['filters'] {
   if (typeof parsed !== 'object' || Array.isArray(parsed)) throw unreadable();
   const entries = Object.entries(parsed ?? {}).map(([key, value]: [string, unknown]) => {
     if (typeof value !== 'object' || value === null) throw unreadable();
-    return [key, { values: Array.isArray(value) ? value.map(String) : Object.keys(value) }] as const;
+    const values: unknown[] = Array.isArray(value) ? value : Object.keys(value);
+    // Some clients send numbers and booleans without quotes.
+    if (values.some((one) => typeof one === 'object' && one !== null)) throw unreadable();
+    return [key, { values: values.map(String) }] as const;
   });
   return Object.fromEntries(entries.filter(([, { values }]) => values.length > 0));
 }

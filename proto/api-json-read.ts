@@ -99,10 +99,11 @@ function readWord(words: readonly string[], value: unknown, path: string): strin
   throw unfit(path, value, `one of ${words.map(spoken).join(', ')}`);
 }
 
-const isObject = (value: unknown): value is object =>
+export const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-function unfit(field: string, value: unknown, expected: string): SwarmError {
+/** Returns the error for a value of the wrong type. */
+export function unfit(field: string, value: unknown, expected: string): SwarmError {
   const shown = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
   return swarmError('REQUEST_UNFIT', { field: field || 'request body', value: shown.slice(0, 200), expected });
 }

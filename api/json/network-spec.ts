@@ -1,6 +1,7 @@
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { NetworkSpec } from '../../proto/types.js';
+import { readShaped, type Shape } from './shape.js';
 
 /** A network as clients of the Docker API request it, and as engines list it. */
 export interface DockerNetwork {
@@ -17,6 +18,22 @@ interface DockerSubnet {
   IPRange?: string;
   Gateway?: string;
 }
+
+const TEXTS: Shape = { map: 'string' };
+const SUBNET: Shape = { fields: { Subnet: 'string', IPRange: 'string', Gateway: 'string' } };
+const NEW_NETWORK: Shape = {
+  fields: {
+    Name: 'string',
+    Driver: 'string',
+    Scope: 'string',
+    Labels: TEXTS,
+    Options: TEXTS,
+    IPAM: { fields: { Driver: 'string', Options: TEXTS, Config: { list: SUBNET } } },
+  },
+};
+
+/** Reads the body of `POST /networks/create`. Throws REQUEST_UNFIT. */
+export const readNewNetwork = (json: unknown): DockerNetwork => readShaped(NEW_NETWORK, json);
 
 export function readNetworkSpec({
   Name,

@@ -1,5 +1,5 @@
 /** Reads service specifications from clients of the Docker API. */
-import { fromApiJson } from '../../proto/api-json-read.js';
+import { fromApiJson, unfit } from '../../proto/api-json-read.js';
 import { makeDnsConfig } from '../../proto/blank.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -23,11 +23,7 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
   const spec = fromApiJson<ServiceSpecInput>('ServiceSpec', json);
   const { Networks: former, TaskTemplate: template, Mode: mode } = (json ?? {}) as DockerSpec;
   if (template?.Runtime && template.Runtime !== 'container')
-    throw swarmError('REQUEST_UNFIT', {
-      field: 'TaskTemplate.Runtime',
-      value: template.Runtime,
-      expected: 'container',
-    });
+    throw unfit('TaskTemplate.Runtime', template.Runtime, 'container');
   const modes = Object.entries(mode ?? {}).flatMap(([name, value]) => (value ? [name] : []));
   if (modes.length > 1)
     throw swarmError('REQUEST_UNFIT', {

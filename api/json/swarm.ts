@@ -4,6 +4,7 @@ import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { tlsInfoJson } from './node.js';
+import { ANY_OBJECT, readShaped, type Shape } from './shape.js';
 
 const DEFAULT_POOL = ['10.0.0.0/8'];
 const DEFAULT_SUBNET_SIZE = 24;
@@ -80,12 +81,31 @@ interface SwarmSpec {
   EncryptionConfig?: { AutoLockManagers?: boolean } | null;
 }
 
+/** The parts that `fromApiJson` does not check. */
+const SWARM_SPEC: Shape = {
+  fields: {
+    Orchestration: ANY_OBJECT,
+    Dispatcher: ANY_OBJECT,
+    CAConfig: { fields: { ExternalCAs: { list: { fields: { CACert: 'string' } } } } },
+  },
+};
+const SIGNING_CA: Shape = { fields: { CAConfig: { fields: { SigningCACert: 'string', SigningCAKey: 'string' } } } };
+
+/** Reads the root (PEM) that a client sends with the cluster's settings. Throws REQUEST_UNFIT. */
+export function readSigningCa(json: unknown): { certificate: string; key: string } {
+  const { CAConfig } = readShaped<{ CAConfig?: { SigningCACert?: string; SigningCAKey?: string } }>(SIGNING_CA, json);
+  return { certificate: CAConfig?.SigningCACert ?? '', key: CAConfig?.SigningCAKey ?? '' };
+}
+
 /**
  * Reads the cluster's settings from a client's request. `root`: the root certificate (PEM)
  * for external CAs that name none.
  */
 export function readSwarmSpec(json: unknown, root: Buffer = Buffer.alloc(0)): ClusterSpecInput {
-  const { Labels, Orchestration, Raft, Dispatcher, CAConfig, EncryptionConfig } = (json ?? {}) as SwarmSpec;
+  const { Labels, Orchestration, Raft, Dispatcher, CAConfig, EncryptionConfig } = readShaped<SwarmSpec>(
+    SWARM_SPEC,
+    json,
+  );
   return fromApiJson<ClusterSpecInput>('ClusterSpec', {
     Labels,
     TaskHistoryRetentionLimit: Orchestration?.TaskHistoryRetentionLimit,

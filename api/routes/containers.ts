@@ -1,13 +1,14 @@
 /** The engine's containers, with the cluster's own names for its networks. */
 import { swarmError } from '../../lib/errors.js';
 import { attachable } from '../attach.js';
-import { exactText, parseExact } from '../exact-json.js';
+import { exactText } from '../exact-json.js';
 import { readBytes } from '../body.js';
 import { ok, type Exchange, type Route } from '../exchange.js';
-import { refuseServicePorts, type PortBindings } from '../host-ports.js';
+import { refuseServicePorts } from '../host-ports.js';
+import { readNewContainer, type NewContainer } from '../json/new-container.js';
 import { findNetwork, type EngineContainer } from '../overlays.js';
 import { filters } from '../query.js';
-import { isAtDockers, linkSocket, mountApi, type Mounting } from '../socket-mounts.js';
+import { isAtDockers, linkSocket, mountApi } from '../socket-mounts.js';
 import { filtersText, pass, translated, type Question } from '../translated.js';
 
 /** What is needed to show containers. A node also shows those of its tasks to managers. */
@@ -44,19 +45,14 @@ async function withEngineNames({ query, overlays, call }: Look): Promise<string 
   return `/containers/json?${changed.toString()}`;
 }
 
-interface NewContainer {
-  HostConfig?: (Mounting & { NetworkMode?: string; PortBindings?: PortBindings | null }) | null;
-  NetworkingConfig?: { EndpointsConfig?: Record<string, object | null> | null } | null;
-}
-
 /** For `docker run --network NAME`: the engine has its own name for the network, once this node takes part in it. */
 export const createContainer: Route = async (exchange) => {
   const { engine, request, response, url, asked, socket, call } = exchange;
   const bytes = await readBytes(request);
   const body = readNewContainer(bytes);
-  if (body) refuseServicePorts(exchange.host, body.HostConfig?.PortBindings ?? {});
-  const changed = body && (await withNetworks(exchange, body));
-  const links = body?.HostConfig && isAtDockers(engine) ? mountApi(body.HostConfig, socket) : undefined;
+  refuseServicePorts(exchange.host, body.HostConfig?.PortBindings ?? {});
+  const changed = await withNetworks(exchange, body);
+  const links = body.HostConfig && isAtDockers(engine) ? mountApi(body.HostConfig, socket) : undefined;
   const sent = changed || links ? Buffer.from(exactText(body)) : bytes;
   if (!links?.length) {
     await engine.forward(request, response, await engine.pathOf(url, asked), sent);
@@ -79,15 +75,6 @@ export const startContainer: Route = async (exchange) => {
   if (name === undefined || host.status().state !== 'active') return pass(exchange, answer);
   throw swarmError('NETWORK_NOT_FOUND', { name });
 };
-
-/** Returns undefined for an invalid body. The engine reports the reason then. */
-function readNewContainer(bytes: Buffer): NewContainer | undefined {
-  try {
-    return parseExact(bytes.toString()) ?? undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 /** Replaces the networks' names by those in the engine. Returns whether any of them differ. */
 async function withNetworks(exchange: Exchange, { HostConfig: host, NetworkingConfig: networking }: NewContainer) {

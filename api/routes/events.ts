@@ -128,13 +128,16 @@ function send(response: ServerResponse, { mark }: Format, { bytes }: Line): void
   if (response.writableLength > limits.api_unread_bytes_max) response.destroy();
 }
 
+/** RFC 3339 has four digits for the year. No event or log line lies outside, so other times mean the same as these. */
+const [EARLIEST, LATEST] = [parseTime('0000-01-01T00:00:00Z'), parseTime('9999-12-31T23:59:59Z')];
+
 /** Parses seconds since 1970 with a fraction, or a time in RFC 3339. Returns undefined for "". Throws INVALID_FIELD. */
 export function moment(text: string): Millis | undefined {
   if (text === '') return undefined;
   const [, whole, fraction = ''] = /^(\d{1,15})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
-  if (whole !== undefined) return Number(whole) * 1000 + nanosToMillis(Number(fraction.padEnd(9, '0')));
-  const time = parseTime(text);
-  if (!Number.isNaN(time)) return time;
+  const time =
+    whole === undefined ? parseTime(text) : Number(whole) * 1000 + nanosToMillis(Number(fraction.padEnd(9, '0')));
+  if (!Number.isNaN(time)) return Math.min(Math.max(time, EARLIEST), LATEST);
   throw swarmError('INVALID_FIELD', { field: 'time', value: text, expected: 'seconds since 1970, or RFC 3339' });
 }
 

@@ -5,9 +5,9 @@ import type { GetNetworkResponse } from '../../proto/gen/swarm/v1/GetNetworkResp
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { Network, NetworkSpec, Task } from '../../proto/types.js';
 import { attachable, cannotSay, findStored } from '../attach.js';
-import { readBytes } from '../body.js';
+import { parseForEngine, readBytes } from '../body.js';
 import { ok, type Answer, type Exchange, type Route } from '../exchange.js';
-import { readNetworkSpec, type DockerNetwork } from '../json/network-spec.js';
+import { readNetworkSpec, readNewNetwork, type DockerNetwork } from '../json/network-spec.js';
 import { describeNetwork } from '../json/network.js';
 import { asOverlay, findNetwork, NETWORK_LABEL, overlayOf, type EngineNetwork, type Overlay } from '../overlays.js';
 import { filters, flag } from '../query.js';
@@ -109,8 +109,8 @@ async function missing({ reads, call }: Exchange, ref: string): Promise<never> {
 export const createNetwork: Route = async (exchange) => {
   const { engine, request, response, url, asked } = exchange;
   const bytes = await readBytes(request);
-  const body = parsed(bytes);
-  const name = body?.Name ?? '';
+  const body = readNewNetwork(parseForEngine(bytes));
+  const name = body.Name ?? '';
   if (!isOfSwarm(body)) {
     // If both had this name, tasks in the cluster's network could not run here.
     if (name !== '' && (await isTaken(exchange, name))) return nameConflict(name);
@@ -161,15 +161,6 @@ async function isTaken({ reads, call }: Exchange, name: string): Promise<boolean
   } catch (error) {
     if (cannotSay(error)) return false;
     throw error;
-  }
-}
-
-/** Returns undefined for an invalid body. The engine reports the reason then. */
-function parsed(bytes: Buffer): DockerNetwork | undefined {
-  try {
-    return (JSON.parse(bytes.toString()) ?? undefined) as DockerNetwork | undefined;
-  } catch {
-    return undefined;
   }
 }
 
@@ -296,5 +287,4 @@ function listed(network: Network): object {
 
 const ofEveryNode = (name: string): object => ({ Name: name, Id: name, Scope: 'swarm', Driver: name, Options: {} });
 
-const isOfSwarm = (network: DockerNetwork | undefined): network is DockerNetwork =>
-  network?.Driver === 'overlay' || network?.Scope === 'swarm';
+const isOfSwarm = ({ Driver, Scope }: DockerNetwork): boolean => Driver === 'overlay' || Scope === 'swarm';

@@ -11,7 +11,8 @@ import { makeCluster } from '../../proto/objects.js';
 import { certificatesIn } from '../../proto/rpc/roots.js';
 import type { Cluster } from '../../proto/types.js';
 import { ok, readBody, type Exchange, type Route } from '../exchange.js';
-import { readSwarmSpec, swarmJson } from '../json/swarm.js';
+import { ANY_OBJECT, readShaped } from '../json/shape.js';
+import { readSigningCa, readSwarmSpec, swarmJson } from '../json/swarm.js';
 import { flag, versionOf } from '../query.js';
 
 const initRequest = codec<Partial<InitRequest>, InitRequest>('InitRequest');
@@ -24,8 +25,8 @@ const isMember = ({ host }: Exchange): boolean => (host.status().state ?? 'inact
 export const inspectSwarm: Route = async ({ cluster, call }) => ok(swarmJson(await cluster().getCluster({}, call)));
 
 export const initSwarm: Route = async (exchange) => {
-  const body = (await readBody(exchange)) as Record<string, unknown> | null;
-  const { DefaultAddrPool: pool, SubnetSize: size, Spec: spec, AutoLockManagers: locks, ...rest } = body ?? {};
+  const body = readShaped<Record<string, unknown>>(ANY_OBJECT, await readBody(exchange));
+  const { DefaultAddrPool: pool, SubnetSize: size, Spec: spec, AutoLockManagers: locks, ...rest } = body;
   const asked = fromApiJson<Partial<InitRequest>>('InitRequest', {
     ...rest,
     DefaultAddrPool: pool,
@@ -66,10 +67,10 @@ function namedIn(asked: ClusterSpecInput): ClusterSpecInput {
 export const joinSwarm: Route = async (exchange) => {
   // Only our own command may join again, to give a member the addresses of more managers.
   if (isMember(exchange)) throw swarmError('ALREADY_IN_SWARM', {});
-  const body = (await readBody(exchange)) as { RemoteAddrs?: unknown; JoinToken?: string } | null;
-  const addrs = body?.RemoteAddrs;
+  const body = readShaped<Record<string, unknown>>(ANY_OBJECT, await readBody(exchange));
+  const addrs = body.RemoteAddrs;
   const joinBy = async ([addr, ...others]: readonly unknown[]): Promise<void> => {
-    const asked = { ...body, RemoteAddr: addr, Token: body?.JoinToken };
+    const asked = { ...body, RemoteAddr: addr, Token: body.JoinToken };
     try {
       await exchange.host.join(joinRequest.canonical(fromApiJson<Partial<JoinRequest>>('JoinRequest', asked)));
     } catch (error) {
@@ -91,7 +92,7 @@ export const updateSwarm: Route = async (exchange) => {
   const version = versionOf(query);
   const cluster = exchange.cluster();
   const { spec: stored, root_ca: ca } = await cluster.getCluster({}, call);
-  const body = (await readBody(exchange)) as RotationWish | null;
+  const body = await readBody(exchange);
   const asked = readSwarmSpec(body, ca.certificate);
   // Settings that a client leaves out stay as they are. Zero would be refused, or turn something off.
   const spec = makeCluster({ spec: { ...stored, ...withoutZeros(asked) } }).spec;
@@ -109,16 +110,12 @@ export const updateSwarm: Route = async (exchange) => {
   return ok();
 };
 
-interface RotationWish {
-  CAConfig?: { SigningCACert?: string; SigningCAKey?: string } | null;
-}
-
 /**
  * Returns the root for a new rotation, or null if none is requested. `docker swarm ca --rotate` raises a counter, or
  * sends its own root. Tools send theirs with every update, so the present root and the next one start no rotation.
  */
-function newRoot(body: RotationWish | null, ca: Cluster['root_ca'], isCountedOn: boolean): NewRoot | null {
-  const { SigningCACert: certificate = '', SigningCAKey: key = '' } = body?.CAConfig ?? {};
+function newRoot(body: unknown, ca: Cluster['root_ca'], isCountedOn: boolean): NewRoot | null {
+  const { certificate, key } = readSigningCa(body);
   const last = (ca.rotation ?? ca).certificate.toString();
   const isOther = certificate === '' ? key !== '' : plain(certificate) !== plain(last);
   return isCountedOn || isOther ? { certificate: Buffer.from(certificate), key: Buffer.from(key) } : null;

@@ -1,6 +1,6 @@
 /** Cluster volumes, which need a CSI plugin. We refuse them, and all other volumes are the engine's. */
 import { swarmError } from '../../lib/errors.js';
-import { readBytes } from '../body.js';
+import { parseForEngine, readBytes } from '../body.js';
 import type { Route } from '../exchange.js';
 
 /** Older versions of the API do not know cluster volumes, and ignore this part of a request. */
@@ -17,10 +17,6 @@ export const createVolume: Route = async ({ engine, request, response, url, aske
 export const updateVolume: Route = () => Promise.reject(swarmError('CLUSTER_VOLUME', {}));
 
 function isOfCluster(body: Buffer): boolean {
-  try {
-    const { ClusterVolumeSpec: spec } = JSON.parse(body.toString()) as { ClusterVolumeSpec?: object | null };
-    return spec !== undefined && spec !== null;
-  } catch {
-    return false; // the engine reports invalid JSON
-  }
+  const { ClusterVolumeSpec: spec } = (parseForEngine(body) ?? {}) as { ClusterVolumeSpec?: unknown };
+  return spec !== undefined && spec !== null;
 }

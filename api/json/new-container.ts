@@ -1,0 +1,31 @@
+/** Reads the parts of `POST /containers/create` that we check or change. */
+import { parseForEngine } from '../body.js';
+import { parseExact } from '../exact-json.js';
+import type { PortBindings } from '../host-ports.js';
+import type { Mounting } from '../socket-mounts.js';
+import { ANY_OBJECT, readShaped, type Shape } from './shape.js';
+
+export interface NewContainer {
+  HostConfig?: Mounting & { NetworkMode?: string; PortBindings?: PortBindings };
+  NetworkingConfig?: { EndpointsConfig?: Record<string, unknown> };
+}
+
+const NEW_CONTAINER: Shape = {
+  fields: {
+    HostConfig: {
+      fields: {
+        NetworkMode: 'string',
+        PortBindings: { map: { list: { fields: { HostIp: 'string', HostPort: 'string' } } } },
+        Binds: { list: 'string' },
+        Mounts: { list: { fields: { Type: 'string', Source: 'string', Target: 'string', ReadOnly: 'boolean' } } },
+        Tmpfs: { map: 'string' },
+        ReadonlyRootfs: 'boolean',
+      },
+    },
+    NetworkingConfig: { fields: { EndpointsConfig: ANY_OBJECT } },
+  },
+};
+
+/** Returns the body for `exactText`. Throws BODY_UNREADABLE, REQUEST_UNFIT. */
+export const readNewContainer = (bytes: Buffer): NewContainer =>
+  readShaped(NEW_CONTAINER, parseForEngine(bytes, parseExact));

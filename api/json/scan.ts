@@ -1,0 +1,34 @@
+/** Looks at the text of JSON before it is parsed, in one pass. The text may be invalid. */
+import { swarmError } from '../../lib/errors.js';
+
+/** Nesting of the JSON in a request. Code that walks through it could exhaust the stack. Real requests need ten levels. */
+export const JSON_DEPTH_MAX = 64;
+/** Values of the JSON in a request. Three bytes, `{},`, can stand for a whole message with all its defaults. */
+export const JSON_VALUES_MAX = 100_000;
+
+/** Throws BODY_UNREADABLE if the text is nested too deeply, or has too many values. */
+export function checkJsonLimits(text: string): void {
+  let depth = 0;
+  let values = 0;
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at];
+    if (char === '"') at = endOfString(text, at) - 1;
+    else if (char === ']' || char === '}') depth = Math.max(0, depth - 1);
+    else if (char === '[' || char === '{' || char === ',') {
+      if (char !== ',' && ++depth > JSON_DEPTH_MAX) throw invalidJson(`nested deeper than ${JSON_DEPTH_MAX} levels`);
+      if (++values > JSON_VALUES_MAX) throw invalidJson(`more than ${JSON_VALUES_MAX} values`);
+    }
+  }
+}
+
+/** Returns the position after the string whose opening quote is at `start`, or the end of a text that is cut off. */
+export function endOfString(text: string, start: number): number {
+  for (let at = start + 1; at < text.length; at++) {
+    if (text[at] === '"') return at + 1;
+    if (text[at] === '\\') at++;
+  }
+  return text.length;
+}
+
+export const invalidJson = (reason: string): Error =>
+  swarmError('BODY_UNREADABLE', { problem: `invalid JSON: ${reason}` });
