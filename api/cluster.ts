@@ -4,6 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { Cancel } from '../lib/clock.js';
+import type { Listing } from '../lib/listing.js';
 import type { CreateConfigRequest } from '../proto/gen/swarm/v1/CreateConfigRequest.js';
 import type { CreateNetworkRequest } from '../proto/gen/swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequest.js';
@@ -113,7 +114,7 @@ export interface TaskContainers {
   onVisit(listener: (visit: Visit) => void): Cancel;
 }
 
-/** Every method rejects with a SwarmError. */
+/** Every method rejects with a SwarmError. One method serves both forms of a list, `List…` and `Stream…`. */
 export interface ClusterApi {
   containers: TaskContainers;
 
@@ -122,18 +123,18 @@ export interface ClusterApi {
   getUnlockKey: Method<object, GetUnlockKeyResponse>;
   issueApiCertificate: Method<IssueApiCertificateRequest, IssueApiCertificateResponse>;
 
-  listNodes: Method<ListRequest, { nodes: Node[] }>;
+  listNodes: Method<ListRequest, { nodes: Listing<Node> }>;
   getNode: Method<GetRequest, Node>;
   updateNode: Method<UpdateNodeRequest, Node>;
   removeNode: Method<RemoveNodeRequest, object>;
 
   createService: Method<CreateServiceRequestInput, Service>;
-  listServices: Method<ListRequest, { services: ListedService[] }>;
+  listServices: Method<ListRequest, { services: Listing<ListedService> }>;
   getService: Method<GetRequest, Service>;
   updateService: Method<UpdateServiceRequest, Service>;
   removeService: Method<RemoveServiceRequest, object>;
 
-  listTasks: Method<ListRequest, { tasks: Task[] }>;
+  listTasks: Method<ListRequest, { tasks: Listing<Task> }>;
   getTask: Method<GetRequest, Task>;
   explainTask: Method<GetRequest, ExplainTaskResponse>;
   preview: Method<PreviewRequest, PreviewResponse>;
@@ -141,20 +142,20 @@ export interface ClusterApi {
   resolveImage: Method<ResolveImageRequest, ResolveImageResponse>;
 
   createSecret: Method<CreateSecretRequest, Secret>;
-  listSecrets: Method<ListRequest, { secrets: Secret[] }>;
+  listSecrets: Method<ListRequest, { secrets: Listing<Secret> }>;
   getSecret: Method<GetRequest, Secret>;
   updateSecret: Method<UpdateSecretRequest, Secret>;
   removeSecret: Method<RemoveSecretRequest, object>;
   matchSecret: Method<MatchSecretRequest, MatchSecretResponse>;
 
   createConfig: Method<CreateConfigRequest, Config>;
-  listConfigs: Method<ListRequest, { configs: Config[] }>;
+  listConfigs: Method<ListRequest, { configs: Listing<Config> }>;
   getConfig: Method<GetRequest, Config>;
   updateConfig: Method<UpdateConfigRequest, Config>;
   removeConfig: Method<RemoveConfigRequest, object>;
 
   createNetwork: Method<CreateNetworkRequest, Network>;
-  listNetworks: Method<ListRequest, { networks: Network[] }>;
+  listNetworks: Method<ListRequest, { networks: Listing<Network> }>;
   getNetwork: Method<GetRequest, GetNetworkResponse>;
   removeNetwork: Method<RemoveNetworkRequest, object>;
   verifyNetworks: Method<object, VerifyNetworksResponseInput>;

@@ -5,10 +5,12 @@ import test, { type TestContext } from 'node:test';
 import { ask } from '../api/testing.js';
 import { must } from '../lib/assert.js';
 import { SimClock } from '../lib/clock.js';
+import { collect } from '../lib/listing.js';
 import { silentLog } from '../lib/log.js';
 import { Control } from '../proto/load.js';
 import { asThrown, connect } from '../proto/rpc/client.js';
 import { LiveIdentity } from '../proto/rpc/identity.js';
+import * as local from '../proto/rpc/local-client.js';
 import { loadIdentity } from './identity/files.js';
 import { RemoteReads } from './remote-reads.js';
 import { Host, unary, until, web } from './testing.js';
@@ -183,7 +185,7 @@ test('reads: a worker that restarts without a manager says that, and not that it
   await answers(200);
 });
 
-test('reads: an answer that is too large is refused with the remedy', async (t) => {
+test('reads: a list may be larger than one message, on a worker and for commands', async (t) => {
   const { manager, label, docker, answers } = await swarm(t);
   await label('read');
   await answers(200);
@@ -192,9 +194,11 @@ test('reads: an answer that is too large is refused with the remedy', async (t) 
   };
   for (let i = 0; i < 36; i++)
     await unary(manager.control, 'CreateService', { spec: { ...web(0).spec, name: `web-${i}`, task_template } });
-  const message = 'an answer on a worker is limited to 16 MiB: filter the list, or ask a manager';
-  assert.deepEqual((await docker('GET /services')).json, { message });
-  assert.equal((await docker('GET /services/web-1')).status, 200);
+  const { status, json } = await docker('GET /services');
+  assert.deepEqual([status, json['length']], [200, 36]);
+  const command = local.localClient<typeof manager.control>('Control', manager.socket);
+  t.after(() => command.close());
+  assert.equal((await local.unary(command, 'ListServices', {}, { timeoutMs: 300_000 })).services.length, 36);
 });
 
 test('reads: one waits for the next session for a while, and in a long outage fails at once', async (t) => {
@@ -211,7 +215,7 @@ test('reads: one waits for the next session for a while, and in a long outage fa
   });
   t.after(() => remote.follow(undefined));
   const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
-  const list = () => must(remote.api, 'reads').listNodes({ filters: {} }, call);
+  const list = async () => collect((await must(remote.api, 'reads').listNodes({ filters: {} }, call)).nodes);
   const session = { addr: manager.addr, mayRead: true };
   assert.equal(remote.api, undefined);
 
@@ -221,7 +225,7 @@ test('reads: one waits for the next session for a while, and in a long outage fa
   await clock.advance(2_000);
   remote.follow(session);
   let nodes = 0;
-  void interrupted.then((answer) => (nodes = answer.nodes.length));
+  void interrupted.then((answer) => (nodes = answer.length));
   await until('the read is repeated', async () => {
     await clock.advance(100);
     return nodes === 2;

@@ -12,9 +12,12 @@ import { hasCode, SwarmError, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
+import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { Control } from '../proto/load.js';
 import { connect, relay, unary, type RequestOf, type UnaryMethod } from '../proto/rpc/client.js';
 import type { LiveIdentity } from '../proto/rpc/identity.js';
+import { LISTS, type ListMethod } from '../proto/rpc/lists.js';
+import { readList } from '../proto/rpc/read-list.js';
 
 /** How long reads wait after a manager was lost. An election and a new session take much less. */
 const PATIENCE: Millis = 5_000;
@@ -46,17 +49,17 @@ export class RemoteReads {
 
   readonly #api: ClusterReads = {
     getCluster: this.#method('GetCluster'),
-    listNodes: this.#method('ListNodes'),
+    listNodes: this.#list('ListNodes'),
     getNode: this.#method('GetNode'),
-    listServices: this.#method('ListServices'),
+    listServices: this.#list('ListServices'),
     getService: this.#method('GetService'),
-    listTasks: this.#method('ListTasks'),
+    listTasks: this.#list('ListTasks'),
     getTask: this.#method('GetTask'),
-    listSecrets: this.#method('ListSecrets'),
+    listSecrets: this.#list('ListSecrets'),
     getSecret: this.#method('GetSecret'),
-    listConfigs: this.#method('ListConfigs'),
+    listConfigs: this.#list('ListConfigs'),
     getConfig: this.#method('GetConfig'),
-    listNetworks: this.#method('ListNetworks'),
+    listNetworks: this.#list('ListNetworks'),
     getNetwork: this.#method('GetNetwork'),
     watch: (request, call, sink) => this.#stream('Watch', (client) => client.Watch(request), call, sink),
     serviceLogs: (request, call, sink) =>
@@ -100,9 +103,31 @@ export class RemoteReads {
   /** The answers are objects of a manager's store, which are complete. */
   #method<Name extends UnaryMethod<ControlClient>, Answer>(name: Name) {
     return (request: RequestOf<ControlClient, Name>, { signal }: Call): Promise<Answer> =>
-      this.#patiently(signal, (client, over) =>
-        unary(client, name, request, { signal: over, timeoutMs: ANSWER_WITHIN }),
+      this.#patiently(signal, () =>
+        this.#once(signal, (client, over) => unary(client, name, request, { signal: over, timeoutMs: ANSWER_WITHIN })),
       ) as Promise<Answer>;
+  }
+
+  /** A list is repeated until its first slice has come. The others are fetched while the caller reads. */
+  #list<Answer>(name: ListMethod) {
+    return (request: ListRequest, { signal }: Call): Promise<Answer> =>
+      this.#patiently(signal, async () => {
+        const slices = this.#slices(name, request, signal);
+        const first = await slices.next();
+        const items = itemsOf(first.value ?? [], slices);
+        return { [LISTS[name].field]: items } as Answer;
+      });
+  }
+
+  async *#slices(name: ListMethod, request: ListRequest, signal: AbortSignal): AsyncGenerator<object[], void> {
+    const { client, over, explain, end } = this.#begin(signal);
+    try {
+      yield* readList(client, name, request, { signal: over, timeoutMs: ANSWER_WITHIN, clock: this.#options.clock });
+    } catch (error) {
+      throw explain(error);
+    } finally {
+      end();
+    }
   }
 
   /** A stream is not repeated, since its reader has seen a part of it. */
@@ -115,12 +140,12 @@ export class RemoteReads {
     return this.#once(signal, (client, over) => relay(client, name, open(client), sink, over));
   }
 
-  async #patiently<Answer>(signal: AbortSignal, work: Work<Answer>): Promise<Answer> {
+  async #patiently<Answer>(signal: AbortSignal, attempt: () => Promise<Answer>): Promise<Answer> {
     const { clock } = this.#options;
     let failedAt: Millis | undefined;
     for (;;) {
       try {
-        return await this.#once(signal, work);
+        return await attempt();
       } catch (error) {
         if (hasCode(error, 'LIMIT_REACHED')) throw tooLarge();
         if (!(error instanceof SwarmError) || error.httpStatus !== 503 || hasCode(error, 'NOT_A_MANAGER')) throw error;
@@ -134,19 +159,33 @@ export class RemoteReads {
 
   /** Runs `work` over the present connection. Throws UNREACHABLE if there is none, or if it ends first. */
   async #once<Answer>(signal: AbortSignal, work: Work<Answer>): Promise<Answer> {
+    const { client, over, explain, end } = this.#begin(signal);
+    try {
+      return await work(client, over);
+    } catch (error) {
+      throw explain(error);
+    } finally {
+      end();
+    }
+  }
+
+  /** Begins a call over the present connection. Throws UNREACHABLE if there is none. */
+  #begin(signal: AbortSignal): OpenCall {
     if (!this.#client) throw this.#whyNoClient();
     const call = new AbortController();
-    this.#open.add(call);
-    try {
-      return await work(this.#client, AbortSignal.any([signal, call.signal]));
-    } catch (error) {
-      if (hasCode(error, 'ROLE_REFUSED')) throw swarmError('NOT_A_MANAGER', {}); // the session will say so soon
+    const end = (): void => {
+      this.#open.delete(call);
+      signal.removeEventListener('abort', end);
+    };
+    if (!signal.aborted) this.#open.add(call);
+    signal.addEventListener('abort', end); // a caller that has gone does not read its list to the end
+    const explain = (error: unknown): unknown => {
+      if (hasCode(error, 'ROLE_REFUSED')) return swarmError('NOT_A_MANAGER', {}); // the session will say so soon
       // These errors speak of the manager as "this node".
       const hasGone = hasCode(error, 'NOT_A_MANAGER') || (hasCode(error, 'CANCELLED') && !signal.aborted);
-      throw call.signal.aborted || hasGone ? this.#whyNoClient() : error;
-    } finally {
-      this.#open.delete(call);
-    }
+      return call.signal.aborted || hasGone ? this.#whyNoClient() : error;
+    };
+    return { client: this.#client, over: AbortSignal.any([signal, call.signal]), explain, end };
   }
 
   #whyNoClient(): SwarmError {
@@ -156,9 +195,23 @@ export class RemoteReads {
   }
 }
 
+async function* itemsOf(first: object[], others: AsyncIterable<object[]>): AsyncGenerator<object> {
+  yield* first.splice(0); // or the slice would stay in memory until the list ends
+  for await (const slice of others) yield* slice;
+}
+
 function tooLarge(): SwarmError {
   const limit = `${limits.message_bytes_max / 2 ** 20} MiB: filter the list, or ask a manager`;
   return swarmError('LIMIT_REACHED', { what: 'an answer on a worker', limit });
+}
+
+interface OpenCall {
+  client: ControlClient;
+  /** Aborted when the caller has gone, or the connection has ended. */
+  over: AbortSignal;
+  /** Converts an error of the call to one for this node's users. */
+  explain: (error: unknown) => unknown;
+  end: () => void;
 }
 
 type Work<Answer> = (client: ControlClient, signal: AbortSignal) => Promise<Answer>;

@@ -33,7 +33,8 @@ function load<Name extends keyof Services>(name: Name): Services[Name] {
       responseStream: definition.responseStream ?? false,
       requestSerialize: (message) => request.encode(message),
       requestDeserialize: (bytes) => request.decode(bytes),
-      responseSerialize: (message) => response.encode(message),
+      // A handler that must know the size of its message encodes it itself.
+      responseSerialize: (message) => (Buffer.isBuffer(message) ? message : response.encode(message)),
       responseDeserialize: (bytes) => response.decode(bytes),
     };
     return [method, made] as const;

@@ -1,6 +1,7 @@
 /** `/networks`: the networks of the cluster and of this host's engine, in one list. */
 import { sleep } from '../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
+import { collect, type Listing } from '../../lib/listing.js';
 import type { GetNetworkResponse } from '../../proto/gen/swarm/v1/GetNetworkResponse.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { Network, NetworkSpec, Task } from '../../proto/types.js';
@@ -11,6 +12,7 @@ import { readNetworkSpec, readNewNetwork, type DockerNetwork } from '../json/net
 import { describeNetwork } from '../json/network.js';
 import { asOverlay, findNetwork, NETWORK_LABEL, overlayOf, type EngineNetwork, type Overlay } from '../overlays.js';
 import { filters, flag } from '../query.js';
+import { sendList } from '../send-list.js';
 import { filtersText, pass } from '../translated.js';
 
 /** Networks of each engine that services may name as if they were the cluster's. */
@@ -22,17 +24,25 @@ export const listNetworks: Route = async (exchange) => {
   const answer = await engine.ask('GET', url, { asked, signal: call.signal });
   if (answer.status !== 200) return pass(exchange, answer);
   const own = (JSON.parse(answer.bytes.toString()) as EngineNetwork[]).filter((network) => !overlayOf(network));
-  return ok([...(await overlaysOf(exchange, wanted)), ...own]);
+  return sendList(exchange, concat(await overlaysOf(exchange, wanted), own), (network) => network);
 };
 
+async function* concat(...lists: Listing<object>[]): AsyncGenerator<object> {
+  for (const list of lists) yield* list;
+}
+
+async function* shownInList(exchange: Exchange, networks: Listing<Network>): AsyncGenerator<object> {
+  // A removed network may stay until its last tasks have ended. `docker stack deploy` would
+  // use it instead of creating one.
+  for await (const network of networks) if (!network.pending_delete) yield inVersion(listed(network), exchange);
+}
+
 /** Returns the cluster's networks. If this host cannot read them: those that the engine has. */
-async function overlaysOf(exchange: Exchange, wanted: ListRequest['filters']): Promise<object[]> {
+async function overlaysOf(exchange: Exchange, wanted: ListRequest['filters']): Promise<Listing<object>> {
   const { reads, engine, call } = exchange;
   try {
     const { networks } = await reads().listNetworks({ filters: wanted }, call);
-    // A removed network may stay until its last tasks have ended. `docker stack deploy` would
-    // use it instead of creating one.
-    return networks.filter((one) => !one.pending_delete).map((one) => inVersion(listed(one), exchange));
+    return shownInList(exchange, networks);
   } catch (error) {
     if (!cannotSay(error)) throw error;
   }
@@ -157,7 +167,7 @@ const nameConflict = (name: string): Answer => ({
 async function isTaken({ reads, call }: Exchange, name: string): Promise<boolean> {
   try {
     const { networks } = await reads().listNetworks({ filters: { name: { values: [name] } } }, call);
-    return networks.some(({ spec }) => spec.name === name);
+    return (await collect(networks)).some(({ spec }) => spec.name === name);
   } catch (error) {
     if (cannotSay(error)) return false;
     throw error;
@@ -199,7 +209,7 @@ export const pruneNetworks: Route = async (exchange) => {
 async function* pruneStored({ cluster, call }: Exchange, wanted: ListRequest['filters']): AsyncGenerator<string> {
   const { networks } = await cluster().listNetworks({ filters: wanted.label ? { label: wanted.label } : {} }, call);
   const unwanted = wanted['label!']?.values ?? [];
-  for (const { id, spec } of networks) {
+  for await (const { id, spec } of networks) {
     const labels = Object.entries(spec.labels).flatMap(([name, value]) => [name, `${name}=${value}`]);
     if (spec.ingress || unwanted.some((one) => labels.includes(one))) continue;
     try {
@@ -255,7 +265,8 @@ function isManager({ cluster }: Exchange): boolean {
 async function described(exchange: Exchange, ref: string): Promise<object> {
   const { reads, call, query } = exchange;
   const answer = await reads().getNetwork({ ref }, call);
-  const [{ nodes }, tasks] = await Promise.all([reads().listNodes({ filters: {} }, call), tasksOf(exchange, answer)]);
+  const [list, tasks] = await Promise.all([reads().listNodes({ filters: {} }, call), tasksOf(exchange, answer)]);
+  const nodes = await collect(list.nodes);
   if (!tasks) return described(exchange, ref);
   return inVersion(describeNetwork(answer, { nodes, tasks, verbose: flag(query, 'verbose') }), exchange);
 }
@@ -271,7 +282,7 @@ async function tasksOf({ reads, call }: Exchange, { services }: GetNetworkRespon
   if (services.length === 0) return [];
   const service = { values: services.map(({ id }) => id) };
   try {
-    return (await reads().listTasks({ filters: { service } }, call)).tasks;
+    return await collect((await reads().listTasks({ filters: { service } }, call)).tasks);
   } catch (error) {
     if (hasCode(error, 'NOT_FOUND')) return undefined;
     throw error;

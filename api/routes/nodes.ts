@@ -5,13 +5,14 @@ import { makeNode } from '../../proto/objects.js';
 import { ok, readBody, type Route } from '../exchange.js';
 import { nodeJson } from '../json/node.js';
 import { filters, flag, versionOf } from '../query.js';
+import { sendList } from '../send-list.js';
 import { clusterOf } from './swarm.js';
 
 export const listNodes: Route = async (exchange) => {
   const { reads, query, call } = exchange;
   const { nodes } = await reads().listNodes({ filters: filters(query) }, call);
   const settings = await clusterOf(exchange);
-  return ok(nodes.map((node) => nodeJson(node, settings)));
+  return sendList(exchange, nodes, (node) => nodeJson(node, settings));
 };
 
 export const inspectNode: Route = async (exchange) => {

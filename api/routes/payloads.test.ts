@@ -4,11 +4,11 @@ import { swarmError } from '../../lib/errors.js';
 import { makeConfig } from '../../proto/objects.js';
 import { ask, stage } from '../testing.js';
 
-test('list configs: one that is removed meanwhile is left out', async (t) => {
+test('list configs: with an older manager, one that is removed meanwhile is left out', async (t) => {
   const config = (id: string) => makeConfig({ id, spec: { name: id, data: Buffer.from(id) } });
   const { socket } = await stage(t, {
     cluster: {
-      listConfigs: () => Promise.resolve({ configs: ['gone', 'stays'].map(config) }),
+      listConfigs: () => Promise.resolve({ configs: ['gone', 'stays'].map((id) => makeConfig({ id })) }),
       getConfig: ({ ref }) =>
         ref === 'stays'
           ? Promise.resolve(config(ref))

@@ -1,12 +1,15 @@
 /** `/secrets` and `/configs`. */
 import { hasCode } from '../../lib/errors.js';
+import type { Listing } from '../../lib/listing.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { dockerJson } from '../json/docker-json.js';
 import type { ConfigSpecInput } from '../../proto/gen/swarm/v1/ConfigSpec.js';
 import type { SecretSpecInput } from '../../proto/gen/swarm/v1/SecretSpec.js';
 import { makeConfig, makeSecret } from '../../proto/objects.js';
-import { ok, readBody, type Route } from '../exchange.js';
+import type { Config } from '../../proto/types.js';
+import { ok, readBody, type Exchange, type Route } from '../exchange.js';
 import { filters, versionOf } from '../query.js';
+import { sendList } from '../send-list.js';
 
 const refOf = (params: Readonly<Record<string, string>>) => ({ ref: params.id ?? '' });
 
@@ -16,8 +19,11 @@ function payloadFilters(query: URLSearchParams) {
   return { filters: names ? { ...wanted, name: names } : wanted };
 }
 
-export const listSecrets: Route = async ({ reads, query, call }) =>
-  ok((await reads().listSecrets(payloadFilters(query), call)).secrets.map(dockerJson));
+export const listSecrets: Route = async (exchange) => {
+  const { reads, query, call } = exchange;
+  const { secrets } = await reads().listSecrets(payloadFilters(query), call);
+  return sendList(exchange, secrets, dockerJson);
+};
 
 export const inspectSecret: Route = async ({ reads, params, call }) =>
   ok(dockerJson(await reads().getSecret(refOf(params), call)));
@@ -42,20 +48,22 @@ export const removeSecret: Route = async ({ cluster, params, call }) => {
 };
 
 /** The list contains the data, as in Docker, since proxies read their configuration from it. */
-export const listConfigs: Route = async ({ reads, query, call }) => {
-  const { configs } = await reads().listConfigs(payloadFilters(query), call);
-  const whole = await Promise.all(
-    configs.map(({ id }) =>
-      reads()
-        .getConfig({ ref: id }, call)
-        .catch((error: unknown) => {
-          if (hasCode(error, 'NOT_FOUND')) return []; // it was removed meanwhile
-          throw error;
-        }),
-    ),
-  );
-  return ok(whole.flat().map(dockerJson));
+export const listConfigs: Route = async (exchange) => {
+  const { reads, query, call } = exchange;
+  const { configs } = await reads().listConfigs({ ...payloadFilters(query), with_data: true }, call);
+  return sendList(exchange, withData(exchange, configs), dockerJson);
 };
+
+/** Gets the data that an older manager has left out of its list. No stored config is empty. */
+async function* withData({ reads, call }: Exchange, configs: Listing<Config>): AsyncGenerator<Config> {
+  for await (const config of configs) {
+    try {
+      yield config.spec.data.length > 0 ? config : await reads().getConfig({ ref: config.id }, call);
+    } catch (error) {
+      if (!hasCode(error, 'NOT_FOUND')) throw error; // it was removed meanwhile
+    }
+  }
+}
 
 export const inspectConfig: Route = async ({ reads, params, call }) =>
   ok(dockerJson(await reads().getConfig(refOf(params), call)));

@@ -1,4 +1,5 @@
 import { hasCode, swarmError } from '../../lib/errors.js';
+import { collect } from '../../lib/listing.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { nameFromImage } from '../../proto/image.js';
 import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
@@ -11,10 +12,12 @@ import { withNewerFields } from '../json/older-clients.js';
 import { listedServiceJson, serviceJson } from '../json/service.js';
 import { readServiceSpec, readServiceUpdate, withOwnFields } from '../json/service-spec.js';
 import { filters, flag, versionOf } from '../query.js';
+import { sendList } from '../send-list.js';
 
-export const listServices: Route = async ({ reads, query, call, api }) => {
+export const listServices: Route = async (exchange) => {
+  const { reads, query, call, api } = exchange;
   const { services } = await reads().listServices({ filters: filters(query) }, call);
-  return ok(services.map((service) => listedServiceJson(service, api, flag(query, 'status'))));
+  return sendList(exchange, services, (service) => listedServiceJson(service, api, flag(query, 'status')));
 };
 
 export const inspectService: Route = async ({ reads, params, query, call, api }) => {
@@ -36,7 +39,7 @@ async function createNamed(exchange: Exchange, spec: ServiceSpecInput): Promise<
   const { cluster, call } = exchange;
   const base = nameFromImage(spec.task_template?.container_spec?.image ?? '');
   const { services } = await cluster().listServices({ filters: { name: { values: [base] } } }, call);
-  const taken = new Set(services.map(({ service }) => service.spec.name));
+  const taken = new Set((await collect(services)).map(({ service }) => service.spec.name));
   for (let i = 1; ; i++) {
     const name = i === 1 ? base : `${base}-${i}`;
     if (taken.has(name)) continue;

@@ -1,6 +1,7 @@
 /** The first requests of every client: which daemon answers, in which version, and whether there is a swarm. */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
+import { collect } from '../../lib/listing.js';
 import { parseAddr } from '../../proto/rpc/address.js';
 import type { LocalStatusInput } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Call } from '../cluster.js';
@@ -102,7 +103,7 @@ async function swarmInfo(exchange: Exchange): Promise<object> {
   };
   if (!manager) return base;
   try {
-    const { nodes } = await cluster().listNodes({ filters: {} }, call);
+    const nodes = await collect((await cluster().listNodes({ filters: {} }, call)).nodes);
     const leading = nodes.filter(({ manager_status: status }) => status);
     return {
       ...base,

@@ -1,21 +1,24 @@
-import type { Task } from '../../proto/types.js';
+import { collect } from '../../lib/listing.js';
+import type { Network } from '../../proto/types.js';
 import { ok, type Exchange, type Route } from '../exchange.js';
 import { taskJson } from '../json/task.js';
 import { filters } from '../query.js';
+import { sendList } from '../send-list.js';
 
 export const listTasks: Route = async (exchange) => {
   const { reads, query, call } = exchange;
   const { tasks } = await reads().listTasks({ filters: filters(query) }, call);
-  return ok(await shown(exchange, tasks));
+  const networks = await networksOf(exchange);
+  return sendList(exchange, tasks, (task) => taskJson(task, networks));
 };
 
 export const inspectTask: Route = async (exchange) => {
   const { reads, params, call } = exchange;
   const task = await reads().getTask({ ref: params.id ?? '' }, call);
-  return ok((await shown(exchange, [task]))[0]);
+  return ok(taskJson(task, await networksOf(exchange)));
 };
 
-async function shown({ reads, call }: Exchange, tasks: readonly Task[]): Promise<object[]> {
+async function networksOf({ reads, call }: Exchange): Promise<Network[]> {
   const { networks } = await reads().listNetworks({ filters: {} }, call);
-  return tasks.map((task) => taskJson(task, networks));
+  return collect(networks);
 }

@@ -218,9 +218,11 @@ test('task ls: by service and node, with the same references as users write', as
   ]);
   const tasks = new TaskApi(store);
   const ids = (filters: Record<string, string>): string[] =>
-    tasks
-      .list({ filters: Object.fromEntries(Object.entries(filters).map(([key, value]) => [key, { values: [value] }])) })
-      .map(({ id }) => id);
+    [
+      ...tasks.list({
+        filters: Object.fromEntries(Object.entries(filters).map(([key, value]) => [key, { values: [value] }])),
+      }),
+    ].map(({ id }) => id);
   assert.deepEqual(ids({ service: 'web' }), ['t1', 't2', 't3']);
   assert.deepEqual(ids({ node: 'beta', 'desired-state': 'running' }), ['t1']);
   assert.deepEqual(ids({ name: 'web.2' }), ['t2']);

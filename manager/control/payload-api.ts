@@ -1,5 +1,6 @@
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
+import { mapLazily } from '../../lib/listing.js';
 import type { Random } from '../../lib/random.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { MatchSecretRequest } from '../../proto/gen/swarm/v1/MatchSecretRequest.js';
@@ -51,12 +52,11 @@ class PayloadApi<T extends Secret | Config> {
     return this.#payload.shown(this.#stored(ref));
   }
 
-  list(request: ListRequest): T[] {
+  list(request: ListRequest): Iterable<T> {
     const { view } = this.#store;
     const all = payloadsOf(view, this.#payload.kind).values() as Iterable<T>;
-    return filterPayloads(all, request)
-      .filter((payload) => !isRemoved(payload))
-      .map(withoutData);
+    const found = filterPayloads(all, request).filter((payload) => !isRemoved(payload));
+    return mapLazily(found, request.with_data ? this.#payload.shown : withoutData);
   }
 
   /** Throws INVALID_SPEC, INVALID_TEMPLATE, LIMIT_REACHED, NAME_CONFLICT. */

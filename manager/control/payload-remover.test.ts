@@ -51,7 +51,7 @@ async function setUp() {
     await configs.remove({ ref, when_unused: true });
     await clock.advance(0);
   };
-  const names = (): string[] => configs.list({ filters: {} }).map(({ spec }) => spec.name);
+  const names = (): string[] => [...configs.list({ filters: {} })].map(({ spec }) => spec.name);
   const isKept = (): boolean => store.view.configs.get(old.id)?.spec.data.toString() === 'old';
   return { store, configs, services, remover, old, next, create, using, write, remove, names, isKept };
 }

@@ -34,6 +34,7 @@ test('secret: stored once, found by name, id and beginning of the id, and never 
     secrets.get('db.pass'),
     secrets.get(id.slice(0, 6)),
     ...secrets.list({ filters: {} }),
+    ...secrets.list({ filters: {}, with_data: true }),
   ]) {
     assert.deepEqual([answer.id, answer.spec.name, answer.spec.data.length], [id, 'db.pass', 0]);
   }
@@ -49,7 +50,7 @@ test('config: a request for one returns its data, but a list, which may be long,
   const created = await configs.create({ spec: configOf() });
   assert.deepEqual([created.spec.data, configs.get('nginx.conf').spec.data], [DATA, DATA]);
   assert.deepEqual(
-    configs.list({ filters: {} }).map(({ spec }) => spec.data.length),
+    [...configs.list({ filters: {} })].map(({ spec }) => spec.data.length),
     [0],
   );
 });
@@ -123,7 +124,7 @@ test('secret and config: listed by id, name and label', async () => {
   const { id } = await secrets.create({ spec: specOf({ name: 'a', labels: { tier: 'db' } }) });
   await secrets.create({ spec: specOf({ name: 'b' }) });
   const names = (key: string, value: string): string[] =>
-    secrets.list({ filters: { [key]: { values: [value] } } }).map(({ spec }) => spec.name);
+    [...secrets.list({ filters: { [key]: { values: [value] } } })].map(({ spec }) => spec.name);
   assert.deepEqual(names('id', id), ['a']);
   assert.deepEqual(names('name', 'b'), ['b']);
   assert.deepEqual(names('label', 'tier=db'), ['a']);

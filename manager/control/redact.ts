@@ -7,8 +7,8 @@ import type { Cluster, Config, Secret, Service, ServiceSpec, Task, TaskSpec } fr
 const NOTHING = Buffer.alloc(0);
 
 /**
- * Removes the data of secrets in every answer, and of configs in lists: configs may be large, and a few dozen would not
- * fit in one message.
+ * Removes the data of secrets in every answer, and of configs in watches and most lists: configs may be large, and few
+ * readers need their data.
  */
 export function withoutData<T extends Secret | Config>(payload: T): T {
   return { ...payload, spec: { ...payload.spec, data: NOTHING } };

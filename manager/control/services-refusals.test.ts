@@ -176,7 +176,7 @@ test('service: an update without credentials keeps the stored ones, or on reques
   const told = [tasks.get('t'), ...tasks.list({ filters: {} })];
   await store.update((view) => [{ action: 'remove', kind: 'task', object: view.tasks.get('t')! }]);
   const plan = previewOf(store.view, { specs: [spec()], remove_services: [], networks: [] }, clock.now());
-  const answers = [created, again, services.get('web'), services.list({ filters: {} }), told, plan];
+  const answers = [created, again, services.get('web'), ...services.list({ filters: {} }), told, plan];
   const shown = JSON.stringify([...answers, ...seen]);
   assert.ok(seen.length > 4 && shown.includes('nginx:6'));
   for (const secret of [AUTH, 'newer', 'hunter2']) assert.ok(!shown.includes(secret), `${secret} is shown`);

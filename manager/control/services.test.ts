@@ -36,7 +36,7 @@ test('service create: of two simultaneous ones with the same name, one succeeds,
     services.create({ spec: spec('web') }),
   ]);
   assert.deepEqual(outcomes.map((outcome) => outcome.status).sort(), ['fulfilled', 'rejected']);
-  assert.equal(services.list({ filters: {} }).length, 1);
+  assert.equal([...services.list({ filters: {} })].length, 1);
 });
 
 test('service get: by id, name and beginning of the id; ambiguous and missing ones are errors', async () => {
@@ -250,9 +250,10 @@ test('service ls: filters are alternatives within a key and conditions across ke
   await services.create({ spec: spec('worker', { labels: { tier: 'back' } }) });
   await services.create({ spec: spec('agent', { mode: { global: {} } }) });
   const names = (filters: Record<string, string[]>): string[] =>
-    services
-      .list({ filters: Object.fromEntries(Object.entries(filters).map(([key, values]) => [key, { values }])) })
-      .map(({ service }) => service.spec.name);
+    Array.from(
+      services.list({ filters: Object.fromEntries(Object.entries(filters).map(([key, values]) => [key, { values }])) }),
+      ({ service }) => service.spec.name,
+    );
   assert.deepEqual(names({ name: ['w'] }), ['web', 'worker']);
   assert.deepEqual(names({ name: ['w'], label: ['tier=back'] }), ['worker']);
   assert.deepEqual(names({ label: ['tier'] }), ['web', 'worker']);

@@ -1,6 +1,7 @@
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
+import { mapLazily } from '../../lib/listing.js';
 import type { Random } from '../../lib/random.js';
 import type { CreateServiceRequestInput } from '../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
@@ -86,9 +87,9 @@ export class ServiceApi {
     await this.#store.update((view) => [{ action: 'remove', kind: 'service', object: resolveService(view, id) }]);
   }
 
-  list(request: ListRequest): ({ service: Service } & TaskCounts)[] {
+  list(request: ListRequest): Iterable<{ service: Service } & TaskCounts> {
     const { view } = this.#store;
-    return filterServices(view.services.values(), request).map((service) => ({
+    return mapLazily(filterServices(view.services.values(), request), (service) => ({
       service: shownService(service),
       ...taskCounts(view, service),
     }));

@@ -17,7 +17,7 @@ test('tasks: long errors that an earlier version stored are shortened, so that a
     await store.update(() => [
       { action: 'create', kind: 'task', object: makeTask({ id: `t${i}`, service_id: 'web', status }) },
     ]);
-  const tasks = new TaskApi(store).list({ filters: {} });
+  const tasks = [...new TaskApi(store).list({ filters: {} })];
   assert.equal(tasks.length, 12);
   assert.ok(JSON.stringify(tasks).length < limits.message_bytes_max / 100);
   assert.match(tasks[0]?.status.err ?? '', /^x+…$/);
@@ -35,7 +35,7 @@ test('tasks: those that need no replacement after a change of their service coun
     { action: 'create', kind: 'task', object: made('updated', 'web:0', 2) },
   ]);
   const listed = (value: string) =>
-    new TaskApi(store).list({ filters: { '_up-to-date': { values: [value] } } }).map(({ id }) => id);
+    [...new TaskApi(store).list({ filters: { '_up-to-date': { values: [value] } } })].map(({ id }) => id);
   assert.deepEqual([listed('true'), listed('false')], [['scaled'], ['updated']]);
 });
 

@@ -1,5 +1,6 @@
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { mapLazily } from '../../lib/listing.js';
 import { isWanted } from '../../proto/task-state.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import { outlookOf } from '../../proto/schedule.js';
@@ -53,7 +54,7 @@ export class TaskApi {
    * The filters `service` and `node` accept an id, a name or the beginning of an id. Throws if the object does not
    * exist.
    */
-  list(request: ListRequest): Task[] {
+  list(request: ListRequest): Iterable<Task> {
     const { view } = this.#store;
     const { [UP_TO_DATE]: upToDate, ...filters } = request.filters;
     if (filters.service)
@@ -62,7 +63,7 @@ export class TaskApi {
     const found = filterTasks(candidates(view, filters.service?.values, filters.node?.values), { filters });
     const isAsked = (task: Task): boolean =>
       upToDate?.values.some((value) => ['true', '1'].includes(value) === isUpToDate(task, view)) ?? true;
-    return found.filter(isAsked).map(shownTask);
+    return mapLazily(found.filter(isAsked), shownTask);
   }
 }
 

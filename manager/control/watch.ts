@@ -4,6 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
+import type { Service, Task } from '../../proto/types.js';
 import { isRemoved, type PayloadKind } from '../store/references.js';
 import type { Store, StoreEvent, StoreView } from '../store/types.js';
 import { shownService, shownTask, withoutData } from './redact.js';
@@ -11,6 +12,14 @@ import { shownService, shownTask, withoutData } from './redact.js';
 export interface WatchSink extends Sink<WatchEventInput> {
   /** Ends the watch with `error`. */
   fail(error: Error): void;
+}
+
+/** An event with the stored service or task. Redaction makes a copy, so it waits until the event is sent. */
+type Unsent = Omit<WatchEventInput, 'service' | 'task'> & { service?: Service; task?: Task };
+
+function shown(event: Unsent): WatchEventInput {
+  if (event.service) return { ...event, service: shownService(event.service) };
+  return event.task ? { ...event, task: shownTask(event.task) } : event;
 }
 
 interface Source {
@@ -52,7 +61,7 @@ export async function serveWatch(
  */
 export function watchStore(store: Store, request: WatchRequest, sink: WatchSink): () => void {
   const scope = scopeOf(request);
-  const queue: WatchEventInput[] = [];
+  const queue: Unsent[] = [];
   let blocked = false;
   let over = false;
   let backlog = 0; // events of the present state that are still in the queue
@@ -60,7 +69,7 @@ export function watchStore(store: Store, request: WatchRequest, sink: WatchSink)
   const flush = (): void => {
     blocked = false;
     let sent = 0;
-    while (!over && !blocked && sent < queue.length) blocked = !sink.write(queue[sent++] as WatchEventInput);
+    while (!over && !blocked && sent < queue.length) blocked = !sink.write(shown(queue[sent++] as Unsent));
     queue.splice(0, sent);
     backlog = Math.max(0, backlog - sent);
     if (blocked) sink.onDrain(flush);
@@ -69,10 +78,10 @@ export function watchStore(store: Store, request: WatchRequest, sink: WatchSink)
    * `bounded`: whether the event counts against the limit. Events of the present state do not, since they only refer to
    * stored objects.
    */
-  const push = (event: WatchEventInput, bounded: boolean): void => {
+  const push = (event: Unsent, bounded: boolean): void => {
     if (over) return;
     if (!blocked && queue.length === 0) {
-      blocked = !sink.write(event);
+      blocked = !sink.write(shown(event));
       if (blocked) sink.onDrain(flush);
       return;
     }
@@ -139,7 +148,7 @@ function scopeOf({ kinds, nodes, service_ids }: WatchRequest): Scope {
   return { kinds: new Set(kinds.length > 0 ? kinds : usual), services: new Set(service_ids) };
 }
 
-function* present(view: StoreView, { kinds, services }: Scope): Iterable<WatchEventInput> {
+function* present(view: StoreView, { kinds, services }: Scope): Iterable<Unsent> {
   const action = 'create';
   if (kinds.has('node')) for (const node of view.nodes.values()) yield { action, node };
   if (kinds.has('secret'))
@@ -150,20 +159,20 @@ function* present(view: StoreView, { kinds, services }: Scope): Iterable<WatchEv
   const ids = services.size > 0 ? [...services] : [...view.services.values()].map((service) => service.id);
   for (const id of ids) {
     const service = view.services.get(id);
-    if (service && kinds.has('service')) yield { action, service: shownService(service) };
-    if (kinds.has('task')) for (const task of view.tasks.byService(id)) yield { action, task: shownTask(task) };
+    if (service && kinds.has('service')) yield { action, service };
+    if (kinds.has('task')) for (const task of view.tasks.byService(id)) yield { action, task };
   }
 }
 
-function toMessage(event: StoreEvent, { kinds, services }: Scope): WatchEventInput | undefined {
+function toMessage(event: StoreEvent, { kinds, services }: Scope): Unsent | undefined {
   const { action, kind, object } = event;
   if (!kinds.has(kind)) return undefined;
   const isMeant = (serviceId: string): boolean => services.size === 0 || services.has(serviceId);
   switch (kind) {
     case 'service':
-      return isMeant(object.id) ? { action, service: shownService(object) } : undefined;
+      return isMeant(object.id) ? { action, service: object } : undefined;
     case 'task':
-      return isMeant(object.service_id) ? { action, task: shownTask(object) } : undefined;
+      return isMeant(object.service_id) ? { action, task: object } : undefined;
     case 'node':
       return { action, node: object };
     case 'secret':
@@ -177,7 +186,7 @@ function toMessage(event: StoreEvent, { kinds, services }: Scope): WatchEventInp
 }
 
 /** A removal counts from when the user asked for it, although the data may be kept for a while. */
-function payloadMessage(event: Extract<StoreEvent, { kind: PayloadKind }>): WatchEventInput | undefined {
+function payloadMessage(event: Extract<StoreEvent, { kind: PayloadKind }>): Unsent | undefined {
   const { action, kind, object } = event;
   const isBack = action === 'update' && isRemoved(event.old);
   if (!isRemoved(object)) return { action: isBack ? 'create' : action, [kind]: withoutData(object) };

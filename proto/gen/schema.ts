@@ -2498,6 +2498,36 @@ export const schema: object = {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
         },
+        "StreamNodes": {
+         "requestType": "ListRequest",
+         "responseType": "ListNodesResponse",
+         "responseStream": true
+        },
+        "StreamServices": {
+         "requestType": "ListRequest",
+         "responseType": "ListServicesResponse",
+         "responseStream": true
+        },
+        "StreamTasks": {
+         "requestType": "ListRequest",
+         "responseType": "ListTasksResponse",
+         "responseStream": true
+        },
+        "StreamSecrets": {
+         "requestType": "ListRequest",
+         "responseType": "ListSecretsResponse",
+         "responseStream": true
+        },
+        "StreamConfigs": {
+         "requestType": "ListRequest",
+         "responseType": "ListConfigsResponse",
+         "responseStream": true
+        },
+        "StreamNetworks": {
+         "requestType": "ListRequest",
+         "responseType": "ListNetworksResponse",
+         "responseStream": true
+        },
         "Watch": {
          "requestType": "WatchRequest",
          "responseType": "WatchEvent",
@@ -2519,11 +2549,25 @@ export const schema: object = {
        }
       },
       "ListRequest": {
+       "oneofs": {
+        "_with_data": {
+         "oneof": [
+          "with_data"
+         ]
+        }
+       },
        "fields": {
         "filters": {
          "keyType": "string",
          "type": "FilterValues",
          "id": 1
+        },
+        "with_data": {
+         "type": "bool",
+         "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },

@@ -17,6 +17,7 @@ import { messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { codec, methodPath, methodsOf, type Codec } from '../messages.js';
 import type { RequestOf, ResponseOf, UnaryMethod } from './client.js';
+import { isListMethod, LISTS, type ListMethod, type Slice } from './lists.js';
 import { STATUS, type Ending } from './status.js';
 import { CODE_KEY, fromServiceError } from './wire-error.js';
 
@@ -258,20 +259,39 @@ function hearAnswer(call: Call, answered: Answered): void {
 
 /**
  * Calls `client.method(request)`. Throws the error of the other side with its code, or
- * UNREACHABLE if no answer came in time.
+ * UNREACHABLE if no answer came in time. A list may have any size, unless the daemon is too old to stream it.
  */
-export function unary<C extends Client, M extends UnaryMethod<C>>(
+export async function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
   request: RequestOf<C, M>,
   { timeoutMs }: { timeoutMs: Millis },
 ): Promise<ResponseOf<C, M>> {
+  const timed = { deadline: systemClock.now() + timeoutMs };
+  const list = isListMethod(method) ? await streamedList(client, method, request, timed) : undefined;
+  if (list) return list as ResponseOf<C, M>;
   const ask = client[method] as (...words: [unknown, Timed, Answered]) => unknown;
   return new Promise((resolve, reject) => {
-    ask(request, { deadline: systemClock.now() + timeoutMs }, (error, response) => {
+    ask(request, timed, (error, response) => {
       if (error) reject(asThrown(client, String(method), error));
       else resolve(response as ResponseOf<C, M>);
     });
+  });
+}
+
+/** Returns the answer of `method`, joined from the slices of its stream. Undefined: the daemon has no such stream. */
+function streamedList(client: Client, method: ListMethod, request: unknown, timed: Timed): Promise<object | undefined> {
+  const { stream, field } = LISTS[method];
+  const open = (client as Client & Record<typeof stream, (request: unknown, options: Timed) => Call>)[stream];
+  const slices: object[][] = [];
+  return new Promise((resolve, reject) => {
+    open(request, timed)
+      .on('data', (slice: Slice<ListMethod>) => slices.push(slice[field]))
+      .on('end', () => resolve({ [field]: slices.flat() }))
+      .on('error', (error: CallError) => {
+        if (error.code === STATUS.UNIMPLEMENTED) resolve(undefined);
+        else reject(asThrown(client, method, error));
+      });
   });
 }
 

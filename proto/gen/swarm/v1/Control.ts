@@ -336,6 +336,36 @@ export interface ControlClient extends grpc.Client {
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   
+  StreamConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
+  StreamConfigs(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
+  streamConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
+  streamConfigs(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
+  
+  StreamNetworks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNetworksResponse>;
+  StreamNetworks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNetworksResponse>;
+  streamNetworks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNetworksResponse>;
+  streamNetworks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNetworksResponse>;
+  
+  StreamNodes(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNodesResponse>;
+  StreamNodes(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNodesResponse>;
+  streamNodes(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNodesResponse>;
+  streamNodes(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListNodesResponse>;
+  
+  StreamSecrets(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListSecretsResponse>;
+  StreamSecrets(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListSecretsResponse>;
+  streamSecrets(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListSecretsResponse>;
+  streamSecrets(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListSecretsResponse>;
+  
+  StreamServices(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListServicesResponse>;
+  StreamServices(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListServicesResponse>;
+  streamServices(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListServicesResponse>;
+  streamServices(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListServicesResponse>;
+  
+  StreamTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
+  StreamTasks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
+  streamTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
+  streamTasks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
+  
   UpdateCluster(argument: _swarm_v1_UpdateClusterRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Cluster>): grpc.ClientUnaryCall;
   UpdateCluster(argument: _swarm_v1_UpdateClusterRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Cluster>): grpc.ClientUnaryCall;
   UpdateCluster(argument: _swarm_v1_UpdateClusterRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Cluster>): grpc.ClientUnaryCall;
@@ -460,6 +490,18 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ServiceLogs: grpc.handleServerStreamingCall<_swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponseInput>;
   
+  StreamConfigs: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListConfigsResponseInput>;
+  
+  StreamNetworks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListNetworksResponseInput>;
+  
+  StreamNodes: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListNodesResponseInput>;
+  
+  StreamSecrets: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListSecretsResponseInput>;
+  
+  StreamServices: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListServicesResponseInput>;
+  
+  StreamTasks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListTasksResponseInput>;
+  
   UpdateCluster: grpc.handleUnaryCall<_swarm_v1_UpdateClusterRequest, _swarm_v1_ClusterInput>;
   
   UpdateConfig: grpc.handleUnaryCall<_swarm_v1_UpdateConfigRequest, _swarm_v1_ConfigInput>;
@@ -508,6 +550,12 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveService: MethodDefinition<_swarm_v1_RemoveServiceRequestInput, _swarm_v1_RemoveServiceResponseInput, _swarm_v1_RemoveServiceRequest, _swarm_v1_RemoveServiceResponse>
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
+  StreamConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
+  StreamNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
+  StreamNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>
+  StreamSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
+  StreamServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
+  StreamTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   UpdateCluster: MethodDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_UpdateClusterRequest, _swarm_v1_Cluster>
   UpdateConfig: MethodDefinition<_swarm_v1_UpdateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_UpdateConfigRequest, _swarm_v1_Config>
   UpdateNode: MethodDefinition<_swarm_v1_UpdateNodeRequestInput, _swarm_v1_NodeInput, _swarm_v1_UpdateNodeRequest, _swarm_v1_Node>

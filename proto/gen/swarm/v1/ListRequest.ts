@@ -4,8 +4,11 @@ import type { FilterValuesInput as _swarm_v1_FilterValuesInput, FilterValues as 
 
 export interface ListRequestInput {
   'filters'?: ({[key: string]: _swarm_v1_FilterValuesInput});
+  'with_data'?: (boolean);
+  '_with_data'?: "with_data";
 }
 
 export interface ListRequest {
   'filters': ({[key: string]: _swarm_v1_FilterValues});
+  'with_data'?: (boolean);
 }

@@ -1,0 +1,75 @@
+/** Reads a list of another node, no faster than the caller uses its items. */
+import { InterceptingCall, status, type Interceptor, type ServiceError } from '@grpc/grpc-js';
+import type { Clock, Millis } from '../../lib/clock.js';
+import { hasCode } from '../../lib/errors.js';
+import type { ControlClient } from '../gen/swarm/v1/Control.js';
+import type { ListRequest } from '../gen/swarm/v1/ListRequest.js';
+import { asThrown, unary } from './client.js';
+import { LISTS, type ListMethod, type Slice } from './lists.js';
+
+export interface ReadListOptions {
+  /** Timeout for each slice. The time that the caller spends between two slices does not count. */
+  timeoutMs: Millis;
+  /** Must be aborted if the caller stops reading without closing the generator. */
+  signal: AbortSignal;
+  clock: Clock;
+}
+
+/**
+ * Yields the items in slices. Throws the error of the other side, UNREACHABLE if a slice did not come in time, and
+ * CANCELLED if `signal` was aborted.
+ */
+export async function* readList(
+  client: ControlClient,
+  method: ListMethod,
+  request: ListRequest,
+  options: ReadListOptions,
+): AsyncGenerator<object[], void> {
+  const { field } = LISTS[method];
+  try {
+    for await (const slice of streamed(client, method, request, options)) yield slice[field];
+  } catch (error) {
+    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+    const whole: Partial<Slice<ListMethod>> = await unary(client, method, request, options);
+    yield whole[field] ?? [];
+  }
+}
+
+/** A call that receives a message only on demand. By itself, grpc-js reads 16 messages ahead, whatever their size. */
+class OnDemand extends InterceptingCall {
+  override startRead(): void {
+    // `demand` decides
+  }
+  demand(): void {
+    super.startRead();
+  }
+}
+
+async function* streamed(
+  client: ControlClient,
+  method: ListMethod,
+  request: ListRequest,
+  { timeoutMs, signal, clock }: ReadListOptions,
+): AsyncGenerator<Slice<ListMethod>, void> {
+  let call: OnDemand | undefined;
+  const onDemand: Interceptor = (options, next) => (call = new OnDemand(next(options)));
+  const stream = client[LISTS[method].stream](request, { interceptors: [onDemand] });
+  stream.on('error', () => undefined); // the iterator throws it, unless the caller has stopped reading
+  const slices = stream[Symbol.asyncIterator]() as AsyncIterator<Slice<ListMethod>, void>;
+  const next = (): Promise<IteratorResult<Slice<ListMethod>, void>> => {
+    const stopTimer = clock.after(timeoutMs, () => call?.cancelWithStatus(status.DEADLINE_EXCEEDED, 'too late'));
+    call?.demand();
+    return slices.next().finally(stopTimer);
+  };
+  const cancel = (): void => stream.cancel();
+  if (signal.aborted) cancel();
+  signal.addEventListener('abort', cancel, { once: true });
+  try {
+    for (let slice = await next(); !slice.done; slice = await next()) yield slice.value;
+  } catch (error) {
+    throw asThrown(client, method, error as ServiceError);
+  } finally {
+    signal.removeEventListener('abort', cancel);
+    cancel();
+  }
+}
