@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import test, { afterEach, beforeEach } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { FakeSwarm } from './testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -76,4 +79,51 @@ test('completion: bash gives the script all words up to the cursor', async () =>
     COMP_WORDS=(swarm service rm '' later); COMP_CWORD=3; _swarm; echo "\${COMPREPLY[*]}"`;
   const output = execFileSync('bash', ['-c', shell], { encoding: 'utf8' });
   assert.equal(output, '<completion> <bash> <--> <service> <rm> <>\n');
+});
+
+async function createStacks(names: readonly string[]): Promise<void> {
+  for (const [at, name] of names.entries()) {
+    const label = `com.docker.stack.namespace=${name}`;
+    assert.equal((await fake.swarm(['service', 'create', '-d', '--name', `s${at}`, '--label', label, 'x'])).code, 0);
+  }
+}
+
+test('completion: Tab in a real bash inserts each name as one word, and runs nothing', async () => {
+  const cases: [typed: string, name: string][] = [
+    ['sh', 'shop;touch F'],
+    ['a', 'a$(touch F)`touch F` "it\'s" \\ !! {x,y} é:=@'],
+    ['\\*', '*'],
+    ['b\\ \\&', 'b & c'],
+    ["'c", 'c; touch F'],
+    ['d"x', 'dx y;'],
+  ];
+  await createStacks([...cases.map(([, name]) => name), "e';touch F;'"]);
+  const { out: script } = await fake.swarm(['completion', 'bash']);
+  const env = {
+    PATH: process.env['PATH'],
+    SWARM_HOST: fake.host,
+    HISTFILE: '',
+    INPUTRC: '/dev/null',
+    LC_ALL: 'C.UTF-8',
+  };
+  const program = fileURLToPath(new URL('main.js', import.meta.url));
+  // Without a terminal of its own, an interactive bash would take that of the tests.
+  const bash = spawn('bash', ['--norc', '-i'], { cwd: fake.dir, env: { ...env, program }, detached: true });
+  bash.stderr.resume();
+  bash.stdin.end(
+    'swarm() { if [[ $1 = completion ]]; then "$program" "$@"; else shift 2; printf "<%s>" "$@"; echo; fi; }\n' +
+      script +
+      cases.map(([typed]) => `swarm stack rm ${typed}\t\n`).join('') +
+      "swarm stack rm 'e\t'\n",
+  );
+  assert.equal(await text(bash.stdout), `${cases.map(([, name]) => `<${name}>\n`).join('')}<e>\n`);
+  assert.ok(!readdirSync(fake.dir).includes('F'));
+});
+
+test('completion: zsh and fish get names as they are, and no shell gets lines or flags from a name', async () => {
+  await createStacks(['a b;c', 'x\ny', 'x\ty', '--detach']);
+  for (const shell of ['zsh', 'fish'])
+    for (const typed of ['', 'a\\ ', "'a b"])
+      assert.equal((await fake.swarm(['completion', shell, '--', 'stack', 'rm', typed])).out, 'a b;c\n');
+  assert.deepEqual(await offered('stack', 'rm', ''), ['a\\ b\\;c']);
 });

@@ -83,12 +83,18 @@ async function possibleAfter(
 async function namesFor(app: App, asked: string): Promise<string[]> {
   const kinds = KINDS.filter((kind) => new RegExp(`\\b${kind}\\b`).test(asked));
   try {
-    return (await Promise.all(kinds.map((kind) => namesOf(app, kind)))).flat();
+    return (await Promise.all(kinds.map((kind) => namesOf(app, kind)))).flat().filter(isOffered);
   } catch (error) {
     if (error instanceof SwarmError) return [];
     throw error;
   }
 }
+
+/**
+ * Labels and host names may be any text. Shells read one suggestion from each line, and a command would take a name
+ * that begins with a dash for a flag.
+ */
+const isOffered = (name: string): boolean => !/^-|^$|\p{Cc}/u.test(name);
 
 async function namesOf({ control }: App, kind: Kind): Promise<string[]> {
   const services = async (): Promise<ServiceSpec[]> =>

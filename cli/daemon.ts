@@ -6,11 +6,13 @@ import { sleep } from '../lib/clock.js';
 import { DEFAULT_ENGINE, engineOf } from '../lib/engine-address.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import { ensureFolder } from '../lib/files.js';
+import { shellQuote } from '../lib/shell-quote.js';
 import type { Io } from './app.js';
 import { inWords } from './check/host.js';
 import { answers, socketPath } from './connect.js';
 import {
   lastWords,
+  logCommand,
   NOTICE_MS,
   serviceFailure,
   START_MS,
@@ -98,7 +100,7 @@ async function startAsService(io: Io, folder: string, options: DaemonOptions): P
     await withdrawService(io, unit);
     throw error;
   }
-  io.err(`swarmd now runs as a service and starts with this host: see "systemctl status ${unit.name}".\n`);
+  io.err(`swarmd now runs as a service and starts with this host: see "systemctl status ${shellQuote(unit.name)}".\n`);
 }
 
 /** Resolves when the daemon of the unit answers. Throws DAEMON_FAILED. */
@@ -110,7 +112,7 @@ export async function untilServes(io: Io, unit: Unit, host: string): Promise<voi
     const why = (await serviceFailure(io, unit)) ?? late;
     if (why !== undefined) {
       const lines = `\n${await lastWords(io, unit)}`;
-      throw swarmError('DAEMON_FAILED', { why, log: `journalctl --unit ${unit.name}`, lines });
+      throw swarmError('DAEMON_FAILED', { why, log: logCommand(unit), lines });
     }
     await sleep(io.clock, PROBE_MS);
   }

@@ -1,4 +1,5 @@
 /** Finds out whether a change was made if its answer was lost, from the current state of its object. Pure. */
+import { shellQuote } from '../lib/shell-quote.js';
 import {
   makeCluster,
   makeConfig,
@@ -75,5 +76,7 @@ export function sameSpec(method: string, a: object | null | undefined, b: object
 /** Returns the command that shows whether a change was made. */
 export function commandFor(effect: Effect, method: string, { ref, spec }: Change): string {
   const kind = kindOf(method).toLowerCase();
-  return effect === 'acts' || kind === 'cluster' ? 'swarm info' : `swarm ${kind} inspect ${spec?.name || ref}`;
+  return effect === 'acts' || kind === 'cluster'
+    ? 'swarm info'
+    : `swarm ${kind} inspect ${shellQuote(spec?.name || (ref ?? ''))}`;
 }

@@ -6,7 +6,7 @@ import test, { afterEach, beforeEach, type TestContext } from 'node:test';
 import type { Millis } from '../lib/clock.js';
 import type { Io } from './app.js';
 import { ensureDaemon, type DaemonOptions } from './daemon.js';
-import { unitText } from './system-service.js';
+import { serviceAt, unitText } from './system-service.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -125,4 +125,31 @@ test('service: restart starts the installed version, with the flags of the old o
     (await fake.swarm(['restart-daemon'], on)).err,
     /has set up no service .* restart your own service, or end the process/,
   );
+});
+
+test('service: no character in a flag begins another line of the unit, or has a meaning for systemd', () => {
+  const dir = '/srv/50% "$a" \\b/c\nExecStartPre=/bin/false\r';
+  const lines = unitText(['/opt/$x/node', '--state-dir', dir, '--engine', ';', '--api', "\x7f\x9b'"]).split(/[\r\n]/);
+  assert.equal(lines.length, unitText(['node', '--state-dir', '/x']).split('\n').length);
+  assert.deepEqual(
+    lines.filter((line) => /^(Exec|Requires)/.test(line)),
+    [
+      String.raw`RequiresMountsFor="/srv/50%% \"$a\" \\b"`,
+      String.raw`ExecStart=/opt/$x/node --state-dir "/srv/50%% \"$$a\" \\b/c\x0aExecStartPre=/bin/false\x0d" --engine ";" --api "\x7f\xc2\x9b'"`,
+    ],
+  );
+});
+
+test('service: a unit is found only by the whole value of its --host', async () => {
+  const command = ['node', '--state-dir', '/x --host unix:///b.sock y', '--host', 'unix:///a $.sock2'];
+  await writeFile(join(units, 'swarmd.service'), unitText(command));
+  const found = ['unix:///a $.sock2', 'unix:///a $.sock', 'unix:///b.sock'].map((host) => serviceAt(units, host)?.name);
+  assert.deepEqual(found, ['swarmd', undefined, undefined]);
+});
+
+test('service: a shell keeps the backslashes in the name of a unit', async () => {
+  const path = join(units, 'swarmd-my\\x2dswarm.service');
+  await writeFile(path, unitText(['node', '--host', fake.host]));
+  const { err } = await fake.swarm(['leave', '--force'], { unitFolder: units });
+  assert.ok(err.includes(`systemctl disable --now 'swarmd-my\\x2dswarm' && rm '${path}'`), err);
 });

@@ -1,8 +1,9 @@
 /** swarmd as a service of systemd, which starts it after a reboot, and whenever it ends. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
+import { byteEscapes, shellQuote } from '../lib/shell-quote.js';
 import type { Io } from './app.js';
 
 /** The first line of the units that we wrote, and may change. */
@@ -42,7 +43,7 @@ export function unitOf(folder: string, stateDir: string, usual: string): Unit {
 export function unitText(command: readonly string[]): string {
   const at = command.indexOf('--state-dir');
   const stateDir = at < 0 ? undefined : command[at + 1];
-  const mounts = stateDir === undefined ? '' : `RequiresMountsFor=${quoted(stateDir).replaceAll('$$', '$')}\n`;
+  const mounts = stateDir === undefined ? '' : `RequiresMountsFor=${quoted(aboveLineBreak(stateDir))}\n`;
   return `${MARK}
 # After a change: systemctl daemon-reload, then systemctl restart.
 [Unit]
@@ -64,13 +65,24 @@ WantedBy=multi-user.target
 `;
 }
 
-const inUnit = (command: readonly string[]): string => command.map(quoted).join(' ');
+/** systemd replaces variables in the arguments of a command, but not in the path of its program. */
+const inUnit = (command: readonly string[]): string =>
+  command.map((word, at) => (at === 0 ? quoted(word) : argument(word))).join(' ');
 
-/** Quotes a word for a unit: systemd replaces $ and %, and splits words at spaces. */
+/** Quotes an argument of a command. There, systemd also replaces $, and reads escapes such as `\x0a`. */
+const argument = (word: string): string => quoted(word.replaceAll('$', '$$$$')).replace(/[^\P{Cc}\t]/gu, byteEscapes);
+
+/** Quotes a word without line breaks for any setting: systemd replaces %, and splits words at spaces. */
 function quoted(word: string): string {
-  const literal = word.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('%', '%%').replaceAll('$', '$$$$');
+  const literal = word.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('%', '%%');
   return /^[\w./:,=@%$+-]+$/.test(literal) ? literal : `"${literal}"`;
 }
+
+/**
+ * RequiresMountsFor has no escape for a line break. So it gets the last folder above one, and
+ * waits for the mounts down to there.
+ */
+const aboveLineBreak = (path: string): string => (/[\n\r]/.test(path) ? aboveLineBreak(dirname(path)) : path);
 
 /** Writes the unit, unless the user has written one, and starts it now and at each boot. Throws DAEMON_FAILED. */
 export async function startService(io: Io, unit: Unit, command: readonly string[]): Promise<void> {
@@ -99,6 +111,9 @@ export async function serviceFailure(io: Io, { name }: Unit): Promise<string | u
   return /^0?$/.test(output.trim()) ? undefined : 'it ends as soon as it is started';
 }
 
+/** Returns the command with which users read the daemon's log. */
+export const logCommand = ({ name }: Unit): string => `journalctl --unit ${shellQuote(name)}`;
+
 /** Returns the last lines of the daemon's log. */
 export async function lastWords(io: Io, { name }: Unit): Promise<string> {
   const args = ['--unit', name, '--output', 'cat', '--no-pager', '--lines', String(LOG_LINES_SHOWN)];
@@ -121,7 +136,9 @@ export function serviceAt(folder: string, host: string): Unit | undefined {
   for (const file of readdirSync(folder)) {
     const path = join(folder, file);
     if (!/^swarmd.*\.service$/.test(file) || !isOurs(path)) continue;
-    if (readFileSync(path, 'utf8').includes(` --host ${quoted(host)}`)) return { name: file.slice(0, -8), path };
+    const words = readFileSync(path, 'utf8').match(/(?:"(?:\\.|[^"\\\n])*"|\S)+/g) ?? [];
+    const isIt = words.some((word, at) => word === argument(host) && words[at - 1] === '--host');
+    if (isIt) return { name: file.slice(0, -8), path };
   }
   return undefined;
 }
@@ -136,12 +153,12 @@ function isOurs(path: string): boolean | undefined {
 }
 
 async function systemctl(io: Io, unit: Unit, args: readonly string[]): Promise<void> {
-  const command = `"systemctl ${args.join(' ')}"`;
+  const command = `"systemctl ${args.map(shellQuote).join(' ')}"`;
   const cancel = io.clock.after(NOTICE_MS, () => io.err(`${command} has not ended yet: waiting for it.\n`));
   const { code, output } = await io.runHelper('systemctl', args, '', START_MS);
   cancel();
   if (code === 0) return;
   const lines = `\n${await lastWords(io, unit)}`;
   const why = `${command} failed: ${output.trim()}`;
-  throw swarmError('DAEMON_FAILED', { why, log: `journalctl --unit ${unit.name}`, lines });
+  throw swarmError('DAEMON_FAILED', { why, log: logCommand(unit), lines });
 }

@@ -40,7 +40,8 @@ export function renderPlan({ stack, operations }: Plan, { services, warnings }: 
     ...operations.flatMap((operation) => describe(operation, services.get(operation.name))),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ];
-  return lines.map((line) => `${line}\n`).join('');
+  // The keys of labels may have line breaks, which must not pose as further operations.
+  return lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 }
 
 function describe(operation: Operation, outlook: ServiceOutlook | undefined): string[] {

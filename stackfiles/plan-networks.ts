@@ -4,6 +4,7 @@
  */
 import { swarmError, type SwarmError } from '../lib/errors.js';
 import { formatBlock, overlaps, parseBlock, type Block } from '../lib/ip.js';
+import { shellQuote } from '../lib/shell-quote.js';
 import { nameSuggestion } from '../lib/suggestion.js';
 import { makeNetwork } from '../proto/objects.js';
 import type { Network, NetworkSpec, ServiceSpec } from '../proto/types.js';
@@ -55,7 +56,7 @@ export class NetworkPlanner {
       name,
       this.#stored.map(({ spec }) => spec.name),
     );
-    const why = `network "${name}" is declared as external, but could not be found${near || '.'} You need to create a swarm-scoped network before the stack is deployed: "swarm network create ${name}"`;
+    const why = `network "${name}" is declared as external, but could not be found${near || '.'} You need to create a swarm-scoped network before the stack is deployed: "swarm network create ${shellQuote(name)}"`;
     this.missing.push(swarmError('USAGE', { why }));
     return [];
   }

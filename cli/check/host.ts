@@ -2,6 +2,7 @@
 import { messageOf } from '../../lib/errors.js';
 import { imagesFolder, type EngineStorage } from '../../lib/engine-images.js';
 import { limits } from '../../lib/limits.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 
 export interface Finding {
   /** What was checked, such as "engine". */
@@ -273,7 +274,7 @@ function checkMtu(view: HostView): Finding {
     };
   const found = `${mtu} on ${name}`;
   if (mtu >= MTU_MIN) return { subject, level: 'good', found };
-  const mend = `ip link set ${name} mtu 1500`;
+  const mend = `ip link set ${shellQuote(name)} mtu 1500`;
   return { subject, level: 'poor', found: `${found}: overlay networks need at least ${MTU_MIN}`, mend };
 }
 

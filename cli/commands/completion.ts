@@ -1,12 +1,17 @@
 import { Argument } from 'commander';
+import { must } from '../../lib/assert.js';
 import { complete, type Commands } from '../complete.js';
+import { forBash, readTyped } from '../typed-word.js';
 import type { AddCommand } from './shared.js';
 
 /** Each script asks this command for suggestions, and suggests files if there are none. */
 const SCRIPTS = {
   bash: `_swarm() {
-  local IFS=$'\\n'
-  COMPREPLY=($(swarm completion bash -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
+  local word
+  COMPREPLY=()
+  while IFS= read -r word; do
+    [[ -n $word ]] && COMPREPLY+=("$word")
+  done <<< "$(swarm completion bash -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)"
 }
 complete -o default -F _swarm swarm
 `,
@@ -45,7 +50,15 @@ export const addCompletion =
       .action(
         app.action(async ([shell, ...words]) => {
           if (words.length === 0) return app.io.out(SCRIPTS[shell as keyof typeof SCRIPTS]);
-          for (const word of await complete(app, commands, words)) app.io.out(`${word}\n`);
+          const typed = words.map(readTyped);
+          const last = must(typed.at(-1), 'the word at the cursor');
+          const found = await complete(
+            app,
+            commands,
+            typed.map(({ text }) => text),
+          );
+          const offered = shell === 'bash' ? found.flatMap((word) => forBash(word, last) ?? []) : found;
+          for (const word of offered) app.io.out(`${word}\n`);
         }),
       );
   };

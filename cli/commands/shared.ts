@@ -9,6 +9,7 @@ import { collect } from '../flags/define.js';
 import { parseFilters } from '../flags/pairs.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { pausedLines } from '../render/paused.js';
+import { asLines } from '../render/visible.js';
 
 /** Adds the operands, options and work of a command to `command`, which already has its name. */
 export type AddCommand = (command: Command, app: App) => void;
@@ -49,7 +50,7 @@ export function listRequest({ filter }: ListOptions, more: Record<string, string
 
 /** Prints paused updates on stderr, but not for scripts, which request a format or only ids. */
 export function notePaused({ io }: App, services: readonly Service[], { format, quiet }: ListOptions): void {
-  if (format === undefined && !quiet) for (const line of pausedLines(services)) io.err(`${line}\n`);
+  if (format === undefined && !quiet) io.err(asLines(pausedLines(services)));
 }
 
 export const listFormat = ({ format, quiet }: ListOptions) => ({ format: format ?? '', quiet: quiet === true });

@@ -2,6 +2,7 @@
  * Finds services that wait for others (depends_on) without success: they have failed, and nothing will start them by
  * itself.
  */
+import { shellQuote } from '../../lib/shell-quote.js';
 import { isWanted } from '../../proto/task-state.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../render/stack.js';
@@ -49,7 +50,9 @@ export function failLooping(seen: Observed, serviceIds: readonly string[], verdi
     const change = stack
       ? 'Change the stack file and deploy it again, or use'
       : `Use "swarm service update ${name}" to change the service, or`;
-    const removal = stack ? `"swarm stack rm ${stack}" to remove the stack` : `"swarm service rm ${name}" to remove it`;
+    const removal = stack
+      ? `"swarm stack rm ${shellQuote(stack)}" to remove the stack`
+      : `"swarm service rm ${name}" to remove it`;
     const other = service?.previous_spec
       ? `"swarm service rollback ${name}" to return to the previous version`
       : removal;

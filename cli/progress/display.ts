@@ -1,4 +1,4 @@
-import { onOneLine } from '../render/visible.js';
+import { asLines, onOneLine } from '../render/visible.js';
 import type { Size } from '../terminal.js';
 
 /** Shows progress to the user. */
@@ -48,7 +48,7 @@ export class PlainDisplay implements Display {
     this.#write = write;
   }
   show(lines: readonly string[]): void {
-    for (const line of lines) if (!this.#last.has(line)) this.#write(`${line}\n`);
+    for (const line of lines) if (!this.#last.has(line)) this.#write(asLines([line]));
     this.#last = new Set(lines);
   }
 }

@@ -1,6 +1,7 @@
 import type { NodeNetworks } from '../../proto/gen/swarm/v1/NodeNetworks.js';
 import { toApiJson, toTemplateValue } from '../../proto/api-json.js';
 import { parseTemplate } from './template.js';
+import { asLines } from './visible.js';
 
 export const isAsItShouldBe = ({ missing, surplus, err }: NodeNetworks): boolean =>
   err === '' && missing.length + surplus.length === 0;
@@ -9,7 +10,7 @@ export const isAsItShouldBe = ({ missing, surplus, err }: NodeNetworks): boolean
 export function renderVerdicts(nodes: readonly NodeNetworks[], format: string): string {
   if (format === 'json') return lines(nodes.map((node) => JSON.stringify(apiForm(node))));
   if (format !== '') return lines(nodes.map((node) => toTemplateValue(node)).map(parseTemplate(format)));
-  return lines(nodes.flatMap(describe));
+  return asLines(nodes.flatMap(describe));
 }
 
 /** Includes empty lists, for programs that count. */

@@ -2,6 +2,7 @@ import { NOT_ALONE } from '../../proto/check.js';
 import type { GenericResource, Node, NodeStatus } from '../../proto/types.js';
 import { bytesSize, capital } from './human.js';
 import type { Column } from './list.js';
+import { asLines } from './visible.js';
 
 /** `self`: the id of this host's node, which is marked with a star. */
 export function nodeColumns(self: string): readonly Column<Node>[] {
@@ -76,7 +77,7 @@ export function renderNodePretty(node: Node): string {
     if (description.swarm_version) lines.push(`Swarm Version:		${description.swarm_version}`);
     lines.push(...labelLines('Engine Labels:', engine.labels));
   }
-  return `${lines.join('\n')}\n`;
+  return asLines(lines);
 }
 
 function labelLines(title: string, labels: Readonly<Record<string, string>>): string[] {

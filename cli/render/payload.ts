@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Config, Secret } from '../../proto/types.js';
 import { humanDuration } from './human.js';
 import type { Column } from './list.js';
+import { asLines } from './visible.js';
 
 type Payload = Secret | Config;
 type Word = 'secret' | 'config';
@@ -60,7 +61,6 @@ export function renderPayloadPretty(word: Word, payload: Payload): string {
           `Created at:            \t${created}`,
           `Updated at:            \t${updated}`,
           'Data:',
-          spec.data.toString('utf8'),
         ];
-  return `${lines.join('\n')}\n`;
+  return asLines(lines) + (word === 'config' ? `${spec.data.toString('utf8')}\n` : '');
 }

@@ -16,11 +16,12 @@ import { jobSize } from '../../proto/service-mode.js';
 import { containerLines, healthLines } from './container-pretty.js';
 import { bytesSize, dashed, humanDuration } from './human.js';
 import { nextSteps } from './paused.js';
+import { asLines } from './visible.js';
 
 /** Returns a service for people: the output of `service inspect --pretty`. `networks`: names by id. */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
   const { spec } = service;
-  return [
+  return asLines([
     '',
     `ID:		${service.id}`,
     `Name:		${spec.name}`,
@@ -44,8 +45,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     `Endpoint Mode:	${spec.endpoint_spec?.mode ?? 'vip'}${spec.sticky ? ', sticky' : ''}`,
     ...portLines(service),
     ...healthLines(spec.task_template.container_spec.healthcheck),
-    '',
-  ].join('\n');
+  ]);
 }
 
 function labelLines(labels: Readonly<Record<string, string>>): string[] {

@@ -43,3 +43,33 @@ test('node ls warns of nodes that the managers refuse', async () => {
   assert.equal((await fake.swarm(['node', 'ls'])).err, `Warning: host-2 is ${why}\n`);
   for (const more of [['-q'], ['--format', 'json']]) assert.equal((await fake.swarm(['node', 'ls', ...more])).err, '');
 });
+
+test('a line break in a field does not begin another line', async () => {
+  const forged = 'x\nForged: yes';
+  const status = { state: 'down', message: `refused: ${forged}` } as const;
+  fake.nodes.set(
+    'n2',
+    makeNode({ id: 'n2', spec: { labels: { a: forged } }, status, description: { hostname: forged } }),
+  );
+  await fake.swarm(['service', 'create', '-d', '--name', 'web', '--env', `A=${forged}`, 'app']);
+  await fake.swarm(['config', 'create', '--label', `a=${forged}`, 'site', 'f'], {
+    readBytes: () => Buffer.from('a\nb'),
+  });
+  fake.explains = () => ({ summary: forged });
+  const io = {
+    readFile: () => JSON.stringify({ services: { db: { image: 'x', deploy: { labels: { [forged]: 'a' } } } } }),
+  };
+  for (const argv of [
+    ['node', 'ls'],
+    ['node', 'inspect', '--pretty', 'n2'],
+    ['service', 'inspect', '--pretty', 'web'],
+    ['config', 'inspect', '--pretty', 'site'],
+    ['task', 'why', 'web'],
+    ['stack', 'plan', '-c', 'a.yml', 'shop'],
+  ]) {
+    const { out, err } = await fake.swarm(argv, io);
+    assert.match(out + err, /Forged/, argv.join(' '));
+    assert.doesNotMatch(out + err, /^Forged/m, argv.join(' '));
+  }
+  assert.match((await fake.swarm(['config', 'inspect', '--pretty', 'site'])).out, /\nData:\na\nb\n$/);
+});

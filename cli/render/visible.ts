@@ -11,6 +11,9 @@ const hex = (control: string): string => `\\x${control.charCodeAt(0).toString(16
 export const visible = (text: string): string => text.replace(/[^\P{Cc}\n\t]/gu, hex);
 /** Escapes all control characters, for a cell of a table or a name in a line. */
 export const onOneLine = (text: string): string => text.replace(/\p{Cc}/gu, hex);
+/** Joins lines. A line break within one of them is escaped, so that it cannot pose as the next line. */
+export const asLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${line.replaceAll('\n', hex)}\n`).join('');
 /** Keeps text for programs unchanged, such as JSON or the result of a template. */
 export const exact = (text: string): Uint8Array => Buffer.from(text);
 /** Output with a `--format` is for programs. */

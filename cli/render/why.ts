@@ -6,6 +6,7 @@ import { toApiJson } from '../../proto/api-json.js';
 import { taskName } from '../../proto/task-name.js';
 import { capital, dashed, naturalOrder, shortId } from './human.js';
 import { renderTable } from './table.js';
+import { asLines } from './visible.js';
 
 interface Explanation {
   task: Task;
@@ -32,7 +33,7 @@ export function renderWhy(explanation: Explanation, names: ReadonlyMap<string, s
   const rows = [...nodes]
     .sort((a, b) => naturalOrder(a.hostname, b.hostname))
     .flatMap((node) => nodeRows(node, node.node_id === task.node_id, names));
-  return `${head.join('\n')}\n\n${renderTable(['NODE', 'ID', 'VERDICT'], rows)}`;
+  return `${asLines(head)}\n${renderTable(['NODE', 'ID', 'VERDICT'], rows)}`;
 }
 
 function nodeRows(node: NodeVerdict, isThere: boolean, names: ReadonlyMap<string, string>): string[][] {

@@ -1,5 +1,6 @@
 /** Explains why a task is where it is, for each node and in a summary. */
 import type { Millis } from '../../lib/clock.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { NodeVerdict } from '../../proto/gen/swarm/v1/NodeVerdict.js';
 import { constraintText, isMet, parseConstraint } from '../../proto/constraint.js';
@@ -154,7 +155,8 @@ function otherData(view: StoreView, task: Task): string {
   if (isPlaced) return ''; // a user has placed it here
   const name = nameOf(home);
   const steps = [`use "swarm service update --constraint-add node.hostname==${name} ${service.spec.name}"`];
-  if (home.spec.availability !== 'active') steps.unshift(`use "swarm node update --availability active ${name}"`);
+  if (home.spec.availability !== 'active')
+    steps.unshift(`use "swarm node update --availability active ${shellQuote(name)}"`);
   if (unmet.length > 0) steps.unshift(`let that node meet ${unmet.map(constraintText).join(' and ')} again`);
   return `The task before it ran on node ${name}, and its volume stayed there. The volume here was empty, or has older data. To return, ${steps.join(', then ')}`;
 }

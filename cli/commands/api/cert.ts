@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { storedNode } from '../../../proto/objects.js';
 import { isLoopback } from '../../../proto/reach.js';
 import { formatAddr, parseAddr, parseListenAddr } from '../../../proto/rpc/address.js';
@@ -13,6 +14,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { parseCount } from '../../flags/units.js';
 import { writePrivateFile } from '../../private-file.js';
+import { exact } from '../../render/visible.js';
 import { serviceAt } from '../../system-service.js';
 import type { AddCommand } from '../shared.js';
 
@@ -57,18 +59,24 @@ export const addCommand: AddCommand = (command, app) => {
         const served = servedAt(nodes, here);
         const usual = addr ? formatAddr({ ...parseAddr(addr), port: USUAL_PORT }) : `MANAGER:${USUAL_PORT}`;
         const manager = served ?? usual;
-        const there = basename(folder);
         const isMissing = served === undefined && areUpToDate(nodes, app);
-        app.io.out(`${folder}\n`);
+        app.io.out(exact(`${folder}\n`));
         app.io.err(
           `These files give root on every node: keep them secret. They are valid until ${end}.\n` +
             (isMissing ? `No manager serves the Docker API over the network yet. ${howToServe(app)}\n` : '') +
             'To use the files on another machine, copy the folder to it, and run this beside the folder:\n' +
-            `    docker context create ${name} --docker "host=tcp://${manager},ca=${there}/ca.pem,cert=${there}/cert.pem,key=${there}/key.pem"\n`,
+            `    docker context create ${shellQuote(name)} --docker ${endpointOf(manager, basename(folder))}\n`,
         );
       }),
     );
 };
+
+/** Returns the value of `--docker` for a shell. The docker command reads it as a line of CSV. */
+function endpointOf(manager: string, folder: string): string {
+  const fields = [`host=tcp://${manager}`, ...['ca', 'cert', 'key'].map((file) => `${file}=${folder}/${file}.pem`)];
+  const line = fields.map((field) => (/[",\n]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)).join();
+  return /["$`\\!\p{Cc}]/u.test(line) ? shellQuote(line) : `"${line}"`;
+}
 
 /** Whether all managers say where they serve the API. Those of earlier versions do not, nor pass it on. */
 const areUpToDate = (nodes: readonly Node[], { io }: App): boolean =>

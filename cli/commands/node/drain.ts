@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { nanosToMillis, parseTime, rfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { storedNode } from '../../../proto/objects.js';
 import type { NodeSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -86,6 +87,6 @@ export async function awaitDrain(app: App, ref: string, id: string, time: Nanos 
   const end = await poll(app, chooseDisplay(app, {}), look, { deadline });
   if (end === 'done') return exitCodes.done;
   if (end === 'late') throw swarmError('DRAIN_ENDED', { ref, why: 'its deadline has passed', left: left.length });
-  app.io.err(`Operation continuing in background.\nUse \`swarm node ps ${ref}\` to check progress.\n`);
+  app.io.err(`Operation continuing in background.\nUse \`swarm node ps ${shellQuote(ref)}\` to check progress.\n`);
   return exitCodes.interrupted;
 }

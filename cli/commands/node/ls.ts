@@ -5,7 +5,7 @@ import { unary } from '../../call.js';
 import { naturalOrder, someOf } from '../../render/human.js';
 import { renderList } from '../../render/list.js';
 import { nodeColumns } from '../../render/node.js';
-import { exact } from '../../render/visible.js';
+import { asLines, exact } from '../../render/visible.js';
 import { addListOptions, listFormat, listRequest, nodeName, type AddCommand, type ListOptions } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -20,8 +20,8 @@ export const addCommand: AddCommand = (command, app) => {
       for (const node of rows) {
         const notice = node.description?.notice ?? '';
         if ([REFUSED, NOT_ALONE, ELSEWHERE].some((begin) => node.status.message.startsWith(begin)))
-          app.io.err(`Warning: ${nodeName(node)} is ${node.status.message}\n`);
-        else if (notice !== '') app.io.err(`Warning: ${nodeName(node)}: ${notice}\n`);
+          app.io.err(asLines([`Warning: ${nodeName(node)} is ${node.status.message}`]));
+        else if (notice !== '') app.io.err(asLines([`Warning: ${nodeName(node)}: ${notice}`]));
       }
       const versions = differentVersions(rows);
       if (versions !== '') app.io.err(`Warning: nodes run different versions of swarm-ts: ${versions}\n`);

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
@@ -43,7 +44,7 @@ Examples:
         app.io.err(`Stack ${stack} is not completely deployed: run the command again.\n`);
         return exitCodes.interrupted;
       }
-      return converge(app, { services, hint: `swarm stack ps ${stack}` }, options);
+      return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, options);
     }),
   );
 };

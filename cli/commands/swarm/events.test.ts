@@ -43,3 +43,16 @@ test('events: a filter that matches no event is refused, so that the command doe
   for (const filter of ['type=task', 'event=exec', 'scope=swarm', 'node=h9'])
     assert.equal((await fake.swarm(['events', '--filter', filter])).code, 0, filter);
 });
+
+test('events: each event is one line, whatever its attributes contain', async (t) => {
+  const other = await FakeSwarm.start();
+  t.after(() => other.stop());
+  const Attributes = { command: 'sh -c a\n1970 node remove n1', 'x\ry': '' };
+  const line = `${JSON.stringify({ Type: 'task', Action: 'exec', Actor: { ID: 't1', Attributes }, timeNano: 0 })}\n`;
+  await other.serveDocker((_, response) => response.end(line));
+  assert.equal(
+    (await other.swarm(['events'])).out,
+    '1970-01-01T00:00:00.000Z task exec t1 (command=sh -c a\\x0a1970 node remove n1, x\\x0dy=)\n',
+  );
+  assert.equal((await other.swarm(['events', '--format', 'json'])).out, line);
+});

@@ -9,7 +9,7 @@ import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
 import { parseMoment } from '../../flags/units.js';
 import { parseTemplate } from '../../render/template.js';
-import { exact } from '../../render/visible.js';
+import { exact, onOneLine } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -88,7 +88,7 @@ async function follow(app: App, { filter = [], format = '', since, until }: Opti
       if (line.trim() === '') continue;
       const event = JSON.parse(line) as Event;
       const text = show ? show(event) : format === 'json' ? line : inWords(event);
-      app.io.out(format === '' ? `${text}\n` : exact(`${text}\n`));
+      app.io.out(format === '' ? `${onOneLine(text)}\n` : exact(`${text}\n`));
       await app.io.drained();
     }
   } catch (error) {

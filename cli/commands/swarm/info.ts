@@ -5,7 +5,7 @@ import { toTemplateValue } from '../../../proto/api-json.js';
 import { unary } from '../../call.js';
 import { parseTemplate } from '../../render/template.js';
 import type { App } from '../../app.js';
-import { asAsked } from '../../render/visible.js';
+import { asAsked, asLines } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 
 /** Defaults of a cluster that stores no value (proto/objects.proto, Cluster). */
@@ -69,7 +69,7 @@ function renderStatus(status: LocalStatus, pools: Pools | undefined, format: str
       ...status.managers.map((addr) => `  ${addr}`),
     );
   }
-  return `${lines.join('\n')}\nServer Version: ${status.version}\n`;
+  return asLines([...lines, `Server Version: ${status.version}`]);
 }
 
 /** Whether this host is in a swarm, and knows its role there. */

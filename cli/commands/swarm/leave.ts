@@ -1,3 +1,4 @@
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { unary } from '../../call.js';
 import { serviceAt } from '../../system-service.js';
 import type { AddCommand } from '../shared.js';
@@ -15,7 +16,7 @@ export const addCommand: AddCommand = (command, app) => {
       app.io.out('Node left the swarm.\n');
       const unit = app.io.unitFolder === undefined ? undefined : serviceAt(app.io.unitFolder, app.host);
       if (unit) {
-        const remove = `systemctl disable --now ${unit.name} && rm ${unit.path}`;
+        const remove = `systemctl disable --now ${shellQuote(unit.name)} && rm ${shellQuote(unit.path)}`;
         app.io.err(`swarmd remains installed as a service, so this host can join again. To remove it: ${remove}\n`);
       }
     }),

@@ -1,0 +1,14 @@
+const PLAIN = /^[\w./:,@%+-][\w./:,@%+=-]*$/;
+
+/**
+ * Returns the text as one word of a command that users paste into a shell. Control characters are written as escapes
+ * (`$'…'`), because we do not print them.
+ */
+export function shellQuote(text: string): string {
+  if (PLAIN.test(text)) return text;
+  if (!/\p{Cc}/u.test(text)) return `'${text.replaceAll("'", "'\\''")}'`;
+  return `$'${text.replace(/[\p{Cc}'\\!]/gu, byteEscapes)}'`;
+}
+
+/** Returns `\xNN` for each byte of the text in UTF-8. */
+export const byteEscapes = (text: string): string => Buffer.from(text).toString('hex').replace(/../g, '\\x$&');
