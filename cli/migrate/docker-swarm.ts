@@ -5,6 +5,7 @@
 import type { DockerNetwork } from '../../api/json/network-spec.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { decodeText } from '../text.js';
+import { base64, flag, listOf, mapOf, name, objectWith, optional, text } from './shape.js';
 
 type Labels = Record<string, string> | null;
 
@@ -44,6 +45,44 @@ export interface DockerSwarm {
 
 const FORMAT = 'docker-swarm-1';
 
+const texts = optional(mapOf(text));
+const someText = optional(text);
+const someFlag = optional(flag);
+const driver = optional(objectWith({ Name: someText, Options: texts }));
+const payload = objectWith({
+  Spec: objectWith({ Name: name, Labels: texts, Data: optional(base64), Templating: driver, Driver: driver }),
+});
+const subnet = objectWith({ Subnet: someText, IPRange: someText, Gateway: someText });
+
+/** What a plan relies on. It checks the rest of a service itself, and leaves out only that service. */
+const SAVED = objectWith({
+  nodes: listOf(
+    objectWith({
+      ID: someText,
+      Spec: objectWith({ Labels: texts, Role: someText, Availability: someText }),
+      Description: optional(objectWith({ Hostname: someText })),
+    }),
+  ),
+  networks: listOf(
+    objectWith({
+      Name: name,
+      Id: someText,
+      Driver: someText,
+      Labels: texts,
+      Options: texts,
+      EnableIPv6: someFlag,
+      Internal: someFlag,
+      Attachable: someFlag,
+      Ingress: someFlag,
+      IPAM: optional(objectWith({ Driver: someText, Options: texts, Config: optional(listOf(subnet)) })),
+    }),
+  ),
+  secrets: listOf(payload),
+  configs: listOf(payload),
+  services: listOf(objectWith({ ID: someText, Spec: objectWith({ Name: name }) })),
+  places: mapOf(optional(listOf(text))),
+});
+
 export const encodeSwarm = (swarm: DockerSwarm): string => `${JSON.stringify({ format: FORMAT, ...swarm }, null, 2)}\n`;
 
 /** Throws FILE_UNREADABLE, whose message contains `path`. */
@@ -62,9 +101,8 @@ export function decodeSwarm(file: Uint8Array, path: string): DockerSwarm {
   }
   if (read?.format !== FORMAT) throw refuse('it was not written by "swarm migrate save", or by a newer version of it');
   const { init = '', nodes = [], networks = [], secrets = [], configs = [], services = [], places = {} } = read;
-  for (const [name, list] of Object.entries({ nodes, networks, secrets, configs, services }))
-    if (!Array.isArray(list) || !list.every(isObject)) throw refuse(`"${name}" is not a list of objects`);
-  return { init, nodes, networks, secrets, configs, services, places };
+  const swarm = { init, nodes, networks, secrets, configs, services, places };
+  const problem = SAVED(swarm, '');
+  if (problem !== undefined) throw refuse(problem);
+  return swarm;
 }
-
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test from 'node:test';
-import type { SwarmError } from '../../lib/errors.js';
+import { hasCode, type SwarmError } from '../../lib/errors.js';
 import { makeNode } from '../../proto/objects.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { decodeSwarm, encodeSwarm, type DockerNode, type DockerService, type DockerSwarm } from './docker-swarm.js';
@@ -218,6 +218,10 @@ test('migrate save: warns of what the file lacks, and removes what an interrupte
   assert.match(err, /: swarm init --default-addr-pool 10\.64\.0\.0\/12 --default-addr-pool-mask-length 26$/m);
   assert.ok(asked.includes('DELETE /services/swarm-migrate-1-id'));
 
+  const Labels = { note: '\x7f\x9b\n' };
+  answers['GET /configs'] = [{ ID: 'c1', Spec: { Name: 'site', Labels } }];
+  assert.deepEqual(decodeSwarm(Buffer.from((await save()).out), '-').configs[0]?.Spec.Labels, Labels);
+
   answers['GET /secrets'] = [{ ID: 's1', Spec: { Name: 'pw' } }];
   const drained = await save();
   assert.match(drained.err, /this node is set to "drain"\. Run the command on another manager, or first "docker node/);
@@ -262,4 +266,55 @@ test('migrate load: creates everything in the order of need, and nothing the sec
     out: '',
     err: 'Nothing to create: everything in the file already exists here.\n',
   });
+});
+
+test('migrate: the error for a malformed file names the place, and not the value', () => {
+  const table: [object, string][] = [
+    [{ services: [{}] }, '"services[0].Spec" is missing'],
+    [{ nodes: [oldNode('h1', { a: 1 })] }, '"nodes[0].Spec.Labels.a" is not a text'],
+    [{ networks: [overlay('a', { IPAM: { Config: {} } })] }, '"networks[0].IPAM.Config" is not a list'],
+    [{ secrets: [{ Spec: { Name: 'pw', Data: 'hunter 2' } }] }, '"secrets[0].Spec.Data" is not base64'],
+    [{ places: null }, '"places" is not an object'],
+  ];
+  for (const [parts, problem] of table)
+    assert.throws(() => decodeSwarm(Buffer.from(encodeSwarm(swarmOf(parts))), 'f'), {
+      message: `cannot read f: ${problem}`,
+    });
+});
+
+/** Yields copies of the JSON in which one value is missing, or has another type. */
+function* damaged(json: unknown): Generator<unknown> {
+  yield* [undefined, null, 1, 'constructor', true, [], [null], [[]], {}, { toString: 1 }];
+  if (typeof json !== 'object' || json === null) return;
+  for (const [key, value] of Object.entries(json))
+    for (const other of damaged(value)) yield Object.assign(Array.isArray(json) ? [] : {}, json, { [key]: other });
+}
+
+test('migrate: with any one value damaged, a file is planned or refused with a reason', () => {
+  const Spec = { Name: 'a', Labels: { a: 'b' }, Data: 'eA==', Templating: { Name: 'golang', Options: { a: 'b' } } };
+  const IPAM = { Driver: 'default', Options: {}, Config: [{ Subnet: '10.0.1.0/24', Gateway: '10.0.1.1' }] };
+  const container = { Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }], Secrets: [{ SecretName: 'a' }] };
+  const template = { Networks: [{ Target: 'back-id' }], Placement: { Constraints: ['node.id==old-h1'] } };
+  const whole = swarmOf({
+    nodes: [oldNode('h1', { a: 'b' }), oldNode('h2')],
+    networks: [overlay('back', { IPAM, Options: { a: 'b' } }), overlay('front')],
+    secrets: [{ ID: 's', Spec }],
+    configs: [{ ID: 'c', Spec }],
+    services: [service('db', { container, template }), service('web')],
+    places: { 'db-id': ['h1'] },
+  });
+  for (const json of damaged(JSON.parse(encodeSwarm(whole)))) {
+    const text = JSON.stringify(json) ?? '';
+    try {
+      const { warnings } = planMigration(decodeSwarm(Buffer.from(text), 'f'), hereWith());
+      assert.doesNotMatch(warnings.join(), /Cannot |not iterable|not a function/);
+    } catch (error) {
+      assert.ok(hasCode(error, 'FILE_UNREADABLE'), `${String(error)} for ${text}`);
+    }
+  }
+});
+
+test('migrate: host names are quoted in the command that promotes them', () => {
+  const saved = swarmOf({ nodes: [{ ...oldNode('a;b'), Spec: { Role: 'manager', Availability: 'active' } }] });
+  assert.match(planMigration(saved, hereWith({ nodes: [host('a;b')] })).warnings.join(), /promote 'a;b'$/);
 });

@@ -2,6 +2,7 @@
 import { readNetworkSpec } from '../../api/json/network-spec.js';
 import { readServiceSpec } from '../../api/json/service-spec.js';
 import { messageOf } from '../../lib/errors.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { makePlacement } from '../../proto/blank.js';
 import { constraintText, parseConstraint } from '../../proto/constraint.js';
@@ -100,7 +101,7 @@ function labelsFor(saved: DockerSwarm, nodes: readonly Node[], warnings: string[
   });
   if (managers.length > 0)
     warnings.push(
-      `managers of the Docker Swarm that are workers here: ${managers.sort().join(', ')}. To change that: swarm node promote ${managers.join(' ')}`,
+      `managers of the Docker Swarm that are workers here: ${managers.sort().join(', ')}. To change that: swarm node promote ${managers.map(shellQuote).join(' ')}`,
     );
   if (absent.length > 0)
     warnings.push(
@@ -129,8 +130,10 @@ function serviceFor(
   for (const config of task.container_spec.configs) config.config_id = '';
   if (task.placement) task.placement.constraints = task.placement.constraints.map((text) => byHost(text, saved));
   const mayMove = spec.mode.replicated && saved.nodes.length > 1;
-  return { spec, host: mayMove ? keptWithData(spec, saved.places[ID] ?? [], warnings) : undefined };
+  return { spec, host: mayMove ? keptWithData(spec, placesOf(ID, saved), warnings) : undefined };
 }
+
+const placesOf = (id: string, { places }: DockerSwarm): string[] => (Object.hasOwn(places, id) && places[id]) || [];
 
 /** Replaces node ids by host names: nodes have other ids here, but the same host names. */
 function byHost(text: string, { nodes }: DockerSwarm): string {

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { messageOf } from '../../../lib/errors.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { storedNode, storedService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -10,6 +10,7 @@ import { decodeSwarm } from '../../migrate/docker-swarm.js';
 import { planMigration, type Here, type MigrationPlan } from '../../migrate/plan.js';
 import { registryAuth } from '../../registry-auth.js';
 import { renderTable } from '../../render/table.js';
+import { asLines } from '../../render/visible.js';
 import { resolveReferences } from '../service/prepare.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { listNetworks, nodeName, type AddCommand } from '../shared.js';
@@ -39,10 +40,12 @@ Examples:
   command.action(
     app.action<Options>(async ([file = ''], options) => {
       const { io } = app;
-      const bytes = file === '-' ? await io.readStdinBytes(BYTES_MAX) : io.readBytes(file, BYTES_MAX);
+      const bytes = file === '-' ? await io.readStdinBytes(BYTES_MAX + 1) : io.readBytes(file, BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX)
+        throw swarmError('FILE_UNREADABLE', { path: file, detail: `it is larger than ${BYTES_MAX} bytes` });
       const saved = decodeSwarm(bytes, file);
       const plan = planMigration(saved, await lookAround(app));
-      for (const warning of plan.warnings) io.err(`Warning: ${warning}\n`);
+      io.err(asLines(plan.warnings.map((warning) => `Warning: ${warning}`)));
       const steps = stepsOf(app, plan, options);
       if (steps.length === 0) io.err('Nothing to create: everything in the file already exists here.\n');
       if (options.plan) {
@@ -114,10 +117,10 @@ async function perform(app: App, steps: readonly Step[], flags: WaitFlags): Prom
     try {
       const id = await run();
       if (kind === 'service') services.push({ id, name });
-      app.io.out(kind === 'labels' ? `Labelled node ${name}\n` : `Created ${kind} ${name}\n`);
+      app.io.out(asLines([kind === 'labels' ? `Labelled node ${name}` : `Created ${kind} ${name}`]));
     } catch (error) {
       failed++;
-      app.io.err(`Error: ${kind} ${name}: ${messageOf(error)}\n`);
+      app.io.err(asLines([`Error: ${kind} ${name}: ${messageOf(error)}`]));
     }
   }
   const code = await converge(app, { services, hint: 'swarm service ls' }, flags);

@@ -8,6 +8,7 @@ import { encodeSwarm, type DockerPayload, type DockerSwarm } from '../../migrate
 import { readSwarm } from '../../migrate/read.js';
 import { isReader, readSecretData } from '../../migrate/secret-data.js';
 import { writePrivateFile } from '../../private-file.js';
+import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -38,7 +39,7 @@ Example:
         const addr = options.engine ?? engineOf(io.env, socketPath(app.host)) ?? DEFAULT_ENGINE;
         const swarm = await read(app, addr, options.image);
         const text = encodeSwarm(swarm);
-        if (file === '-') io.out(text);
+        if (file === '-') io.out(exact(text));
         else await writePrivateFile(resolve(io.cwd, file), text, '"swarm migrate save -" writes to standard output');
         for (const { Spec } of swarm.secrets)
           if (Spec.Data === undefined)
