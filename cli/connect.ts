@@ -1,7 +1,9 @@
 /** Finds the daemon on this host. */
 import { connect } from 'node:net';
 import type { Millis } from '../lib/clock.js';
+import { asDockerSocket } from '../lib/engine-address.js';
 import { messageOf, SwarmError, swarmError } from '../lib/errors.js';
+import { shellQuote } from '../lib/shell-quote.js';
 
 export const DEFAULT_HOST = 'unix:///run/swarm/swarm.sock';
 
@@ -37,7 +39,18 @@ export function notRunning(host: string, cause: unknown): SwarmError {
     return new SwarmError('UNREACHABLE', closed, { cause });
   }
   const hint = `Cannot connect to swarmd at ${host}. Is it running? "swarm init" and "swarm join" start it. On a host that is already in a swarm, run "swarm restart-daemon", or "swarmd" where there is no systemd.`;
-  return new SwarmError('UNREACHABLE', /ENOENT|ECONNREFUSED/.test(why) ? hint : `${hint}\n${why}`, { cause });
+  if (/ENOENT|ECONNREFUSED/.test(why)) return new SwarmError('UNREACHABLE', hint, { cause });
+  const wasAccepted = !/\bconnect E[A-Z]+/.test(why);
+  return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${why}`, { cause });
+}
+
+/** Explains a socket that accepts connections, but serves the Docker API. */
+function wrongSocket(host: string): string | undefined {
+  const found = asDockerSocket(socketPath(host));
+  if (!found) return undefined;
+  const control = shellQuote(found.control === undefined ? DEFAULT_HOST : `unix://${found.control}`);
+  const what = found.isReadOnly ? 'the read-only socket' : 'a socket';
+  return `${host} is ${what} of the Docker API, for clients such as the docker command. The swarm command needs the control socket of swarmd: use --host ${control}`;
 }
 
 /**

@@ -9,7 +9,7 @@
 import { basename, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
-import { readOnlySocketOf } from './engine-address.js';
+import { readOnlyBeside } from './engine-address.js';
 
 /** Mount points of the folders with swarmd's sockets in containers with links to them. */
 const LINKED_FOLDER = '/run/swarm-docker-api';
@@ -57,7 +57,7 @@ export interface SocketPlan {
 function socketBehind(source: string, socket: string): string | undefined {
   const path = withoutLink(source);
   if (isDockersSocket(path) || path === withoutLink(socket)) return socket;
-  const readOnly = readOnlySocketOf(socket);
+  const readOnly = readOnlyBeside(socket);
   return path === withoutLink(readOnly) ? readOnly : undefined;
 }
 

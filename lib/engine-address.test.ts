@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { engineOf } from './engine-address.js';
+import { avoidEngineSocket, dockerSocketOf, engineOf, readOnlySocketOf } from './engine-address.js';
 
 test('engine address: swarmd does not take its own API for its engine, whatever the path to it', (t) => {
   const host = mkdtempSync(join(tmpdir(), 'engine-address-'));
@@ -22,4 +22,18 @@ test('engine address: swarmd does not take its own API for its engine, whatever 
   look();
   for (const other of [`unix://${host}/run/docker.sock`, 'tcp://10.0.0.1:2375']) assert.equal(engine(other), other);
   assert.equal(engine(''), undefined);
+});
+
+test("engine address: swarmd's sockets get their own folder if one would be the engine's", (t) => {
+  const run = mkdtempSync(join(tmpdir(), 'engine-address-'));
+  t.after(() => rmSync(run, { recursive: true }));
+  symlinkSync('.', join(run, 'link'));
+  const control = join(run, 'swarm.sock');
+  const sockets = () => [dockerSocketOf(control), readOnlySocketOf(control)];
+  for (const other of [`unix://${run}/engine.sock`, 'tcp://10.0.0.1:2375']) avoidEngineSocket(other, control);
+  assert.deepEqual(sockets(), [`${run}/docker.sock`, `${run}/read-only/docker.sock`]);
+  const engine = `unix://${run}/link/docker.sock`;
+  avoidEngineSocket(engine, control);
+  assert.deepEqual(sockets(), [`${control}.d/docker.sock`, `${control}.d/read-only/docker.sock`]);
+  assert.equal(engineOf({ DOCKER_HOST: engine }, control), engine);
 });

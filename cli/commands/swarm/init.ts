@@ -1,6 +1,9 @@
 import { Option, type Command } from 'commander';
+import type { Millis } from '../../../lib/clock.js';
 import { dockerSocketOf } from '../../../lib/engine-address.js';
+import { EngineClient, EngineFailure } from '../../../lib/engine-client.js';
 import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { makeCluster } from '../../../proto/objects.js';
 import { unary } from '../../call.js';
 import { socketPath } from '../../connect.js';
@@ -32,6 +35,10 @@ interface Options extends DaemonFlags, AddressFlags {
   forceNewCluster?: boolean;
   ipv6?: boolean;
 }
+
+const PROBE_MS: Millis = 5_000;
+/** The codes with which other programs refuse to show our node. An engine sends none. */
+const NOT_OURS: readonly (string | undefined)[] = [undefined, 'NOT_FOUND', 'NO_MANAGER', 'NOT_A_MANAGER'];
 
 const flags = clusterFlags('Enable manager autolocking (requiring an unlock key to start a stopped manager)');
 
@@ -75,12 +82,28 @@ export const addCommand: AddCommand = (command, app) => {
       );
       if (response.unlock_key) app.io.out(unlockInstructions(response.unlock_key));
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
-      app.io.err(
-        `The docker command works with this swarm too: DOCKER_HOST=unix://${dockerSocketOf(socketPath(app.host))} docker node ls\n`,
-      );
+      app.io.err(`${await dockerAdvice(app.host, node_id)}\n`);
     }),
   );
 };
+
+/** Names the socket of the Docker API, unless another program has it: an engine, or the daemon of another swarm. */
+async function dockerAdvice(host: string, nodeId: string): Promise<string> {
+  const addr = `unix://${dockerSocketOf(socketPath(host))}`;
+  if (await deniesNode(addr, nodeId))
+    return `Warning: another program answers at ${addr}, so swarmd cannot serve the Docker API there. The docker command, "swarm exec", "swarm events" and others need it. Start swarmd with a --host in a folder of its own.`;
+  return `The docker command works with this swarm too: DOCKER_HOST=${shellQuote(addr)} docker node ls`;
+}
+
+/** Only a refusal counts. The swarm exists by now, so no other failure may make the command fail. */
+async function deniesNode(addr: string, nodeId: string): Promise<boolean> {
+  try {
+    await new EngineClient(addr, { timeout: PROBE_MS, keepAlive: false }).get(`/nodes/${nodeId}`);
+    return false;
+  } catch (error) {
+    return error instanceof EngineFailure && NOT_OURS.includes(error.swarmCode);
+  }
+}
 
 /**
  * Throws FLAG_OUT_OF_PLACE for flags that have no effect with --force-new-cluster: it keeps the swarm's settings and
