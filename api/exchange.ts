@@ -3,8 +3,8 @@ import { ServerResponse, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
-import { CODE_HEADER, messageOf, swarmError, type ErrorCode, type SwarmError } from '../lib/errors.js';
-import { readBytes } from './body.js';
+import { CODE_HEADER, swarmError, type ErrorCode, type SwarmError } from '../lib/errors.js';
+import { parseJson, readBytes } from './body.js';
 import type { Call, ClusterApi, ClusterReads } from './cluster.js';
 import { inDocker } from './docker-words.js';
 import type { EngineDoor } from './engine.js';
@@ -68,11 +68,7 @@ export async function readBody({ request }: Exchange): Promise<unknown> {
   const isUntyped = type === '' && origin === undefined;
   if (!isUntyped && !/^application\/json(;|$)/i.test(type))
     throw unreadable(`unsupported Content-Type header (${type}): must be 'application/json'`);
-  try {
-    return JSON.parse(bytes.toString()) as unknown;
-  } catch (error) {
-    throw unreadable(`invalid JSON: ${messageOf(error)}`);
-  }
+  return parseJson(bytes);
 }
 
 const unreadable = (problem: string): SwarmError => swarmError('BODY_UNREADABLE', { problem });
