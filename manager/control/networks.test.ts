@@ -357,3 +357,13 @@ test('preview: missing networks that will be created, and ports that move betwee
     message: "port '80' is already in use by service 'a' (a) as an ingress port",
   });
 });
+
+test('network inspect: the answer does not grow with the specifications of its services', async () => {
+  const { networks, create, createService } = await setUp();
+  const { id } = await create({});
+  const container_spec = { image: 'x', env: [`a=${'x'.repeat(20_000)}`] };
+  await createService({ task_template: { container_spec, networks: [{ target: id }] } });
+  const { services } = networks.get(id);
+  assert.equal(services[0]?.spec?.name, 'web');
+  assert.ok(JSON.stringify(services).length < 5_000);
+});

@@ -6,14 +6,13 @@ import type { CreateNetworkRequest } from '../../proto/gen/swarm/v1/CreateNetwor
 import type { GetNetworkResponse } from '../../proto/gen/swarm/v1/GetNetworkResponse.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { RemoveNetworkRequest } from '../../proto/gen/swarm/v1/RemoveNetworkRequest.js';
-import { makeNetwork } from '../../proto/objects.js';
+import { makeNetwork, makeService } from '../../proto/objects.js';
 import type { Network } from '../../proto/types.js';
 import { resolveNetwork } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
 import { filterNetworks } from './filters.js';
 import { checkNetworkUnused, networksInUse, servicesIn, stillThere, tasksLeftIn } from './network-users.js';
 import { membersOf, usageOf } from './network-members.js';
-import { shownService } from './redact.js';
 import { checkNetworkFree, validateNetworkSpec } from './validate/network-spec.js';
 
 /** Serves the users' requests for networks. The allocator fills in missing settings, and all addresses. */
@@ -41,7 +40,10 @@ export class NetworkApi {
       network,
       members: membersOf(view, network),
       ...usageOf(view, network),
-      services: servicesIn(view, network).map(shownService),
+      // Whole specifications of many services would not fit into one message.
+      services: servicesIn(view, network).map(({ id, spec: { name }, endpoint }) =>
+        makeService({ id, spec: { name }, endpoint }),
+      ),
     };
   }
 
