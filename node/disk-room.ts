@@ -9,6 +9,7 @@ import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
+import { trySystemCall } from '../lib/system-errors.js';
 
 const LOOK_EVERY: Millis = 10_000;
 /** Hysteresis: the warning stays until this much is free, so that small changes do not repeat it. */
@@ -73,11 +74,15 @@ export class DiskRoom {
   }
   #look(): void {
     this.#cancel = this.#options.clock.after(LOOK_EVERY, () => this.#look());
-    const free = this.#free;
+    const { folder, log } = this.#options;
+    const free = trySystemCall(
+      () => this.#free,
+      ({ message }) => log.warn({ folder, reason: message }, 'cannot check the free space on the disk'),
+    );
+    if (free === undefined) return;
     const before = this.#warning;
     if (free >= ENOUGH) this.#warning = '';
     else if (free < limits.disk_free_advised_bytes && before === '') {
-      const { folder, log } = this.#options;
       const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`;
       this.#warning = `its disk has ${gigabytes(free)} free for ${folder}: ${gigabytes(limits.disk_free_advised_bytes)} should be free, and its manager stops when nothing is`;
       log.warn({ folder, free }, 'the disk is nearly full: the manager will stop when it is full');

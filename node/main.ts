@@ -149,7 +149,7 @@ async function run(flags: Flags): Promise<void> {
 async function staysUp(clock: Clock): Promise<boolean> {
   let state = '';
   const asked = runHelper('systemctl', ['is-system-running'], '').then(({ output }) => void (state = output.trim()));
-  await resolvesWithin(clock, 1_000, asked);
+  await resolvesWithin(clock, 1_000, Promise.allSettled([asked])); // a host without memory starts no program
   return ['running', 'degraded', 'starting'].includes(state);
 }
 

@@ -19,6 +19,7 @@ import { hasCode, messageOf, swarmError } from '../lib/errors.js';
 import { newId } from '../lib/id.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
+import { isOutOfFiles } from '../lib/system-errors.js';
 import { Manager } from '../manager/manager.js';
 import { Admission } from '../manager/members/admission.js';
 import type { ManagerStart } from '../manager/options.js';
@@ -361,11 +362,11 @@ export class Member {
     }
     this.#room.suffices();
   }
-  /** Agent and containers continue without space on the disk. A manager cannot, and there may be others. */
+  /** Agent and containers continue without space on the disk, or files to open. A manager cannot: it opens again. */
   #failed(error: unknown): void {
     if (hasCode(error, 'RAFT_LOG_OLD')) this.#isLogOld = true;
     else if (isDiskFull(error)) this.#room.ranOut();
-    else return this.#dependencies.onFatal(error);
+    else if (!isOutOfFiles(error)) return this.#dependencies.onFatal(error);
     this.#keeper.halted();
   }
   async #openManager(start: ManagerStart): Promise<void> {
@@ -485,7 +486,7 @@ export class Member {
   }
 
   /** Writes node.json, one write at a time. Each writes the state that is current at its turn. */
-  #save(): Promise<void> {
+  async #save(): Promise<void> {
     const { stateDir, interfaces } = this.#dependencies;
     this.#state = located(this.#state, interfaces());
     const save = this.#saving.then(() => saveNodeState(stateDir, this.#state));

@@ -7,6 +7,7 @@ import { copyFileSync, fstatSync, ftruncateSync, rmSync, statSync } from 'node:f
 import type { pino } from 'pino';
 import { limits } from '../lib/limits.js';
 import { fileDestination } from '../lib/log.js';
+import { trySystemCall } from '../lib/system-errors.js';
 
 export const LOG_NAME = 'swarmd.log';
 
@@ -18,18 +19,23 @@ export function ownLog(path: string, fd: number, most = limits.log_file_bytes_ma
   return {
     write: (line) => {
       const bytes = Buffer.byteLength(line);
-      if (size > 0 && size + bytes > most) {
-        turnOver(path, fd);
-        size = fstatSync(fd).size;
-      }
+      // A failure cannot be logged from here. The file grows beyond its limit then, until the next attempt.
+      if (size > 0 && size + bytes > most)
+        size = trySystemCall(
+          () => turnOver(path, fd),
+          () => 0,
+        );
       size += bytes;
       destination.write(line);
     },
   };
 }
 
-/** Empties the file instead of replacing it: other programs may be reading it. A full disk loses the older lines. */
-function turnOver(path: string, fd: number): void {
+/**
+ * Empties the file instead of replacing it: other programs may be reading it. A full disk loses the older lines.
+ * Returns the new size.
+ */
+function turnOver(path: string, fd: number): number {
   const older = `${path}.1`;
   try {
     copyFileSync(path, older);
@@ -37,6 +43,7 @@ function turnOver(path: string, fd: number): void {
     rmSync(older, { force: true });
   }
   ftruncateSync(fd);
+  return fstatSync(fd).size;
 }
 
 function isSameFile(path: string, fd: number): boolean {

@@ -8,6 +8,7 @@
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
+import { trySystemCall } from '../lib/system-errors.js';
 import { LiveIdentity, type Identity } from '../proto/rpc/identity.js';
 import { probe } from '../proto/rpc/probe.js';
 import type { InterfaceAddress } from './address.js';
@@ -95,13 +96,17 @@ export class AddressWatch {
     this.start();
     const { state: current, interfaces, log, onMoved } = this.#options;
     const state = current();
+    const addresses = trySystemCall(interfaces, ({ message }) =>
+      log.warn({ reason: message }, 'cannot check the addresses of this host'),
+    );
+    if (!addresses) return;
     const before = this.#instead;
     const told = this.#notice;
     this.#instead = undefined;
     this.#notice = '';
     // A copy keeps the address of the original machine.
-    if (!state || state.isCopy || !isMoved(state, interfaces())) return;
-    this.#instead = relocated(state, interfaces())?.advertiseAddr ?? '';
+    if (!state || state.isCopy || !isMoved(state, addresses)) return;
+    this.#instead = relocated(state, addresses)?.advertiseAddr ?? '';
     if (this.#instead !== before) return;
     if (this.#instead !== '') return onMoved();
     const { advertiseAddr, advertiseInterface } = state;

@@ -1,7 +1,7 @@
 import { sleep, type Clock, type Millis } from '../lib/clock.js';
 
 /** Whether `done` resolves within `timeout`. Rejects if `done` rejects. */
-export async function resolvesWithin(clock: Clock, timeout: Millis, done: Promise<void>): Promise<boolean> {
+export async function resolvesWithin(clock: Clock, timeout: Millis, done: Promise<unknown>): Promise<boolean> {
   const stop = new AbortController();
   const late = sleep(clock, timeout, stop.signal).then(
     () => false,
