@@ -1,16 +1,17 @@
 import type { Duplex } from 'node:stream';
 import type { ServerResponse } from 'node:http';
 import { swarmError } from '../lib/errors.js';
+import type { Caller } from '../proto/rpc/caller.js';
 import type { Call } from './cluster.js';
 
 /**
  * Returns the call of a client of this API. Its signal is created when it is first needed: most calls never need it,
  * and it would take a fifth of the time of a short answer.
  */
-export function callOf(client: ServerResponse | Duplex): Call {
+export function callOf(client: ServerResponse | Duplex, caller: Caller = { kind: 'local' }): Call {
   let signal: AbortSignal | undefined;
   return {
-    caller: { kind: 'local' },
+    caller,
     get signal() {
       return (signal ??= untilGone(client));
     },

@@ -10,7 +10,9 @@ import { type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
+import { connectionsMax } from '../lib/open-files.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
+import { Connections } from '../proto/rpc/connections.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import type { ClusterApi } from './cluster.js';
 
@@ -55,8 +57,7 @@ interface Presented {
 export class NetworkDoor {
   readonly #options: NetworkDoorOptions;
   readonly #server: Server;
-  /** All connections, including those without a finished TLS handshake: a server that closes waits for them too. */
-  readonly #connections = new Set<Socket>();
+  readonly #connections: Connections;
   #presented: Presented | undefined;
   #cancel: Cancel = () => undefined;
   /** When this host was first found without a manager. Undefined if it has one, or will have it again. */
@@ -79,20 +80,20 @@ export class NetworkDoor {
       maxHeaderSize: limits.api_header_bytes_max,
       ...options.server,
     });
-    server.on('connection', (socket: Socket) => {
-      socket.setKeepAlive(true, SILENCE);
-      this.#connections.add(socket);
-      socket.on('close', () => this.#connections.delete(socket));
+    this.#connections = new Connections(server, {
+      pending: connectionsMax('apiHandshakes'),
+      admitted: connectionsMax('administrators'),
     });
+    server.on('connection', (socket: Socket) => socket.setKeepAlive(true, SILENCE));
+    // Only clients with a valid certificate get this far.
+    server.on('secureConnection', (socket) => void (this.#connections.admit(socket) || socket.destroy()));
     // As with local sockets: a client that has ended a program's input still waits for its output.
     server.on('secureConnection', (socket) => void (socket.allowHalfOpen = true));
     server.on('error', ({ message }) => options.log.debug({ reason: message }, 'a connection was not accepted'));
-    server.on('tlsClientError', (error: NodeJS.ErrnoException, { remoteAddress, remotePort, authorizationError }) => {
-      if (String(authorizationError) === 'CERT_HAS_EXPIRED') this.#warnOfExpired();
+    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+      if (String(socket.authorizationError) === 'CERT_HAS_EXPIRED') this.#warnOfExpired();
       options.log.debug({ reason: error.message }, 'a client was refused');
-      if (error.code !== 'ERR_SSL_HTTP_REQUEST') return;
-      for (const socket of this.#connections)
-        if (socket.remotePort === remotePort && socket.remoteAddress === remoteAddress) socket.end(NOT_TLS);
+      if (error.code === 'ERR_SSL_HTTP_REQUEST') this.#connections.accepted(socket)?.end(NOT_TLS);
     });
     equip(server);
     this.#server = server;
@@ -122,7 +123,7 @@ export class NetworkDoor {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancel();
-    for (const socket of this.#connections) socket.destroy();
+    this.#connections.destroyAll();
     if (this.#server.listening) await new Promise((resolve) => this.#server.close(resolve));
   }
 
@@ -174,7 +175,7 @@ export class NetworkDoor {
     const isKnownBy = (name: string): boolean => before?.names.includes(name) ?? false;
     if (before?.root !== root || clock.monotonic() - before.at >= RENEW_EVERY || !names.every(isKnownBy)) {
       this.#presented = { root: await this.#present(names), names, at: clock.monotonic() };
-      if (before && before.root !== root) for (const socket of this.#connections) socket.destroy();
+      if (before && before.root !== root) this.#connections.destroyAll();
     }
     if (this.#server.listening || this.#isClosed) return;
     await this.#listen(at);
@@ -194,7 +195,7 @@ export class NetworkDoor {
     if (!this.#server.listening) return;
     log.info({ reason: messageOf(error) }, 'the Docker API is no longer served over the network');
     this.#server.close();
-    for (const socket of this.#connections) socket.destroy();
+    this.#connections.destroyAll();
   }
 
   /** Returns at most as many names as a certificate may have. A host with many networks has more. */

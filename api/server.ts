@@ -6,14 +6,15 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
 import type { Server as TlsServer } from 'node:https';
-import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { AssertionFailure } from '../lib/assert.js';
 import type { Clock } from '../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
+import { connectionsMax } from '../lib/open-files.js';
 import type { HostPort } from '../proto/rpc/address.js';
+import { Connections } from '../proto/rpc/connections.js';
 import { callOf } from './call.js';
 import type { ClusterApi, ClusterReads } from './cluster.js';
 import { EngineEvents } from './engine-events.js';
@@ -28,6 +29,7 @@ import { NetworkDoor } from './network-door.js';
 import { Overlays } from './overlays.js';
 import { checkedRead } from './read-only.js';
 import { findRoute } from './routes/table.js';
+import { createSerialServer, isAnswering } from './serial-server.js';
 import { isAtDockers } from './socket-mounts.js';
 import { targetOf } from './target.js';
 import { listenUnix } from './unix-socket.js';
@@ -54,12 +56,13 @@ interface Door {
   readOnly: boolean;
 }
 
+/** Streams may be silent for days. */
+const NO_TIMEOUTS = { requestTimeout: 0, keepAliveTimeout: 0 };
+
 export class DockerApi {
   readonly #backend: Backend;
   readonly #elsewhere: Elsewhere;
-  readonly #servers: Server[] = [];
-  /** All connections, including those that have switched from HTTP, which their server does not track. */
-  readonly #connections = new Set<Socket>();
+  readonly #local: { server: Server; connections: Connections }[] = [];
   readonly #mounted: MountedSockets;
   #door: NetworkDoor | undefined;
 
@@ -76,22 +79,37 @@ export class DockerApi {
   /** Serves this host, and its containers that mount the sockets. Throws ADDRESS_IN_USE. */
   async listenLocally(readOnlySocket: string): Promise<void> {
     const { engine, socket } = this.#backend;
-    await this.#listenUnix(socket, { readOnly: false });
-    await this.#listenUnix(readOnlySocket, { readOnly: true });
+    await listenUnix(this.#fullServer(), socket);
+    await listenUnix(this.#readOnlyServer(), readOnlySocket);
     if (isAtDockers(engine)) this.#mounted.start();
   }
 
-  async #listenUnix(path: string, door: Door): Promise<void> {
-    const maxHeaderSize = limits.api_header_bytes_max;
-    const patience = { requestTimeout: 0, keepAliveTimeout: 0 }; // streams may be silent for days
-    const server = createServer({ ...patience, maxHeaderSize, ...upgrades(door) });
-    this.#equip(server, door);
-    server.on('connection', (socket) => {
-      this.#connections.add(socket);
-      socket.once('close', () => this.#connections.delete(socket));
+  #fullServer(): Server {
+    const access = { readOnly: false };
+    const server = createServer({ ...NO_TIMEOUTS, maxHeaderSize: limits.api_header_bytes_max, ...upgrades(access) });
+    this.#local.push({ server, connections: new Connections(server, { admitted: connectionsMax('administrators') }) });
+    this.#equip(server, access);
+    return server;
+  }
+
+  /** Its clients are not trusted. A connection keeps its place only while a request on it is answered. */
+  #readOnlyServer(): Server {
+    const access = { readOnly: true };
+    const options = { ...NO_TIMEOUTS, maxHeaderSize: limits.read_only_header_bytes_max, ...upgrades(access) };
+    const limit = connectionsMax('readOnlyRequests');
+    const server = createSerialServer(options, (request, response) => {
+      const { socket } = request;
+      if (!connections.admit(socket)) {
+        const what = 'the number of open requests on the read-only socket';
+        return this.#refuse(request, response, swarmError('LIMIT_REACHED', { what, limit }));
+      }
+      response.once('finish', () => connections.release(socket));
+      void this.#answerOrRefuse(request, response, access);
     });
-    this.#servers.push(server);
-    await listenUnix(server, path);
+    const connections = new Connections(server, { pending: connectionsMax('readOnlyIdle'), admitted: limit });
+    this.#local.push({ server, connections });
+    this.#handleUpgrades(server, access);
+    return server;
   }
 
   /** Serves clients on the network that have a certificate for this API. */
@@ -116,18 +134,22 @@ export class DockerApi {
     this.#backend.events.close();
     this.#mounted.close();
     await this.#door?.close();
-    const closed = this.#servers.map((server) => new Promise((resolve) => server.close(resolve)));
-    for (const socket of this.#connections) socket.destroy();
+    const closed = this.#local.map(({ server }) => new Promise((resolve) => server.close(resolve)));
+    for (const { connections } of this.#local) connections.destroyAll();
     await Promise.all(closed);
     this.#backend.engine.close();
     this.#elsewhere.close();
   }
 
-  /** Adds the handlers that all servers share. */
+  /** Adds the handlers of a server whose clients are trusted. */
   #equip(server: Server | TlsServer, door: Door): void {
     server.on('request', (request: IncomingMessage, response: ServerResponse) => {
       void this.#answerOrRefuse(request, response, door);
     });
+    this.#handleUpgrades(server, door);
+  }
+
+  #handleUpgrades(server: Server | TlsServer, door: Door): void {
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       if (door.readOnly ? !offersProtocol(request) : !isHijack(request)) {
         // Node.js before 24.9 cannot choose which requests to upgrade. Here the server gets the request once more,
@@ -137,7 +159,9 @@ export class DockerApi {
         return;
       }
       socket.on('error', () => undefined); // the client has disconnected
-      if (door.readOnly) void this.#answerOrRefuse(request, responseOn(socket, request), door);
+      if (isAnswering(socket))
+        socket.destroy(); // the bytes of both would mix
+      else if (door.readOnly) void this.#answerOrRefuse(request, responseOn(socket, request), door);
       else void this.#upgrade(request, socket, head);
     });
   }
@@ -160,7 +184,7 @@ export class DockerApi {
     refuseOtherSites(request);
     const { method = '', url: whole = '/' } = request;
     const target = readOnly ? await checkedRead(request, targetOf(whole)) : targetOf(whole);
-    const call = callOf(response);
+    const call = callOf(response, readOnly ? { kind: 'local', isReader: true } : { kind: 'local' });
     const found = await this.#elsewhere.find(request, target, call);
     if ('there' in found) return this.#elsewhere.answer(found.there, request, response, call);
     const { asked, url, path, query } = found.here;

@@ -113,7 +113,10 @@ export const limits = {
   watch_queue_max: 10_000,
   /** A certificate request. One for a P-256 key has about 400 bytes, and anybody may send one. */
   csr_bytes_max: 16 * 1024,
-  /** Connections to one manager's cluster port. Most belong to nodes, which hold two or three each. */
+  /**
+   * Connections to one manager's cluster port. Most belong to nodes, which hold two or three each. This and the other
+   * limits of connections are lower in a process that may open few files (open-files.ts).
+   */
   connections_max: 30_000,
   /**
    * Connections that have not shown a certificate yet, and those without a valid one. Joining needs such a connection
@@ -126,6 +129,19 @@ export const limits = {
   stranger_message_bytes_max: 64 * 1024,
   /** Lines per minute about such connections in the daemon's log. */
   stranger_log_lines_max: 20,
+  /** Connections to the port of `--api` that have not shown a certificate yet. A client needs some milliseconds. */
+  api_handshakes_max: 500,
+  /** Connections of administrators to one socket or port. A panel follows each container with one or two. */
+  admin_connections_max: 30_000,
+  /** Connections to the port of `--metrics`. Each Prometheus server needs one. */
+  metrics_connections_max: 100,
+  /** Connections to the read-only socket without a request, and with one. A monitor may follow every container. */
+  read_only_idle_max: 256,
+  read_only_requests_max: 512,
+  /** Path and headers of a request there. It needs no credentials, and a filter with a thousand ids fits. */
+  read_only_header_bytes_max: 64 * 1024,
+  /** Requests that wait behind another on one connection to these two. Usual clients wait for each answer. */
+  pipelined_requests_max: 8,
   /**
    * Nodes of one cluster, including those that are down. Anybody with a join token can create nodes, and every manager
    * stores each of them.
@@ -289,6 +305,10 @@ export const limits = {
   log_publication_bytes_max: 4 * 1024 * 1024,
   /** Log requests through one manager at the same time. Each holds the unread part of every task's lines in memory. */
   log_readers_max: 100,
+  /** The same for the read-only socket and all workers together, counted apart from those of administrators. */
+  reader_log_requests_max: 200,
+  /** Tasks whose logs these requests read at the same time. Each has a connection. */
+  reader_task_logs_max: 10_000,
   /**
    * Milliseconds that a container started by hand may wait until this node has created its network. The engine creates
    * one at a time, besides its other work.

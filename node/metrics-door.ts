@@ -1,9 +1,12 @@
 /** Serves this node's metrics over HTTP, without authentication. They contain ids, counts and the names of services. */
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createSerialServer } from '../api/serial-server.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import { metric, METRICS_TYPE, metricsText, type Metric } from '../lib/metrics.js';
+import { connectionsMax } from '../lib/open-files.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
+import { Connections } from '../proto/rpc/connections.js';
 import type { Member } from './member.js';
 
 const RETRY: Millis = 5_000;
@@ -32,7 +35,9 @@ export interface MetricsDoorOptions {
 
 export class MetricsDoor {
   readonly #options: MetricsDoorOptions;
-  readonly #server = createServer((request, response) => this.#answer(request, response));
+  readonly #server = createSerialServer({}, (request, response) => this.#answer(request, response));
+  /** None is admitted: anyone may ask, and could keep a place by not reading the answer. */
+  readonly #connections = new Connections(this.#server, { pending: connectionsMax('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;
   #complaint = '';
 
@@ -55,7 +60,7 @@ export class MetricsDoor {
     this.#cancel();
     if (!this.#server.listening) return;
     const closed = new Promise((resolve) => this.#server.close(resolve));
-    this.#server.closeAllConnections();
+    this.#connections.destroyAll();
     await closed;
   }
 

@@ -3,8 +3,8 @@ import type { NodeRole } from '../types.js';
 
 /** Who makes a call, decided before any handler runs. */
 export type Caller =
-  /** Anyone who may open the local control socket. */
-  | { kind: 'local' }
+  /** Anyone who may open the local control socket. `isReader`: a client of the read-only socket instead. */
+  | { kind: 'local'; isReader?: true }
   /** A node of this cluster, by its certificate. */
   | { kind: 'node'; nodeId: string; clusterId: string; role: NodeRole }
   /**

@@ -9,9 +9,9 @@ import tls from 'node:tls';
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { connectionsMax } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from './address.js';
-import { limits } from '../../lib/limits.js';
-import { Pot } from './strangers.js';
+import { Connections } from './connections.js';
 import type { Identity, LiveIdentity } from './identity.js';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -44,7 +44,11 @@ export async function listenUnix(
   accept: (connection: Connection) => void,
 ): Promise<Listener> {
   await removeStaleSocket(path);
-  const server = net.createServer((socket) => accept({ socket, peer: 'local', certificate: undefined }));
+  const server = net.createServer();
+  new Connections(server, { admitted: connectionsMax('administrators') });
+  server.on('connection', (socket) => {
+    if (!socket.destroyed) accept({ socket, peer: 'local', certificate: undefined });
+  });
   await listening(server, { path }, path);
   await chmod(path, mode);
   return { addr: path, close: () => server.close() };
@@ -61,42 +65,38 @@ export async function listenTls(
   accept: (connection: Connection) => void,
   onBroken: (peer: string, reason: string) => void,
 ): Promise<Listener> {
-  const server = tls.createServer(
-    {
-      ...secureContext(identity.current),
-      requestCert: true,
-      rejectUnauthorized: false,
-      ALPNProtocols: ['h2', TUNNEL_PROTOCOL],
-      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-    },
-    (socket) =>
-      accept({
-        socket,
-        ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
-        peer: peerOf(socket),
-        certificate: socket.getPeerX509Certificate(),
-      }),
-  );
-  server.maxConnections = limits.connections_max;
-  const handshakes = new Pot(limits.handshakes_max);
-  const waiting = new Map<string, net.Socket>();
+  const server = tls.createServer({
+    ...secureContext(identity.current),
+    requestCert: true,
+    rejectUnauthorized: false,
+    ALPNProtocols: ['h2', TUNNEL_PROTOCOL],
+    handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
+  });
+  const admitted = connectionsMax('nodes');
+  const connections = new Connections(server, { pending: connectionsMax('handshakes'), admitted });
+  const waiting = new Set<string>();
   server.on('connection', (socket: net.Socket) => {
     const peer = peerOf(socket);
-    waiting.set(peer, socket);
+    waiting.add(peer);
     socket.once('close', () => {
       // A client that sends nothing has only checked whether a server listens.
       if (!waiting.delete(peer) || socket.bytesRead === 0) return;
       onBroken(peer, 'it ended during the TLS handshake. The other side gave up, or does not trust this swarm');
     });
-    handshakes.hold(socket, hostOf(socket));
   });
-  server.prependListener('secureConnection', (socket) => {
-    const under = waiting.get(peerOf(socket));
-    waiting.delete(peerOf(socket));
-    if (under) handshakes.release(under, hostOf(socket));
-  });
-  server.on('drop', (from?: net.DropArgument) => {
-    onBroken(from?.remoteAddress ?? 'unknown', `${limits.connections_max} connections are open already`);
+  server.on('secureConnection', (socket) => {
+    const peer = peerOf(socket);
+    if (!connections.admit(socket)) {
+      if (waiting.delete(peer)) onBroken(peer, `${admitted} connections are open already`);
+      return void socket.destroy();
+    }
+    waiting.delete(peer);
+    accept({
+      socket,
+      ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
+      peer,
+      certificate: socket.getPeerX509Certificate(),
+    });
   });
   server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
     // If the other side has ended the connection, its address is unknown here. The 'close' event reports it then.
@@ -169,8 +169,6 @@ function answers(path: string): Promise<boolean> {
     probe.once('error', (error: NodeJS.ErrnoException) => resolve(error.code !== 'ECONNREFUSED'));
   });
 }
-
-const hostOf = (socket: net.Socket): string => socket.remoteAddress ?? 'unknown';
 
 function peerOf(socket: net.Socket): string {
   return formatAddr({ host: socket.remoteAddress ?? 'unknown', port: socket.remotePort ?? 0 });

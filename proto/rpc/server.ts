@@ -18,13 +18,14 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
+import { connectionsMax } from '../../lib/open-files.js';
 import { parseAddr } from './address.js';
 import { gate } from './authorize.js';
 import type { Caller } from './caller.js';
 import { verifyNodeCertificate, type NodeCertificateFacts } from './certificate.js';
 import type { LiveIdentity } from './identity.js';
 import { listenTls, listenUnix, type Connection, type Listener } from './listener.js';
-import { Pot, SeldomLog } from './strangers.js';
+import { EvictingPool, SeldomLog } from './strangers.js';
 import { tunnelId } from './tunnel.js';
 
 /** A client that has vanished is noticed after the sum of these. */
@@ -60,7 +61,7 @@ export class RpcServer {
   readonly #grpc: Server;
   /** For callers without a valid certificate: the same services and checks, with lower limits. */
   readonly #forStrangers: Server;
-  readonly #strangers: Pot<Duplex>;
+  readonly #strangers: EvictingPool;
   readonly #strangersLog: SeldomLog;
   readonly #listeners: Listener[] = [];
   readonly #connections = new Map<Duplex, Open>();
@@ -99,7 +100,7 @@ export class RpcServer {
       'grpc.max_receive_message_length': limits.stranger_message_bytes_max,
       'grpc.max_concurrent_streams': limits.stranger_calls_max,
     });
-    this.#strangers = new Pot(options.strangersMax ?? limits.strangers_max);
+    this.#strangers = new EvictingPool(options.strangersMax ?? connectionsMax('strangers'));
     this.#strangersLog = new SeldomLog(options.clock, options.log);
   }
 
@@ -218,7 +219,7 @@ export class RpcServer {
       }),
     ]);
     const injector = (isStranger ? this.#forStrangers : this.#grpc).createConnectionInjector(credentials);
-    if (isStranger) this.#strangers.hold(socket, parseAddr(peer, 'peer').host);
+    if (isStranger) this.#strangers.add(socket, parseAddr(peer, 'peer').host);
     socket.on('error', (error: Error) => this.#log.debug({ peer, reason: error.message }, 'a connection broke'));
     this.#keep(socket, { injector, ...(isTrusted && { isTrusted }) }, until);
     injector.injectConnection(socket);
@@ -235,6 +236,7 @@ export class RpcServer {
     socket.once('close', () => {
       cancelExpiry?.();
       injector.destroy();
+      this.#strangers.delete(socket);
       this.#connections.delete(socket);
       if (this.#connections.size === 0) this.#lastClosed?.();
     });

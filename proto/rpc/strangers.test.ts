@@ -4,13 +4,13 @@ import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { createLog } from '../../lib/log.js';
-import { Pot, SeldomLog } from './strangers.js';
+import { EvictingPool, SeldomLog } from './strangers.js';
 
-test('pot: when it is full, the oldest of the address with most is closed; those that close make room', () => {
-  const pot = new Pot<PassThrough>(4);
+test('pool: when it is full, the oldest of the address with most is closed; those that close make room', () => {
+  const pool = new EvictingPool<PassThrough>(4);
   const come = (host: string): PassThrough => {
     const socket = new PassThrough();
-    pot.hold(socket, host);
+    pool.add(socket, host);
     return socket;
   };
   const honest = come('10.0.0.1');
@@ -20,10 +20,10 @@ test('pot: when it is full, the oldest of the address with most is closed; those
     [honest, ...many, late].map(({ destroyed }) => destroyed),
     [false, true, false, false, false],
   );
-  assert.equal(pot.size, 4);
-  pot.release(late, '10.0.0.2');
-  pot.release(late, '10.0.0.2');
-  assert.equal(pot.size, 3);
+  assert.equal(pool.size, 4);
+  pool.delete(late);
+  pool.delete(late);
+  assert.equal(pool.size, 3);
   come('10.0.0.3');
   assert.equal(honest.destroyed, false);
 });

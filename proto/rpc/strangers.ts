@@ -3,46 +3,47 @@
  * never wait for one of these. When all are taken, the oldest connection is closed of the address that has most. A node
  * needs only a second to join, so it does not keep others out for long.
  */
-import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 
 /** Sockets by the address that they come from, up to a maximum number. */
-export class Pot<S extends Duplex = Socket> {
+export class EvictingPool<S extends Duplex = Duplex> {
   readonly #most: number;
+  readonly #hosts = new Map<S, string>();
+  /** The sockets of each address, the oldest first. */
   readonly #from = new Map<string, Set<S>>();
-  #size = 0;
 
   constructor(most: number) {
     this.#most = most;
   }
 
   get size(): number {
-    return this.#size;
+    return this.#hosts.size;
   }
-  /** Holds the socket until it closes, or until `release`. */
-  hold(socket: S, host: string): void {
-    if (this.#size >= this.#most) this.#oldestOfMost()?.destroy();
-    const held = this.#from.get(host) ?? new Set<S>();
-    this.#from.set(host, held.add(socket));
-    this.#size++;
-    socket.once('close', () => this.release(socket, host));
+  /** Closes another socket if the pool is full. The caller must delete a socket that closes by itself. */
+  add(socket: S, host: string): void {
+    if (this.size >= this.#most) this.#evict();
+    this.#hosts.set(socket, host);
+    this.#from.set(host, (this.#from.get(host) ?? new Set<S>()).add(socket));
   }
-  release(socket: S, host: string): void {
-    const held = this.#from.get(host);
-    if (!held?.delete(socket)) return;
-    this.#size--;
-    if (held.size === 0) this.#from.delete(host);
+  delete(socket: S): void {
+    const host = this.#hosts.get(socket);
+    if (host === undefined) return;
+    this.#hosts.delete(socket);
+    const others = this.#from.get(host);
+    others?.delete(socket);
+    if (others?.size === 0) this.#from.delete(host);
   }
 
-  #oldestOfMost(): S | undefined {
-    let host = '';
-    for (const [each, { size }] of this.#from) if (size > (this.#from.get(host)?.size ?? 0)) host = each;
-    const [oldest] = this.#from.get(host) ?? [];
-    if (oldest) this.release(oldest, host); // it closes a moment later
-    return oldest;
+  #evict(): void {
+    let busiest = new Set<S>();
+    for (const sockets of this.#from.values()) if (sockets.size > busiest.size) busiest = sockets;
+    const [oldest] = busiest;
+    if (!oldest) return;
+    this.delete(oldest); // it closes a moment later
+    oldest.destroy();
   }
 }
 

@@ -1,0 +1,50 @@
+/**
+ * Divides the files that this process may open. Every connection is one, and a process that has none left cannot write
+ * its state or accept its administrators.
+ */
+import { readFileSync } from 'node:fs';
+import { limits } from './limits.js';
+
+/** The usual limit of a shell. It is assumed if the kernel does not report one. */
+const USUAL = 1024;
+
+/**
+ * For each kind of connection: its limit, and the part of all files that it may take if that is less. Those that need
+ * no credentials leave about half of the files to the others, even if all are at their limits.
+ */
+const SHARES = {
+  handshakes: [limits.handshakes_max, 1 / 16],
+  strangers: [limits.strangers_max, 1 / 32],
+  apiHandshakes: [limits.api_handshakes_max, 1 / 32],
+  metrics: [limits.metrics_connections_max, 1 / 64],
+  readOnlyIdle: [limits.read_only_idle_max, 1 / 32],
+  /** Each may need a second file, for its connection to the engine. */
+  readOnlyRequests: [limits.read_only_requests_max, 1 / 16],
+  /** Each needs three files if the task runs on this host: both ends of a tunnel, and a connection to the engine. */
+  readerTaskLogs: [limits.reader_task_logs_max, 1 / 16],
+
+  nodes: [limits.connections_max, 1 / 2],
+  administrators: [limits.admin_connections_max, 1 / 4],
+} as const;
+
+let ofProcess: number | undefined;
+
+/** Returns how many connections of this kind may be open at once. `files`: how many files the process may open. */
+export function connectionsMax(kind: keyof typeof SHARES, files = (ofProcess ??= readLimit())): number {
+  const [most, share] = SHARES[kind];
+  return Math.max(1, Math.min(most, Math.floor(files * share)));
+}
+
+/** Returns the soft limit in the text of /proc/self/limits. Node.js raises it to the hard limit when it starts. */
+export function openFilesIn(table: string): number {
+  const soft = /^Max open files +(\d+|unlimited) /m.exec(table)?.[1];
+  return soft === 'unlimited' ? Infinity : Number(soft ?? USUAL);
+}
+
+function readLimit(): number {
+  try {
+    return openFilesIn(readFileSync('/proc/self/limits', 'utf8'));
+  } catch {
+    return USUAL; // not Linux
+  }
+}
