@@ -4,12 +4,14 @@ import { swarmError } from '../../lib/errors.js';
 import type { ServiceLogsRequest } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Control } from '../../proto/load.js';
+import type { Caller } from '../../proto/rpc/caller.js';
 import { connect, relay } from '../../proto/rpc/client.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import type { MergedLogs } from '../logs/merged-logs.js';
+import type { LogClients, MergedLogs } from '../logs/merged-logs.js';
 import type { Store, StoreView } from '../store/types.js';
 import { resolveService, resolveTask } from '../resolve.js';
 import { findContainer } from '../tunnels/containers.js';
+import { whyRefused } from './callers.js';
 
 /** Marks a call that a manager forwards for its caller. */
 const FORWARDED = 'swarm-forwarded';
@@ -22,9 +24,16 @@ export function serveLogs(
   { ref, options }: ServiceLogsRequest,
   reader: Reader,
   signal: AbortSignal,
+  caller: Caller = { kind: 'local' },
 ): Promise<void> {
   if (!options) throw swarmError('MISSING_FIELD', { field: 'options', expected: 'which lines are wanted' });
-  return logs.send(logSelector(store, ref), options, reader, signal);
+  return logs.send(logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
+}
+
+/** A manager that forwards a request does so for its administrators. */
+function clientsOf(view: StoreView, caller: Caller): LogClients {
+  const isReader = caller.kind === 'local' ? caller.isReader : whyRefused(view, caller, 'managers') !== undefined;
+  return isReader ? 'readers' : 'administrators';
 }
 
 /** Whether there are agents of earlier versions. They send their lines to the leader only. */

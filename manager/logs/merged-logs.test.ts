@@ -4,6 +4,7 @@ import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { connectionsMax } from '../../lib/open-files.js';
 import type { EngineLogLine } from '../../lib/engine-logs.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
@@ -11,7 +12,7 @@ import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import { storeWith } from '../store/testing.js';
 import type { StoreChange } from '../store/types.js';
-import { MergedLogs, type LogSelector } from './merged-logs.js';
+import { MergedLogs, type LogClients, type LogSelector } from './merged-logs.js';
 import type { TaskLines } from './task-lines.js';
 
 const web = { serviceId: 'web' };
@@ -44,10 +45,11 @@ class Nodes implements TaskLines {
   ): AsyncGenerator<EngineLogLine[]> {
     this.asked.push(`${id} on ${node_id}${since && ` since ${since}`}${tail < 0 ? '' : ` last ${tail}`}`);
     const state = this.#of(id);
-    signal.addEventListener('abort', () => state.wake());
+    let wake = (): void => undefined;
+    signal.addEventListener('abort', () => wake());
     while (!signal.aborted) {
       const next = state.said.shift();
-      if (next === undefined) await new Promise<void>((resolve) => (state.wake = resolve));
+      if (next === undefined) await new Promise<void>((resolve) => (state.wake = wake = resolve));
       else if (next === 'end') return;
       else if (next instanceof Error) throw next;
       else {
@@ -83,7 +85,7 @@ async function cluster(...tasks: StoreChange[]) {
   const nodes = new Nodes();
   const logs = new MergedLogs({ store, clock, lines: nodes });
   /** Starts a reader. `takes`: whether it accepts more after a message. */
-  const read = (selector: LogSelector, options: LogOptions) => {
+  const read = (selector: LogSelector, options: LogOptions, clients?: LogClients) => {
     const stop = new AbortController();
     const reader = {
       got: [] as string[],
@@ -98,7 +100,7 @@ async function cluster(...tasks: StoreChange[]) {
       return reader.takes;
     };
     const sink = { write, onDrain: (listener: () => void) => void (reader.drain = listener) };
-    logs.send(selector, options, sink, stop.signal).then(
+    logs.send(selector, options, sink, stop.signal, clients).then(
       () => (reader.outcome = 'ended'),
       (error: unknown) => (reader.outcome = error),
     );
@@ -271,4 +273,29 @@ test('logs: the number of readers is limited, and all get an error when the mana
   logs.close();
   await settle();
   assert.match(String(next.outcome), /the manager on this node has stopped/);
+});
+
+test('logs: read-only clients have their own number of requests', async () => {
+  const { read, settle } = await cluster();
+  const readers = Array.from({ length: limits.reader_log_requests_max }, () => read(web, follow, 'readers'));
+  const refused = read(web, follow, 'readers');
+  const admins = Array.from({ length: limits.log_readers_max }, () => read(web, follow));
+  await settle();
+  assert.match(String(refused.outcome), /log requests of read-only clients is limited/);
+  assert.ok([...readers, ...admins].every(({ outcome }) => outcome === 'reads'));
+});
+
+test('logs: read-only clients have a limited number of connections to tasks, and get them back', async () => {
+  const TASKS = 60;
+  const { read, settle } = await cluster(...Array.from({ length: TASKS }, (_, i) => newTask(`t${i}`, 'n1', 'running')));
+  const fitting = Math.floor(connectionsMax('readerTaskLogs') / TASKS);
+  const readers = Array.from({ length: fitting }, () => read(web, follow, 'readers'));
+  const [refused, admin] = [read(web, follow, 'readers'), read(web, follow)];
+  await settle();
+  assert.match(String(refused.outcome), /tasks whose logs read-only clients read is limited/);
+  readers[0]?.stop();
+  await settle();
+  const next = read(web, follow, 'readers');
+  await settle();
+  assert.deepEqual([admin.outcome, next.outcome], ['reads', 'reads']);
 });

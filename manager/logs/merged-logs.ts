@@ -10,15 +10,20 @@ import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import type { EngineLogLine } from '../../lib/engine-logs.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { connectionsMax } from '../../lib/open-files.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { isAtLeast } from '../../proto/task-state.js';
 import type { Task } from '../../proto/types.js';
 import { taskName } from '../../proto/task-name.js';
 import type { Commit, Store, StoreView } from '../store/types.js';
+import { Quota } from './quota.js';
 import { away, type TaskLines } from './task-lines.js';
 
 export type LogSelector = { serviceId: string } | { taskId: string };
+
+/** `readers`: clients of the read-only socket, and workers. They cannot use up what administrators need. */
+export type LogClients = 'administrators' | 'readers';
 
 interface Source {
   store: Store;
@@ -34,6 +39,13 @@ export class MergedLogs {
   readonly #source: Source;
   /** One for each reader. */
   readonly #open = new Set<AbortController>();
+  readonly #quotas: Record<LogClients, { requests: Quota; tasks?: Quota }> = {
+    administrators: { requests: new Quota('the number of log requests', limits.log_readers_max) },
+    readers: {
+      requests: new Quota('the number of log requests of read-only clients', limits.reader_log_requests_max),
+      tasks: new Quota('the number of tasks whose logs read-only clients read', connectionsMax('readerTaskLogs')),
+    },
+  };
 
   constructor(source: Source) {
     this.#source = source;
@@ -48,21 +60,23 @@ export class MergedLogs {
     options: LogOptions,
     reader: Sink<ServiceLogsResponseInput>,
     signal: AbortSignal,
+    clients: LogClients = 'administrators',
   ): Promise<void> {
     if (signal.aborted) return;
-    const limit = limits.log_readers_max;
-    if (this.#open.size >= limit) throw swarmError('LIMIT_REACHED', { what: 'the number of log requests', limit });
+    const { requests, tasks } = this.#quotas[clients];
+    const release = requests.take();
     const over = new AbortController();
     setMaxListeners(0, over.signal); // each task adds a few
     const leave = (): void => over.abort();
     signal.addEventListener('abort', leave, { once: true });
     this.#open.add(over);
     try {
-      await new Reading(this.#source, { selector, options, reader, signal: over.signal }).run();
+      await new Reading(this.#source, { selector, options, reader, signal: over.signal, tasks }).run();
       if (hasCode(over.signal.reason, 'CANCELLED')) throw over.signal.reason;
     } finally {
       over.abort(); // closes the streams that are still open
       this.#open.delete(over);
+      release();
       signal.removeEventListener('abort', leave);
     }
   }
@@ -78,6 +92,8 @@ interface Wanted {
   options: LogOptions;
   reader: Sink<ServiceLogsResponseInput>;
   signal: AbortSignal;
+  /** Limits the tasks that are read at the same time. */
+  tasks: Quota | undefined;
 }
 
 /** The log streams of one reader. */
@@ -146,8 +162,14 @@ class Reading {
     if (this.#open === 0 && !(options.follow && mayGrow)) this.#end();
   }
 
-  /** Reads a task to its end. With follow, it waits for a node that is away and continues after the last line. */
+  /** Reads a task to its end. Throws LIMIT_REACHED. */
   async #follow(task: Task, options: LogOptions): Promise<void> {
+    const release = this.#wanted.tasks?.take();
+    await this.#readToEnd(task, options).finally(release);
+  }
+
+  /** With follow, it waits for a node that is away and continues after the last line. */
+  async #readToEnd(task: Task, options: LogOptions): Promise<void> {
     const { signal } = this.#wanted;
     const { store, clock } = this.#source;
     const seen = { at: '' };
