@@ -40,3 +40,16 @@ test('service logs: a stream that breaks names the reason, and does not end as i
   );
   assert.deepEqual([text.slice(8), answer.complete], ['Error grabbing logs: this manager is stopping', false]);
 });
+
+test('service logs: a time beyond the calendar is no error, and the manager learns who only reads', async (t) => {
+  const callers: unknown[] = [];
+  const { socket, readOnlySocket } = await stage(t, {
+    cluster: {
+      getService: () => Promise.resolve(makeService({ id: 'web-id', spec: { name: 'web' } })),
+      serviceLogs: (_, { caller }) => Promise.resolve(void callers.push(caller)),
+    },
+  });
+  for (const path of [socket, readOnlySocket])
+    assert.equal((await ask(path, 'GET /services/web/logs?stdout=1&since=999999999999999')).status, 200);
+  assert.deepEqual(callers, [{ kind: 'local' }, { kind: 'local', isReader: true }]);
+});
