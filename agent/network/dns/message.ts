@@ -18,6 +18,7 @@ const HEADER = 12;
 const UDP_BYTES = 512; // RFC 1035, section 4.2.1
 const LABEL_BYTES = 63;
 const NAME_BYTES = 255;
+const TYPE_AND_CLASS = 4;
 /** Pointer to the name in the question, which follows the header. */
 const SAME_NAME = Buffer.from([0xc0, HEADER]);
 const flag = { response: 0x8000, authoritative: 0x0400, truncated: 0x0200, recursionAvailable: 0x0080 };
@@ -95,8 +96,16 @@ export function repliesTo(query: Query, id: number, bytes: Buffer): boolean {
   if (bytes.length < HEADER || bytes.readUInt16BE(0) !== id) return false;
   if ((bytes.readUInt16BE(2) & flag.response) === 0) return false;
   if (bytes.readUInt16BE(4) === 0) return rcodeOf(bytes) !== rcodes.NOERROR; // an error may omit the question
-  const asked = query.bytes.subarray(HEADER, questionEnd(query.bytes)).toString('latin1');
-  return bytes.subarray(HEADER, questionEnd(bytes)).toString('latin1').toLowerCase() === asked.toLowerCase();
+  const asked = foldedQuestion(query.bytes);
+  return asked !== undefined && foldedQuestion(bytes) === asked;
+}
+
+/** Returns the question for comparisons. Only the ASCII letters of its name have a case (RFC 4343), not its type. */
+function foldedQuestion(bytes: Buffer): string | undefined {
+  const end = questionEnd(bytes);
+  if (end === undefined) return undefined;
+  const name = bytes.toString('latin1', HEADER, end - TYPE_AND_CLASS);
+  return name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase()) + bytes.toString('hex', end - TYPE_AND_CLASS, end);
 }
 
 export const rcodeOf = (bytes: Buffer): number => bytes.readUInt16BE(2) & 0x000f;
@@ -169,7 +178,7 @@ function questionEnd(bytes: Buffer): number | undefined {
     at += 1 + length;
     if (at - HEADER >= NAME_BYTES) return undefined;
   }
-  const end = at + 1 + 4; // type and class
+  const end = at + 1 + TYPE_AND_CLASS;
   return end <= bytes.length ? end : undefined;
 }
 
