@@ -78,6 +78,21 @@ test('logs: an endless line of a terminal is not kept beyond its limit', () => {
   assert.ok(process.memoryUsage().arrayBuffers - before < 64 * 1024 * 1024);
 });
 
+test('logs: a frame is not kept beyond the limit of a line, whatever length it claims', () => {
+  const parser = new LogParser({ tty: false });
+  const chunk = Buffer.alloc(64 * 1024, 'x');
+  parser.push(Buffer.from([1, 0, 0, 0, 0xff, 0xff, 0xff, 0xff]));
+  const before = process.memoryUsage().arrayBuffers;
+  for (let i = 0; i < 1_000; i++) parser.push(chunk);
+  assert.ok(process.memoryUsage().arrayBuffers - before < 16 * 1024 * 1024);
+});
+
+test('logs: a line without a time is cut too, wherever its first space is', () => {
+  const [line] = new LogParser({ tty: true }).push(Buffer.from(`${'x'.repeat(2 * limits.log_line_bytes_max)} y\n`));
+  assert.ok(line?.timestamp === '');
+  assert.match(String(line.data.subarray(limits.log_line_bytes_max)), /^ … \[cut/);
+});
+
 test('logs: since keeps its nanoseconds', () => {
   assert.equal(logSince('1970-01-01T00:01:00.000000001Z'), '60.000000001');
   assert.equal(logSince('1970-01-01T00:01:00Z'), '60.000000000');
