@@ -207,3 +207,14 @@ test('template: braces that are meant for another program are refused, with the 
   const kept = expandContainerSpec(withRule('{{"{{"}} normalize .Name }}'), context);
   assert.equal(kept.env.at(-1), 'RULE={{ normalize .Name }}');
 });
+
+test('template: one that reads a long text or a large map many times ends at the limit', () => {
+  const Labels = Object.fromEntries(Array.from({ length: 5000 }, (_, i) => [`l${i}`, 'x']));
+  const large = { ...context, Service: { ...context.Service, Labels } };
+  const long = `{{$x := "a€"}}${'{{$x = print $x $x}}'.repeat(18)}`;
+  const loop = (body: string): string => `${long}{{range $k, $v := .Service.Labels}}{{if ${body}}}{{end}}{{end}}`;
+  for (const body of ['len $x', 'eq $x $x', '$.Service.Labels', 'len $.Service.Labels'])
+    assert.throws(() => expandTemplate(loop(body), large), /reads more text than the limit/, body);
+  assert.equal(expandTemplate(loop('index $.Service.Labels $k'), large), '');
+  assert.throws(() => expandTemplate(loop(`printf "${'%q'.repeat(900)}"${' $x'.repeat(900)}`), large), /reads more/);
+});

@@ -4,6 +4,14 @@ import { TemplateFault } from './fault.js';
 import { isList, show, truth, type TemplateFunction, type Value } from './functions.js';
 import type { Command, Node, Operand, Pipeline } from './parse.js';
 
+/**
+ * Characters that the functions and conditions of one expansion may read. A single step can read a long text, or list
+ * the keys of a large map, and a loop can repeat that.
+ */
+const READ_MAX = 16 * limits.template_output_max;
+/** Listing one key of a map takes as long as reading about this many characters. */
+const KEY_COST = 32;
+
 /** Variables of nested scopes. Inner ones see the outer. */
 type Scope = Map<string, Value>[];
 
@@ -34,6 +42,7 @@ class Evaluation {
   /** Number of characters in all texts that functions have created. */
   #made = 0;
   #steps = 0;
+  #read = 0;
 
   constructor(root: Value, functions: Readonly<Record<string, TemplateFunction>>, missing: Missing) {
     this.#root = root;
@@ -67,7 +76,8 @@ class Evaluation {
           if (second !== undefined) set(inner, second, entry, true);
           this.#walk(node.then, entry, [...inner, new Map<string, Value>()]);
         }
-      } else if (truth(value)) this.#walk(node.then, node.kind === 'with' ? value : dot, inner);
+      } else if (truth(this.#counted(value, pipeline.at)))
+        this.#walk(node.then, node.kind === 'with' ? value : dot, inner);
       else this.#walk(node.otherwise, dot, inner);
     }
   }
@@ -113,6 +123,8 @@ class Evaluation {
   #call(operand: Operand & { kind: 'function' }, dot: Value, args: readonly Value[]): Value {
     const called = this.#functions[operand.name];
     if (!called) throw new TemplateFault(operand.at, `function "${operand.name}" not defined`);
+    // `index` looks up its keys, and does not read the rest of the map.
+    for (const value of operand.name === 'index' ? args.slice(1) : args) this.#counted(value, operand.at);
     const result = called(isMethod(operand.name) ? [dot, ...args] : args, operand.at);
     if (typeof result === 'string') this.#made += result.length;
     if (this.#made > limits.template_output_max) throw new TemplateFault(operand.at, 'makes more text than the limit');
@@ -130,6 +142,13 @@ class Evaluation {
   #step(count: number, at: number): void {
     this.#steps += count;
     if (this.#steps > limits.template_steps_max) throw new TemplateFault(at, 'takes too many steps');
+  }
+  /** Returns the value, after counting the work of reading it. */
+  #counted(value: Value, at: number): Value {
+    if (typeof value === 'string') this.#read += value.length;
+    else if (typeof value === 'object' && value !== null) this.#read += KEY_COST * Object.keys(value).length;
+    if (this.#read > READ_MAX) throw new TemplateFault(at, 'reads more text than the limit');
+    return value;
   }
   #write(text: string, at: number): void {
     this.#size += text.length;

@@ -44,10 +44,18 @@ export const text = (value: Value, at: number): string => {
   return value;
 };
 
-/** Joins texts. Throws if the result is too long, since a template can double a text many times. */
-function joined(parts: readonly string[], separator: string, at: number): string {
-  const length = parts.reduce((sum, part) => sum + part.length + separator.length, 0);
-  if (length > limits.template_output_max) throw new TemplateFault(at, 'makes a text that is longer than the limit');
+/**
+ * Joins the texts of the items. Throws as soon as the result is too long, since a template can double a text many
+ * times, and name it many times in one call.
+ */
+function joined<T>(items: readonly T[], textOf: (item: T, i: number) => string, separator: string, at: number): string {
+  let length = 0;
+  const parts = items.map((item, i) => {
+    const part = textOf(item, i);
+    length += part.length + separator.length;
+    if (length > limits.template_output_max) throw new TemplateFault(at, 'makes a text that is longer than the limit');
+    return part;
+  });
   return parts.join(separator);
 }
 
@@ -65,11 +73,10 @@ function format(args: readonly Value[], at: number): string {
     return verb === 'q' ? JSON.stringify(show(take())) : show(take());
   };
   // Every second part is the verb after a "%".
-  const parts = text(pattern, at)
-    .split(/%([sdvtq%]?)/)
-    .map((part, i) => (i % 2 === 0 ? part : said(part)));
+  const parts = text(pattern, at).split(/%([sdvtq%]?)/);
+  const result = joined(parts, (part, i) => (i % 2 === 0 ? part : said(part)), '', at);
   if (next < values.length) throw new TemplateFault(at, 'printf has too many arguments');
-  return joined(parts, '', at);
+  return result;
 }
 
 function itemOf(list: readonly Value[], key: Value, at: number): Value {
@@ -103,13 +110,8 @@ export const BUILTINS: Readonly<Record<string, TemplateFunction>> = {
       const name = text(key, at);
       return Object.hasOwn(value, name) ? (value[name] ?? '') : '';
     }, map),
-  print: (args, at) => joined(args.map(show), '', at),
-  println: (args, at) => `${joined(args.map(show), ' ', at)}\n`,
+  print: (args, at) => joined(args, show, '', at),
+  println: (args, at) => `${joined(args, show, ' ', at)}\n`,
   printf: format,
-  join: ([separator, ...parts], at) =>
-    joined(
-      parts.map((part) => text(part, at)),
-      text(separator, at),
-      at,
-    ),
+  join: ([separator, ...parts], at) => joined(parts, (part) => text(part, at), text(separator, at), at),
 };
