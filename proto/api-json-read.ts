@@ -62,7 +62,7 @@ function readValue(type: string, value: unknown, path: string): unknown {
       if (typeof value !== 'boolean') throw unfit(path, value, 'true or false');
       return value;
     case 'double':
-      if (typeof value !== 'number') throw unfit(path, value, 'a number');
+      if (!Number.isFinite(value)) throw unfit(path, value, 'a number');
       return value;
     case 'bytes':
       if (typeof value !== 'string') throw swarmError('BASE64_UNFIT', { at: 0, field: path });
@@ -75,6 +75,9 @@ function readValue(type: string, value: unknown, path: string): unknown {
     case 'uint64':
       if (!Number.isInteger(value) || (type !== 'int64' && (value as number) < 0))
         throw unfit(path, value, type === 'int64' ? 'a whole number' : 'a whole number, zero or more');
+      // The encoder would silently make another number of it.
+      if ((value as number) < -(2 ** 63) || (value as number) >= (type === 'int64' ? 2 ** 63 : 2 ** 64))
+        throw unfit(path, value, 'a whole number that fits into 64 bits');
       return value;
     case 'StringList':
       if (!Array.isArray(value)) throw unfit(path, value, 'a list');

@@ -42,3 +42,11 @@ test('api json: a number that its field cannot hold is refused, not cut', () => 
   assert.deepEqual(read(2 ** 32 - 1), { target_port: 2 ** 32 - 1 });
   for (const port of [2 ** 32 + 80, -1, 80.5]) assert.throws(() => read(port), { code: 'REQUEST_UNFIT' });
 });
+
+test('api json: a number beyond 64 bits is refused, since it would be stored as another one', () => {
+  const read = (text: string) => fromApiJson('Ulimit', JSON.parse(`{"Hard":${text}}`));
+  assert.deepEqual(read('4611686018427387904'), { hard: 2 ** 62 });
+  for (const text of ['9223372036854775807', '1e300', '-1e19'])
+    assert.throws(() => read(text), { code: 'REQUEST_UNFIT', message: /fits into 64 bits$/ });
+  assert.throws(() => fromApiJson('UpdateConfig', { MaxFailureRatio: Infinity }), { code: 'REQUEST_UNFIT' });
+});
