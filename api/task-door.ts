@@ -17,6 +17,7 @@ import { inspectContainer, listContainers } from './routes/containers.js';
 import { sparing } from './spared.js';
 import { targetOf, type Target } from './target.js';
 import { filtersText } from './translated.js';
+import { onUpgrade } from './upgrades.js';
 import type { Volumes } from './volumes.js';
 
 export interface TaskDoorOptions {
@@ -43,6 +44,9 @@ const CALLS: readonly (readonly [methods: string, pattern: string])[] = [
   ['GET HEAD', '/(_ping|version|info)'],
   ['GET', LISTS],
 ];
+/** Whether the call's connection may switch from HTTP. After that, nothing that they carry is checked. */
+const isUpgradable = ({ method, url = '' }: IncomingMessage): boolean =>
+  method === 'POST' && /^[^?]*\/(attach|start|port\/\d+)(\?|$)/.test(url);
 const VOLUME = /^\/volumes\/([^/]+)\/archive$/;
 const TASK_LABEL = 'com.docker.swarm.task.id';
 
@@ -77,8 +81,7 @@ export class TaskDoor {
       response.on('error', () => undefined); // the client has disconnected
       this.#answer(request, response).catch((error: unknown) => this.#refuse(response, error));
     });
-    this.#server.on('upgrade', (request, stream, head) => {
-      stream.on('error', () => undefined);
+    onUpgrade(this.#server, isUpgradable, (request, stream, head) => {
       this.#upgrade(request, stream, head).catch((error: unknown) => this.#refuse(responseOn(stream, request), error));
     });
   }
