@@ -42,3 +42,33 @@ test('the read-only socket shows what exists, but no keys or files, and allows n
   assert.equal(await statusOf('POST /containers/c/attach?stdin=1', upgrade), 403);
   assert.equal(seen.length, before, 'the engine was asked nothing');
 });
+
+test('the read-only socket refuses a body or an upgrade, but not an empty body or an offer of HTTP/2', async (t) => {
+  const { readOnlySocket, seen } = await stage(t, { engine: CONTENT });
+  const answerTo = async (headers: Record<string, string>, body = '') => {
+    const { status, text } = await ask(readOnlySocket, 'GET /images/json', { headers, body });
+    return `${status} ${text}`;
+  };
+  const write = 'POST /volumes/create HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}';
+  assert.match(await answerTo({ 'Transfer-Encoding': 'chunked' }, write), /^403 .*with a body is refused/);
+  assert.match(await answerTo({ 'Content-Length': String(write.length) }, write), /^403 .*with a body is refused/);
+  assert.match(await answerTo({ Connection: 'Upgrade', Upgrade: 'tcp' }), /^403 .*with an upgrade is refused/);
+  assert.equal(seen.length, 0);
+  assert.equal(await answerTo({ 'Transfer-Encoding': 'chunked' }), '200 []');
+  assert.equal(await answerTo({ Connection: 'Upgrade', Upgrade: 'h2c' }), '200 []');
+});
+
+test('the read-only socket passes on only the parameters that it knows, and no option of ps that shows secrets', async (t) => {
+  const { readOnlySocket, seen } = await stage(t);
+  const statusOf = async (query: string) => (await ask(readOnlySocket, `GET /containers/c/top?${query}`)).status;
+  for (const options of ['eww', 'auxe', '-aex', '-ef+e', '-o+pid,environ', 'aux&ps_args=e', '%65ww'])
+    assert.equal(await statusOf(`ps_args=${options}`), 403, options);
+  assert.equal(await statusOf('ps%5Fargs=eww'), 403);
+  assert.equal(seen.length, 0);
+  for (const query of ['ps_args=aux', 'ps_args=-ef&_=123', 'x=1;ps_args=eww']) await statusOf(query);
+  await ask(readOnlySocket, 'GET /containers/c/stats?stream=0;ps_args=e&ps_args=e');
+  assert.deepEqual(
+    seen.map(({ url }) => url.replace('/containers/c/', '')),
+    ['top?ps_args=aux', 'top?ps_args=-ef', 'top', 'stats?stream=0%3Bps_args%3De'],
+  );
+});

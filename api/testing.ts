@@ -1,7 +1,7 @@
 /** For tests: a simulated engine, the API in front of it, and a client. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, request, type IncomingMessage, type RequestOptions, type ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import { createServer as createNetServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -9,11 +9,15 @@ import type { TestContext } from 'node:test';
 import { SystemClock, type Clock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
+import { SystemRandom } from '../lib/random.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import type { ClusterApi } from './cluster.js';
+import { EngineDoor } from './engine.js';
 import type { HostApi } from './host.js';
 import { DockerApi } from './server.js';
+import { TaskDoor } from './task-door.js';
 import { bodyOf } from './upgrade-body.js';
+import { Volumes } from './volumes.js';
 
 export interface Seen {
   method: string;
@@ -30,6 +34,8 @@ export interface Stage {
   /** Paths of the two sockets. */
   socket: string;
   readOnlySocket: string;
+  /** Address of the engine. */
+  engine: string;
   /** Open connections at the engine. */
   atEngine: Set<Socket>;
   /** Stops serving, as the daemon does when it ends. */
@@ -122,7 +128,28 @@ export async function stage(t: Pick<TestContext, 'after'>, options: StageOptions
     for (const one of atEngine) one.destroy();
     rmSync(dir, { recursive: true });
   });
-  return { seen, socket, readOnlySocket, atEngine, close: () => api.close() };
+  return { seen, socket, readOnlySocket, engine: `unix://${path}`, atEngine, close: () => api.close() };
+}
+
+/** Serves a node's end of the tunnels in front of the stage's engine. Returns the path of its socket. */
+export async function tunnelEnd(
+  t: Pick<TestContext, 'after'>,
+  { engine: addr, socket }: Stage,
+  isTasks: (containerId: string) => boolean,
+): Promise<string> {
+  const clock = new SystemClock();
+  const engine = new EngineDoor(addr, clock);
+  const volumes = new Volumes(engine, { clock, random: new SystemRandom(), log: silentLog });
+  const end = new TaskDoor({ engine, volumes, isTasks, log: silentLog });
+  const server = createNetServer({ allowHalfOpen: true }, (stream) => end.serve(stream));
+  const path = `${socket}.tunnel`;
+  await new Promise<void>((resolve) => server.listen(path, resolve));
+  t.after(() => {
+    server.close();
+    end.close();
+    engine.close();
+  });
+  return path;
 }
 
 export interface Reply {
