@@ -16,16 +16,17 @@ import type { Log } from '../lib/log.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import { formatAddr } from '../proto/rpc/address.js';
 import type { Node as ClusterNode } from '../proto/types.js';
-import type { Call, ClusterApi, TaskContainer } from './cluster.js';
+import type { Call, ClusterApi, TaskContainer, TaskContainers } from './cluster.js';
+import { containerCallOf, REMOVE, withId, type ContainerCall } from './container-calls.js';
 import { EngineDoor } from './engine.js';
 import type { EventFeed } from './events.js';
 import { readBytes } from './body.js';
 import { type Backend } from './exchange.js';
 import type { HostApi } from './host.js';
 import type { Target } from './target.js';
-import { pass } from './translated.js';
+import { filtersText, pass } from './translated.js';
 import { versionText } from './versions.js';
-import { PORT, VISITS } from './visits.js';
+import { PORT } from './visits.js';
 
 interface Options {
   /** Throws an error with the reason if this host cannot serve the cluster's API. */
@@ -63,9 +64,6 @@ export type Found = { there: There } | { here: Target; as?: Pick<Backend, 'host'
 /** The user's name, as `swarm` sends it. It is not verified: access to the socket already gives root. */
 export const USER_HEADER = 'swarm-user';
 
-/** Stands for the method DELETE, whose paths contain no verb. */
-const REMOVE = 'remove';
-
 /** Paths that the cluster answers, with the same result for every node. */
 const OF_THE_CLUSTER = /^\/(services|nodes|tasks|secrets|configs|swarm|networks)(\/|$)/;
 /** Paths about the host. Its engine cannot answer them, since it does not know that it is in the swarm. */
@@ -98,27 +96,21 @@ export class Elsewhere {
     const node = named && { id: named.id, name: named.spec.name || (named.description?.hostname ?? named.id) };
     if (named && node && OF_THE_HOST.test(path))
       return this.#isOwn(node.id) ? { here: target } : { here: target, as: this.#as(named, this.#door(node)) };
-    if (node) this.#checkVolume(request, node, path);
-    const [, kind, id = '', verb = method === 'DELETE' ? REMOVE : undefined] = OF_ONE.exec(path) ?? [];
-    if (kind === 'exec') {
-      const at = node ?? this.#programs.get(id) ?? (await this.#startedThroughOthers(id, call));
+    if (node) await this.#checkVolume(request, node, path, call);
+    const [, exec] = OF_EXEC.exec(path) ?? [];
+    if (exec !== undefined) {
+      const at = node ?? this.#programs.get(exec) ?? (await this.#startedThroughOthers(exec, call));
       return at && !this.#isOwn(at.id) ? { there: { node: at, url: urlOf(target) } } : { here: target };
     }
-    const container = kind === undefined || verb === undefined ? undefined : this.#container(id, verb);
-    if (!container || (node && container.nodeId !== node.id))
-      return node ? { there: { node, url: urlOf(target) } } : { here: target };
-    const isAway = verb === PORT || (node !== undefined && !this.#isOwn(node.id));
-    const known = isAway || isIdOf(id, container) ? undefined : await this.#idHere(id, call);
-    // A container that was run by hand may have the same name. What this host's engine
-    // knows by a name takes precedence.
-    if (known !== undefined && known !== container.id) return { here: target };
-    const action = VISITS[`${method} ${verb}`];
-    if (action !== undefined && container.closed !== undefined)
+    const wanted = containerCallOf(method, target);
+    const container = wanted && (await this.#resolve(wanted, node, call));
+    if (!wanted || !container) return node ? { there: { node, url: urlOf(target) } } : { here: target };
+    const { action, isAlwaysAllowed } = wanted;
+    if (!isAlwaysAllowed && container.closed !== undefined)
       throw swarmError('CONTAINER_CLOSED', { task: container.task, why: container.closed });
     const there = { node: { id: container.nodeId, name: container.node }, container, ...(action && { action }) };
-    // The engine knows tasks by longer names, so requests for a task on this host use the container's id.
-    const here = !isAway && this.#isOwn(container.nodeId) ? withId(target, container.id) : undefined;
-    if (!here) return { there: { ...there, url: urlOf(withId(target, container.id)) } };
+    const here = withId(target, wanted, container.id);
+    if (wanted.verb === PORT || !this.#isOwn(container.nodeId)) return { there: { ...there, url: urlOf(here) } };
     if (action === 'exec') {
       const url = await this.#options.engine.pathOf(here.url, here.asked);
       return { there: { ...there, url, isHere: true } };
@@ -153,12 +145,33 @@ export class Elsewhere {
     for (const door of this.#doors.values()) door.close();
   }
 
-  #container(ref: string, verb: string): TaskContainer | undefined {
+  /**
+   * Returns the task whose container the request reaches, in any spelling. Undefined if it is no task's. `node`: the one
+   * that the client has named. Nodes accept only full ids from managers.
+   */
+  async #resolve(wanted: ContainerCall, node: Node | undefined, call: Call): Promise<TaskContainer | undefined> {
+    const { ref, verb, isAlwaysAllowed } = wanted;
+    const containers = this.#containers();
+    if (!containers) return undefined;
+    const found = containers.find(ref);
+    const named = found && NOT_BY_SERVICE.includes(verb) && isNoContainers(ref, found) ? undefined : found;
+    if (node && named?.nodeId !== node.id) return undefined;
+    if (!named && isAlwaysAllowed) return undefined; // the answer would change nothing
+    if (named && (verb === PORT || isIdOf(ref, named) || (node && !this.#isOwn(node.id)))) return named;
+    // What this host's engine knows by that spelling takes precedence: a container that was run by hand may have the
+    // name of a service, and a single digit may be enough for an id.
+    const id = await this.#idHere(ref, call);
+    if (id === undefined) return named;
+    const task = containers.find(id);
+    return task?.id === id ? task : undefined;
+  }
+
+  /** Returns undefined if this host is not a manager, and only knows its own engine. */
+  #containers(): TaskContainers | undefined {
     try {
-      const found = this.#options.cluster().containers.find(ref);
-      return found && NOT_BY_SERVICE.includes(verb) && isNoContainers(ref, found) ? undefined : found;
+      return this.#options.cluster().containers;
     } catch {
-      return undefined; // this host is not a manager, and only knows its own engine
+      return undefined;
     }
   }
 
@@ -189,7 +202,7 @@ export class Elsewhere {
    */
   async #startedThroughOthers(id: string, { signal }: Call): Promise<Node | undefined> {
     const { engine, events } = this.#options;
-    const containers = events.visited('exec').flatMap((each) => this.#container(each, 'exec') ?? []);
+    const containers = events.visited('exec').flatMap((each) => this.#containers()?.find(each) ?? []);
     const others = containers.filter(({ nodeId }) => !this.#isOwn(nodeId));
     const nodes = new Map(others.map(({ nodeId, node }) => [nodeId, { id: nodeId, name: node }]));
     const path = `/exec/${encodeURIComponent(id)}/json`;
@@ -214,13 +227,28 @@ export class Elsewhere {
   }
 
   /** Throws VOLUME_CLOSED. */
-  #checkVolume(request: IncomingMessage, { name: node }: Node, path: string): void {
+  async #checkVolume(request: IncomingMessage, node: Node, path: string, call: Call): Promise<void> {
     const [, volume] = VOLUME_ARCHIVE.exec(path) ?? [];
     if (volume === undefined) return;
-    const why = this.#options.cluster().containers.volumeClosed(volume);
+    const { containers } = this.#options.cluster();
+    const why =
+      containers.volumeClosed(volume) ??
+      (await this.#usersOf(volume, node, call)).map((id) => containers.find(id)?.closed).find(Boolean);
     if (why !== undefined) throw swarmError('VOLUME_CLOSED', { name: volume, why });
     const action = request.method === 'GET' ? 'copy-from' : 'copy-to';
-    this.#options.log.info({ user: userOf(request), node, action, volume }, 'somebody copies a volume');
+    this.#options.log.info({ user: userOf(request), node: node.name, action, volume }, 'somebody copies a volume');
+  }
+
+  /**
+   * Returns the ids of the tasks' containers that mount the volume. Only the engine knows the names of anonymous
+   * volumes. Throws ENGINE_UNREACHABLE.
+   */
+  async #usersOf(volume: string, node: Node, { signal }: Call): Promise<string[]> {
+    const door = this.#door(node);
+    const query = new URLSearchParams({ all: '1', filters: filtersText({ volume: { values: [volume] } }) });
+    const users = await door.get<{ Id: string }[]>(`/containers/json?${query.toString()}`, { signal });
+    if (users) return users.map(({ Id }) => Id);
+    throw swarmError('ENGINE_UNREACHABLE', { addr: door.addr, detail: 'it does not list its containers' });
   }
 
   #isOwn(nodeId: string): boolean {
@@ -255,8 +283,7 @@ export class Elsewhere {
 
 const VOLUME_ARCHIVE = /^\/volumes\/([^/]+)\/archive$/;
 
-/** Path of a container or an exec instance, with the requested action. */
-const OF_ONE = /^\/(containers|exec)\/([^/]+)(?:\/([^/]+))?/;
+const OF_EXEC = /^\/exec\/([^/]+)/;
 
 /**
  * Actions that do not accept the id of a task or the name of a service. `docker inspect` searches for a container
@@ -274,12 +301,6 @@ const isIdOf = (ref: string, { id }: TaskContainer): boolean => /^[0-9a-f]{12,}$
 /** Returns the URL with the version that the client requested. */
 const urlOf = ({ asked, url }: Target): string => (asked === undefined ? url : `/v${versionText(asked)}${url}`);
 
-/** Replaces the client's name for the container by the full id. */
-function withId(target: Target, id: string): Target {
-  const named = (path: string): string => path.replace(/^\/containers\/[^/?]+/, `/containers/${id}`);
-  return { ...target, path: named(target.path), url: named(target.url) };
-}
-
 function userOf({ socket, headers }: IncomingMessage): string {
   const certificate = 'getPeerCertificate' in socket ? (socket as TLSSocket).getPeerCertificate() : undefined;
   const name = certificate?.subject?.CN ?? headers[USER_HEADER] ?? 'local';
@@ -290,7 +311,7 @@ const USER_MAX = 100;
 const COMMAND_MAX = 1_000;
 function commandIn(body: Buffer): string {
   const { Cmd: words } = readJson(body) as { Cmd?: unknown };
-  return (Array.isArray(words) ? words.map(String).join(' ') : '').slice(0, COMMAND_MAX);
+  return (Array.isArray(words) ? words.filter((word) => typeof word === 'string').join(' ') : '').slice(0, COMMAND_MAX);
 }
 
 function readJson(bytes: Buffer): object {

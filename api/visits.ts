@@ -5,7 +5,9 @@ export const PORT = 'port';
 export const VISITS: Readonly<Record<string, string>> = {
   'POST exec': 'exec',
   'POST attach': 'attach',
+  'GET attach/ws': 'attach',
   'GET archive': 'copy-from',
+  'GET export': 'copy-from',
   'PUT archive': 'copy-to',
   'POST kill': 'kill',
   [`POST ${PORT}`]: 'port-forward',

@@ -9,6 +9,24 @@ import { Cluster } from './cluster.js';
 const HOSTS = ['h1', 'h2', 'h3', 'h4'];
 const SITE = 'mkdir -p /www; hostname >/www/index.html; exec httpd -f -p 80 -h /www';
 
+/** Prints each wrong result. $ID is a container on this host whose service has the label swarm.exec=off. */
+const GUARDS = `
+says() { said=$("\${@:2}" 2>&1) || true; [[ $said == *"$1"* ]] || echo "\${*:2}: $said"; }
+export DOCKER_HOST=unix:///run/swarm/read-only/docker.sock
+says 'sleep 1d' docker top $ID aux
+says 'read-only' docker top $ID eww
+printf 'POST /volumes/create HTTP/1.1\\r\\nHost: x\\r\\nContent-Type: application/json\\r\\nContent-Length: 17\\r\\n\\r\\n{"Name":"hidden"}' >request
+get() { curl -s --unix-socket "$1" -X GET -H 'Transfer-Encoding: chunked' --data-binary @request "http://x$2"; }
+says 'with a body is refused' get /run/swarm/read-only/docker.sock /images/json
+says 'Volumes' get /run/swarm/docker.sock /node/h1/volumes
+export DOCKER_HOST=unix:///run/swarm/docker.sock
+says 'is not allowed' docker exec \${ID:0:8} true
+says 'is not allowed' docker export \${ID:0:8} -o files
+says 'is not allowed' docker commit \${ID:0:8}
+says 'is not allowed' docker top \${ID:0:8} eww
+says 'is not allowed' swarm volume cp "h1:$(docker inspect -f '{{(index .Mounts 0).Name}}' $ID)" data.tar
+docker volume ls -q -f name=hidden`;
+
 test('containers: each manager gives access to the containers of every node', async (t) => {
   const cluster = await Cluster.up(t, 4, 4, 3);
   const { lab } = cluster;
@@ -112,6 +130,15 @@ test('containers: each manager gives access to the containers of every node', as
       /access to the container of web\.h4 is not allowed/,
     );
     await cluster.on('h2', 'update', '--exec=on');
+  });
+
+  await chapter('the read-only socket and the label swarm.exec=off keep a secret, and change nothing', async () => {
+    const closed = ['--label', 'swarm.exec=off', '--mount', 'target=/data', '--constraint', 'node.hostname==h1'];
+    const program = ['busybox', 'sh', '-c', 'export KEY=hidden; exec sleep 1d'];
+    await cluster.on('h1', 'service', 'create', '--name', 'vault', '--stop-signal', 'KILL', ...closed, ...program);
+    const { id } = must((await cluster.containers('h1', 'vault'))[0], 'the task of vault');
+    assert.equal(await shell('h1', `ID=${id}\n${GUARDS}`), '');
+    await cluster.on('h1', 'service', 'rm', 'vault');
   });
 
   /** Runs a program on h4 that echoes its input. `host` is where the command runs. */

@@ -102,6 +102,7 @@ test('containers: the swarm and a service can forbid access', async () => {
   assert.equal(await closed({}), undefined);
   assert.equal(await closed({ labels: { 'swarm.exec': 'on' } }), undefined);
   assert.match((await closed({ labels: { 'swarm.exec': 'off' } })) ?? '', /the label swarm\.exec=off/);
+  assert.match((await closed({ labels: { 'swarm.exec': 'OFF' } })) ?? '', /the label swarm\.exec=off/);
   assert.match((await closed({ execOff: true })) ?? '', /swarm update --exec=on/);
 });
 

@@ -103,11 +103,9 @@ function containerOf(view: StoreView, task: Task): TaskContainer {
 
 function whyClosed(view: StoreView, task: Task): string | undefined {
   const labels = view.services.get(task.service_id)?.spec.labels ?? task.service_labels;
-  return (
-    whyAllClosed(view) ??
-    (labels[EXEC_LABEL] === 'off' ? `the label ${EXEC_LABEL}=off of its service forbids it` : undefined)
-  );
+  return whyAllClosed(view) ?? (isOff(labels) ? `the label ${EXEC_LABEL}=off of its service forbids it` : undefined);
 }
+const isOff = (labels: Record<string, string>): boolean => labels[EXEC_LABEL]?.toLowerCase() === 'off';
 const whyAllClosed = (view: StoreView): string | undefined =>
   view.cluster()?.spec.exec_off ? 'it is turned off for this swarm ("swarm update --exec=on" allows it)' : undefined;
 
@@ -119,8 +117,6 @@ export function whyVolumeClosed(view: StoreView, name: string): string | undefin
   const isUsedBy = ({ id, spec }: Service): boolean =>
     localVolumes(spec.task_template).includes(name) ||
     [...view.tasks.byService(id)].some((task) => volumesOn(view.nodes.get(task.node_id), task).includes(name));
-  const closed = [...view.services.values()].find(
-    (service) => service.spec.labels[EXEC_LABEL] === 'off' && isUsedBy(service),
-  );
+  const closed = [...view.services.values()].find((service) => isOff(service.spec.labels) && isUsedBy(service));
   return whyAllClosed(view) ?? (closed && `the label ${EXEC_LABEL}=off of service ${closed.spec.name} forbids it`);
 }
