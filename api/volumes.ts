@@ -12,7 +12,7 @@ import { pour } from '../lib/pour.js';
 import type { Random } from '../lib/random.js';
 import { inUse, namesOf, PLACE, type VolumeDoor, type VolumeEngine } from './volume-engine.js';
 import { endedBy, exchange, flush, folderOf, isPlain, packed, unpackInto, type EngineVolume } from './volume-folder.js';
-import { checkVolumeName } from './volume-name.js';
+import { checkNewVolumeName } from './volume-name.js';
 import { opened } from './volume-root.js';
 import { TASK_LABEL, VolumeWork, type Next, type Target } from './volume-work.js';
 
@@ -91,7 +91,7 @@ export class Volumes {
    */
   receive(name: string, upload: Upload): Promise<Received> {
     const copy = async (): Promise<Received> => {
-      checkVolumeName(name);
+      checkNewVolumeName(name);
       const unfilled = await this.work.findUnfilled(name);
       const old = await this.#checkTarget(name, upload.replace);
       const labels = { ...unfilled?.labels, ...upload.labels };

@@ -1,6 +1,6 @@
 /** A copy of a volume, from its start to its end. cli/containers/volume.ts has the two sides. */
 import { pipeline, Transform, type Readable, type Writable } from 'node:stream';
-import { checkVolumeName } from '../../api/volume-name.js';
+import { checkNewVolumeName, checkVolumeName } from '../../api/volume-name.js';
 import type { Received } from '../../api/volumes.js';
 import { EngineFailure } from '../../lib/engine-client.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
@@ -67,7 +67,7 @@ export class VolumeCopy {
     const engine = new NodeEngine(this.#app);
     const volume = 'node' in from ? await this.#volumeAt(from) : undefined;
     const target = 'node' in to ? await this.#volumeAt({ ...to, name: to.name || volume?.name || '' }) : undefined;
-    if (target) checkVolumeName(target.name);
+    if (target) checkNewVolumeName(target.name);
     if (volume && target?.name === volume.name && target.node.nodeId === volume.node.nodeId) throw ontoItself(volume);
     const labels = (volume && (await volumeOf(engine, volume)).Labels) ?? {};
     const opened = volume
@@ -104,6 +104,7 @@ export class VolumeCopy {
 
   async #volumeAt({ node: ref, name }: Named): Promise<NodeVolume> {
     if (name === '') throw swarmError('USAGE', { why: `give a name for the volume, such as ${ref}:shop_db` });
+    checkVolumeName(name);
     const [node] = await findNodes(this.#app, [ref]);
     if (!node) throw swarmError('NODE_AWAY', { node: ref, why: 'it is down' });
     return { node, name };

@@ -150,11 +150,11 @@ test('volume cp: a file in a missing folder is named in the error', async () => 
   assert.ok(err.startsWith(`Error: cannot write ${file}: `), err);
 });
 
-test('volume cp: a destination that is no name of a volume is refused before anything is sent', async () => {
-  const refused = async (to: string) => (await fake.swarm(['volume', 'cp', '-', to], { terminal })).err;
-  assert.equal(
-    await refused('n1:a/b'),
-    'Error: invalid volume name "a/b": a copy fills a whole volume, so name it without a path\n',
-  );
-  assert.match(await refused('n1:..'), /^Error: invalid volume name "\.\.": use at most 255 letters/);
+test('volume cp: a path or an impossible name of a volume is refused before anything is sent', async () => {
+  const refused = async (...args: string[]) => (await fake.swarm(['volume', 'cp', ...args], { terminal })).err;
+  for (const name of ['a/b', '.', '..']) {
+    const error = `Error: invalid volume name "${name}": only whole volumes are copied, so name one without a path\n`;
+    assert.deepEqual([await refused('-', `n1:${name}`), await refused(`n1:${name}`, '-')], [error, error]);
+  }
+  assert.match(await refused('-', 'n1:a b'), /^Error: invalid volume name "a b": use at most 255 letters/);
 });
