@@ -6,6 +6,7 @@ import { createServer, ServerResponse } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerOptions } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { atEndOfTurn } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 
 const unanswered = new WeakMap<Socket, number>();
@@ -30,7 +31,7 @@ export function createSerialServer(options: ServerOptions, answer: RequestListen
     };
     if (response.socket) begin();
     // A response gets the socket while the one before it finishes, whose listeners must run first.
-    else response.once('socket', () => setImmediate(begin));
+    else response.once('socket', () => atEndOfTurn(begin));
   });
 }
 

@@ -15,7 +15,7 @@ const [dir = '', api, metrics] = process.argv.slice(2);
 const socketPath = join(dir, 'swarm.sock');
 const clock = new SystemClock();
 const log = createLog('info', fileDestination(2));
-await Daemon.start({
+const daemon = await Daemon.start({
   stateDir: join(dir, 'state'),
   tasksDir: join(dir, 'run'),
   socketPath,
@@ -39,4 +39,4 @@ await Daemon.start({
   },
 });
 log.info({}, 'swarmd serves');
-process.stdin.resume().on('end', () => process.exit()); // the test has ended
+process.stdin.resume().on('end', () => void daemon.stop()); // the test has ended
