@@ -148,7 +148,8 @@ export function clusterApi(options: Options): ClusterApi {
       await upToDate(call, 'readers');
       await whileAllowed(store, call, (signal) => {
         const elsewhere = options.leaderAddr();
-        if (elsewhere === undefined || !hasOlderAgents(store.view)) return serveLogs(options, request, sink, signal);
+        if (elsewhere === undefined || !hasOlderAgents(store.view))
+          return serveLogs(options, request, sink, signal, call.caller);
         // The managers do not agree on the leader yet. Forwarding the call again might send it back.
         if (call.isForwarded) throw notLeader(elsewhere);
         return forwardLogs({ addr: elsewhere, identity: options.identity }, request, sink, signal);

@@ -30,6 +30,7 @@ test('service logs: a task’s name refers to the task with log lines, even whil
       { ref, options },
       { write: () => true, onDrain: () => undefined },
       new AbortController().signal,
+      { kind: 'local' },
     );
   assert.deepEqual(asked, [{ taskId: 'old' }, { taskId: 'new' }, { serviceId: 'web' }]);
 });

@@ -24,7 +24,7 @@ export function serveLogs(
   { ref, options }: ServiceLogsRequest,
   reader: Reader,
   signal: AbortSignal,
-  caller: Caller = { kind: 'local' },
+  caller: Caller,
 ): Promise<void> {
   if (!options) throw swarmError('MISSING_FIELD', { field: 'options', expected: 'which lines are wanted' });
   return logs.send(logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
