@@ -186,8 +186,8 @@ export const limits = {
    */
   name_forwards_max: 1_000,
   name_forwards_per_asker_max: 100,
-  /** TCP connections to the name server at one gateway. Only long answers need one, and only briefly. */
-  name_connections_max: 200,
+  /** TCP connections to the name server at all gateways. Only long answers need one, and only briefly. */
+  name_connections_max: 1_000,
   /** One DNS query. A name has at most 255 bytes, and the optional rest is no longer. */
   name_query_bytes_max: 4 * 1024,
   /**

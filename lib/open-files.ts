@@ -9,8 +9,8 @@ import { limits } from './limits.js';
 const USUAL = 1024;
 
 /**
- * For each kind of connection: its limit, and the part of all files that it may take if that is less. Those that need
- * no credentials leave about half of the files to the others, even if all are at their limits.
+ * For each kind of connection: its limit, and the part of all files that it may take if that is less. The first group is
+ * open to clients without credentials, and takes at most half of the files. The second is open to containers.
  */
 const SHARES = {
   handshakes: [limits.handshakes_max, 1 / 16],
@@ -22,6 +22,9 @@ const SHARES = {
   readOnlyRequests: [limits.read_only_requests_max, 1 / 16],
   /** Each needs three files if the task runs on this host: both ends of a tunnel, and a connection to the engine. */
   readerTaskLogs: [limits.reader_task_logs_max, 1 / 16],
+
+  nameConnections: [limits.name_connections_max, 1 / 64],
+  nameForwards: [limits.name_forwards_max, 1 / 16],
 
   nodes: [limits.connections_max, 1 / 2],
   administrators: [limits.admin_connections_max, 1 / 4],

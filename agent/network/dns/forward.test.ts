@@ -3,6 +3,7 @@ import test, { type TestContext } from 'node:test';
 import { decode } from 'dns-packet';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { connectionsMax } from '../../../lib/open-files.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { Forwarder } from './forward.js';
 import { type Query, readQuery } from './message.js';
@@ -119,7 +120,7 @@ test('forward: limits the open queries of each client', async (t) => {
   const mute = await upstream(211, (query) =>
     decode(query).questions?.[0]?.name === 'b' ? answering(query, []) : undefined,
   );
-  const most = limits.name_forwards_per_asker_max;
+  const most = Math.min(limits.name_forwards_per_asker_max, Math.ceil(connectionsMax('nameForwards') / 2));
   const waiting = Array.from({ length: most }, () => ask([211]));
   await mute.until(most);
   assert.equal(await ask([211]), `too many open questions: ${most} from this container, ${most} in all`);

@@ -4,6 +4,7 @@
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { connectionsMax } from '../../../lib/open-files.js';
 import type { Random } from '../../../lib/random.js';
 import { askTcp, askUdp, type Outcome } from './exchange.js';
 import { cutShort, idOf, isTruncated, type Query, rcodeOf, rcodes, repliesTo, withId } from './message.js';
@@ -38,7 +39,8 @@ export class Forwarder {
   async ask(query: Query, errand: ForwardContext): Promise<Outcome> {
     const { asker, nameservers, overTcp } = errand;
     const own = this.#ofAsker.get(asker) ?? 0;
-    if (own >= limits.name_forwards_per_asker_max || this.#count >= limits.name_forwards_max)
+    const most = connectionsMax('nameForwards');
+    if (own >= Math.min(limits.name_forwards_per_asker_max, most / 2) || this.#count >= most)
       return { err: `too many open questions: ${own} from this container, ${this.#count} in all` };
     this.#count++;
     this.#ofAsker.set(asker, own + 1);

@@ -1,5 +1,7 @@
 /** Listens at each of the given addresses, over UDP and TCP, and nowhere else. */
 import { messageOf } from '../../../lib/errors.js';
+import { connectionsMax } from '../../../lib/open-files.js';
+import { EvictingPool } from '../../../proto/rpc/strangers.js';
 import type { Door, DoorOptions } from './door.js';
 import { openTcp } from './tcp.js';
 import { openUdp } from './udp.js';
@@ -9,6 +11,7 @@ const transports = { UDP: openUdp, TCP: openTcp };
 export class Listeners {
   readonly #options: DoorOptions;
   readonly #doors = new Map<string, Door>();
+  readonly #connections = new EvictingPool(connectionsMax('nameConnections'));
   /** Resolves when all earlier changes are done. They run one after the other. */
   #last: Promise<unknown> = Promise.resolve();
   #wanted: ReadonlySet<string> = new Set();
@@ -41,7 +44,7 @@ export class Listeners {
         const key = `${name} ${address}`;
         if (this.#doors.has(key)) continue;
         try {
-          this.#doors.set(key, await open(address, this.#options));
+          this.#doors.set(key, await open(address, this.#options, this.#connections));
         } catch (error) {
           problems.push(`${address} port ${this.#options.port} over ${name}: ${reason(error)}`);
         }

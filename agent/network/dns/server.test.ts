@@ -9,6 +9,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { limits } from '../../../lib/limits.js';
+import { connectionsMax } from '../../../lib/open-files.js';
 import { framed } from './frames.js';
 import { NameServer } from './server.js';
 import {
@@ -178,4 +179,17 @@ test('name server: closes a connection that is idle, sends other data, or a quer
     await client.closed;
     assert.equal(client.replies.length, 0);
   }
+});
+
+test('name server: a new connection displaces the oldest when there are too many', async (t) => {
+  await setUp(t);
+  const clients: TcpClient[] = [];
+  while (clients.length <= connectionsMax('nameConnections')) {
+    const client = new TcpClient(WEB, FRONT);
+    clients.push(client);
+    client.socket.write(framed(question('web')));
+    await client.until(1);
+  }
+  await clients[0]?.closed;
+  assert.equal(clients[1]?.socket.readyState, 'open');
 });

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import type { EvictingPool } from '../../../proto/rpc/strangers.js';
 import { Frames, framed } from './frames.js';
 import type { Door, DoorOptions } from './door.js';
 
@@ -15,15 +16,18 @@ const IDLE: Millis = 10_000;
 const AT_ONCE = 16;
 const UNREAD_BYTES = 64 * 1024;
 
-/** Rejects if it cannot listen at the address. */
-export async function openTcp(gateway: string, options: DoorOptions): Promise<Door> {
+/** `pool` limits the connections of all addresses together. Rejects if it cannot listen at the address. */
+export async function openTcp(gateway: string, options: DoorOptions, pool: EvictingPool): Promise<Door> {
   const connections = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     connections.add(socket);
-    socket.on('close', () => connections.delete(socket));
+    pool.add(socket, socket.remoteAddress ?? '');
+    socket.on('close', () => {
+      connections.delete(socket);
+      pool.delete(socket);
+    });
     new Conversation(socket, gateway, options).begin();
   });
-  server.maxConnections = limits.name_connections_max;
   const listening = once(server, 'listening');
   server.listen({ port: options.port, host: gateway, ipv6Only: true, exclusive: true });
   await listening;
