@@ -22,6 +22,7 @@ import { promisify } from 'node:util';
 import type { Cancel, Clock } from '../lib/clock.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
+import { trySystemCall } from '../lib/system-errors.js';
 import { pourInto, runTar } from '../lib/tar.js';
 import type { EngineDoor } from './engine.js';
 import { endWithReason } from './volume-root.js';
@@ -188,7 +189,10 @@ const REMOTE = /^(nfs4?|cifs|smb3?|ceph|9p|afs)$/;
 function slowness(folder: string | undefined): string {
   const minutes = limits.disk_flush_ms / 60_000;
   if (folder !== undefined) return `the disk with ${folder} has not stored the data within ${minutes} minutes`;
-  const mounts = readFileSync('/proc/self/mounts', 'utf8')
+  const mounts = trySystemCall(
+    () => readFileSync('/proc/self/mounts', 'utf8'),
+    () => '',
+  )
     .split('\n')
     .map((line) => line.split(' '));
   const places = mounts.filter(([, , type = '']) => REMOTE.test(type)).map(([, place]) => place);

@@ -1,6 +1,6 @@
 /** Runs the host's tar, which preserves links, modes and times. */
 import { spawn } from 'node:child_process';
-import type { Readable, Writable } from 'node:stream';
+import { PassThrough, Readable, type Writable } from 'node:stream';
 import type { Clock } from './clock.js';
 import { messageOf, swarmError } from './errors.js';
 import { pour } from './pour.js';
@@ -29,6 +29,13 @@ const PARTLY = /: Wrote only \d+ of \d+ bytes$/gm;
 /** With `mayChange`, it is no failure if files change while they are read. */
 export function runTar(args: readonly string[], { mayChange = false } = {}): RunningTar {
   const child = spawn('env', [...PROGRAM, ...args], { stdio: 'pipe' });
+  if (child.pid === undefined) {
+    // It has not started. In a process that can open no more files, it has no streams either.
+    const done = new Promise<void>((_, reject) => {
+      child.on('error', (error) => reject(swarmError('TAR_FAILED', { detail: messageOf(error) })));
+    });
+    return { stdin: new PassThrough().resume(), stdout: Readable.from([]), done };
+  }
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (words: string) => {
     const now = words.replace(PARTLY, ': No space left on device');
