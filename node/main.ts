@@ -10,7 +10,13 @@ import { checkHost, inWords, isProblem } from '../cli/check/host.js';
 import { hostView } from '../cli/check/view.js';
 import { runHelper } from '../cli/credential-helper.js';
 import { SystemClock, type Clock } from '../lib/clock.js';
-import { DEFAULT_ENGINE, dockerSocketOf, engineOf, readOnlySocketOf } from '../lib/engine-address.js';
+import {
+  avoidEngineSocket,
+  DEFAULT_ENGINE,
+  dockerSocketOf,
+  engineOf,
+  readOnlySocketOf,
+} from '../lib/engine-address.js';
 import { messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import { ensureFolder } from '../lib/files.js';
 import { limits } from '../lib/limits.js';
@@ -92,6 +98,7 @@ async function run(flags: Flags): Promise<void> {
   const socketPath = unixPath(flags.host);
   const engine = flags.engine ?? engineOf(process.env, socketPath) ?? DEFAULT_ENGINE;
   ensureFolder(dirname(socketPath), 0o755);
+  avoidEngineSocket(engine, socketPath);
   process.umask(0o077); // everything written after this is for root alone, also in a folder that someone else created
   const clock = new SystemClock();
   const daemon = await Daemon.start({
