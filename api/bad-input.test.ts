@@ -5,6 +5,7 @@ import { makeCluster } from '../proto/objects.js';
 import { parseJson } from './body.js';
 import { JSON_DEPTH_MAX, JSON_VALUES_MAX } from './json/scan.js';
 import { moment } from './routes/events.js';
+import { mountApi } from './socket-mounts.js';
 import { ask, stage } from './testing.js';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
@@ -69,4 +70,11 @@ test('bad input: the value of a filter cannot be an object', async (t) => {
 test('bad input: a time beyond the years of RFC 3339 means the first or last time that it has', () => {
   assert.equal(rfc3339(moment('999999999999999') ?? 0), '9999-12-31T23:59:59.000Z');
   assert.equal(rfc3339(moment('-200000-01-01T00:00:00Z') ?? 0), '0000-01-01T00:00:00.000Z');
+});
+
+test('bad input: the mounts of the API’s socket have a limit, since each is compared with all others', () => {
+  const mount = (count: number) =>
+    mountApi({ Binds: Array.from({ length: count }, (_, i) => `/run/docker.sock:/s${i}`) }, '/run/swarm/docker.sock');
+  assert.equal(mount(16)?.length, 16);
+  assert.throws(() => mount(17), { code: 'INVALID_FIELD' });
 });

@@ -10,6 +10,10 @@ import { basename, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import { readOnlyBeside } from './engine-address.js';
+import { swarmError } from './errors.js';
+
+/** Mounts of the API's sockets in one container. Each is compared with all other mounts. Real containers have one or two. */
+const SOCKET_MOUNTS_MAX = 16;
 
 /** Mount points of the folders with swarmd's sockets in containers with links to them. */
 const LINKED_FOLDER = '/run/swarm-docker-api';
@@ -73,13 +77,20 @@ export function currentSocket(source: string, socket: string): string | undefine
 
 /**
  * Plans the access to swarmd's sockets. If another mount hides the place for it, the container keeps what it asked for:
- * the socket of the plain engine, or one that ends with the current swarmd.
+ * the socket of the plain engine, or one that ends with the current swarmd. Throws INVALID_FIELD.
  */
 export function planSockets({ isReadOnly, mounts }: Files, socket: string): SocketPlan {
   const plan: SocketPlan = { links: [], folders: [] };
+  let count = 0;
   for (const mount of mounts) {
     const own = socketBehind(mount.source, socket);
     if (own === undefined) continue;
+    if (++count > SOCKET_MOUNTS_MAX)
+      throw swarmError('INVALID_FIELD', {
+        field: 'mount target',
+        value: mount.target,
+        expected: `a container can mount the API's socket at most ${SOCKET_MOUNTS_MAX} times`,
+      });
     const others = mounts.filter(({ target }) => target !== mount.target);
     const above = others.filter(({ target }) => hides(target, mount.target));
     const isLinked = !isReadOnly && above.length === 0;
