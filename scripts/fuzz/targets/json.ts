@@ -63,11 +63,18 @@ const ODD_VALUES = [
   ...['"\\u0000"', '"\\u00005"', '"\\ud800"', '[]', '[null]', '[[]]', '{}', '{"toString":1}', '{"__proto__":"x"}'],
 ];
 
-/** Writes the value as JSON, with an odd value in about one of `rarity` places. */
+const LONG_BYTES = 1_000_000;
+const LONG_LIST_EVERY = 300;
+
+/** Writes the value as JSON, with an odd value in about one of `rarity` places, and sometimes a very long list. */
 function spoiled(value: unknown, rarity: number, random: Random): string {
   if (random.int(rarity) === 0) return pick(random, ODD_VALUES);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map((one) => spoiled(one, rarity, random)).join()}]`;
+  if (Array.isArray(value)) {
+    const items = value.map((one) => spoiled(one, rarity, random)).join();
+    const times = items !== '' && random.int(LONG_LIST_EVERY) === 0 ? Math.floor(LONG_BYTES / items.length) : 0;
+    return `[${`${items},`.repeat(times)}${items}]`;
+  }
   const fields = Object.entries(value).map(([key, one]) => `${JSON.stringify(key)}:${spoiled(one, rarity, random)}`);
   return `{${fields.join()}}`;
 }
@@ -112,13 +119,14 @@ function checkContainer(input: Buffer): void {
   const body = unlessRefused(['BODY_UNREADABLE', 'REQUEST_UNFIT'], () => readNewContainer(input));
   if (!body?.HostConfig) return;
   refuseServicePorts({ isPublished: () => false }, body.HostConfig.PortBindings ?? {});
-  mountApi(body.HostConfig, '/run/swarm/docker.sock');
+  const { HostConfig: host } = body;
+  unlessRefused(['INVALID_FIELD'], () => mountApi(host, '/run/swarm/docker.sock'));
   JSON.parse(exactText(body));
 }
 
 export const json: Target = {
   words: [...ODD_VALUES, ...'[]{}",:\\ 09-e', '\\"', '\\u0000', '{},', '{"a":', '"",', '12345678901234567890,'],
-  longBytes: 1_000_000,
+  longBytes: LONG_BYTES,
   sample(random) {
     const make = [() => drawn(random, ANY_MESSAGE), () => drawn(random, ANY_JSON), () => pick(random, BODIES)];
     return Buffer.from(spoiled(pick(random, make)(), pick(random, [8, 30, 200]), random));

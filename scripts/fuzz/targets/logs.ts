@@ -12,6 +12,7 @@ const TIME = '2024-01-01T00:00:00.000000000Z ';
 const TEXTS = ['', 'a', 'two words', 'ä', '\r', '\n'];
 /** Room for the time, and for the note that a line was cut. */
 const SLACK = 100;
+const LINES_MAX = 50_000;
 
 function frame(stream: number, text: string): Buffer {
   const head = Buffer.of(stream, 0, 0, 0, 0, 0, 0, 0);
@@ -23,6 +24,16 @@ function anyText(random: Random): string {
   const isLong = random.int(500) === 0;
   const start = isLong ? 'x'.repeat(limits.log_line_bytes_max - 2 + random.int(SLACK)) : '';
   return TIME + start + some(random, 3, () => pick(random, TEXTS)).join('') + pick(random, ['\n', '\n', '\r\n', '']);
+}
+
+/** The check keeps each line twice. A million empty ones would exceed the caps with any parser. */
+function firstLines(bytes: Buffer): Buffer {
+  let end = 0;
+  for (let count = 0; count < LINES_MAX; count++) {
+    end = bytes.indexOf('\n', end) + 1;
+    if (end === 0) return bytes;
+  }
+  return bytes.subarray(0, end);
 }
 
 /** Reads like `readLogs`, which stops at a failure. */
@@ -74,7 +85,8 @@ export const logs: Target = {
     if (random.int(3) === 0) return Buffer.from(texts.join(''));
     return Buffer.concat(texts.map((text) => frame(pick(random, [1, 1, 1, 1, 2, 2, 2, 0, 3]), text)));
   },
-  async check(input, random) {
+  async check(bytes, random) {
+    const input = firstLines(bytes);
     const chunks = chunksOf(input, random);
     const use = pick(random, ['terminal', 'frames', 'frames', 'output']);
     if (use === 'output') await checkOutput(input, chunks);
