@@ -44,7 +44,7 @@ export interface NetworkDoorOptions {
   names: () => readonly string[];
   clock: Clock;
   log: Log;
-  /** Additional options of the server. */
+  /** Options of the server, besides those for TLS. */
   server?: ServerOptions;
 }
 
@@ -75,9 +75,6 @@ export class NetworkDoor {
       rejectUnauthorized: true,
       ALPNProtocols: ['http/1.1'], // attach and exec take over their connection, which HTTP/2 does not allow
       minVersion: 'TLSv1.2',
-      requestTimeout: 0,
-      keepAliveTimeout: 0,
-      maxHeaderSize: limits.api_header_bytes_max,
       ...options.server,
     });
     this.#connections = new Connections(server, {

@@ -1,37 +1,36 @@
 /**
- * A client may send many requests on one connection without reading an answer. Node.js passes all of them on at once,
- * and keeps each answer in memory until the earlier ones are sent.
+ * Limits what one HTTP connection can cost. A client may send requests without waiting for the answers (RFC 9112,
+ * 9.3.2). Node.js starts all of them at once: thousands from one packet, each with its answer in memory.
  */
+import { ServerResponse, type IncomingMessage, type RequestListener, type ServerOptions } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Exchange, Route } from './exchange.js';
+import { atEndOfTurn } from '../lib/clock.js';
 
-/** Requests that may wait on one connection, at a few kB each. Docker's clients send one at a time. */
-export const PIPELINED_REQUESTS_MAX = 256;
-
-const waiting = new WeakMap<Socket, number>();
-
-/** Returns a route that begins only when all earlier answers on its connection are sent. */
-export const inOrder =
-  (route: Route): Route =>
-  (exchange) =>
-    exchange.response.socket ? route(exchange) : isNext(exchange).then((is) => (is ? route(exchange) : undefined));
-
-/** Resolves with false if the connection closes first. It is closed if too many requests wait. */
-function isNext({ request, response }: Exchange): Promise<boolean> {
-  const { socket } = request;
-  const count = (change: number): number => {
-    const now = (waiting.get(socket) ?? 0) + change;
-    waiting.set(socket, now);
-    return now;
-  };
-  if (count(1) > PIPELINED_REQUESTS_MAX) socket.destroy();
-  if (socket.destroyed) return Promise.resolve(false);
-  return new Promise((resolve) => {
-    // A response without a socket does not learn that the connection has closed.
-    request.once('close', () => socket.destroyed && resolve(false));
-    response.once('socket', () => {
-      count(-1);
-      resolve(true);
-    });
-  });
+/** Returns the options of a server that closes a connection on which more than `most` requests wait. */
+export function limitPipelining(most: number): ServerOptions {
+  const unanswered = new WeakMap<Socket, number>();
+  // Counts here and not in a listener, which misses the requests that Node.js refuses by itself. They wait too.
+  class CountedResponse<Request extends IncomingMessage> extends ServerResponse<Request> {
+    constructor(...args: [Request]) {
+      super(...args); // Node.js passes more than its types say
+      const { socket } = this.req;
+      const ahead = unanswered.get(socket) ?? 0;
+      if (ahead > most) socket.destroy();
+      unanswered.set(socket, ahead + 1);
+      this.once('finish', () => unanswered.set(socket, (unanswered.get(socket) ?? 1) - 1));
+    }
+  }
+  return { ServerResponse: CountedResponse };
 }
+
+/** Returns a listener that begins an answer only when all earlier ones on its connection are sent. */
+export const inOrder =
+  (answer: RequestListener): RequestListener =>
+  (request, response) => {
+    const begin = (): void => {
+      if (!request.socket.destroyed) answer(request, response);
+    };
+    if (response.socket) begin();
+    // A response gets the socket while the one before it finishes, whose listeners must run first.
+    else response.once('socket', () => atEndOfTurn(begin));
+  };

@@ -4,7 +4,8 @@
  *
  * Owns: its sockets. Never: keeps state of the cluster, or answers web pages of other sites.
  */
-import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
+import { createServer } from 'node:http';
+import type { IncomingMessage, RequestListener, Server, ServerOptions, ServerResponse } from 'node:http';
 import type { Server as TlsServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { AssertionFailure } from '../lib/assert.js';
@@ -22,17 +23,18 @@ import { Elsewhere } from './elsewhere.js';
 import { EngineDoor } from './engine.js';
 import { EventFeed } from './events.js';
 import { errorAnswer, responseOn, send, type Backend, type Exchange } from './exchange.js';
-import { offersProtocol, withoutOffer } from './headers.js';
+import { offersProtocol } from './headers.js';
 import type { HostApi } from './host.js';
 import { MountedSockets, mountOver } from './mounted-sockets.js';
 import { NetworkDoor } from './network-door.js';
 import { Overlays } from './overlays.js';
+import { inOrder, limitPipelining } from './pipelining.js';
 import { checkedRead } from './read-only.js';
 import { findRoute } from './routes/table.js';
-import { createSerialServer, isAnswering } from './serial-server.js';
 import { isAtDockers } from './socket-mounts.js';
 import { targetOf } from './target.js';
 import { listenUnix } from './unix-socket.js';
+import { onUpgrade } from './upgrades.js';
 import { NEWEST, versionText, wantsPlainErrors } from './versions.js';
 
 export interface DockerApiOptions {
@@ -51,13 +53,22 @@ export interface DockerApiOptions {
   log: Log;
 }
 
-interface Door {
+interface Access {
   /** Whether only reads are allowed, for proxies and monitors. */
   readOnly: boolean;
+  headerBytes: number;
+  pipelined: number;
 }
-
-/** Streams may be silent for days. */
-const NO_TIMEOUTS = { requestTimeout: 0, keepAliveTimeout: 0 };
+const FULL: Access = {
+  readOnly: false,
+  headerBytes: limits.api_header_bytes_max,
+  pipelined: limits.admin_pipelined_requests_max,
+};
+const READ_ONLY: Access = {
+  readOnly: true,
+  headerBytes: limits.read_only_header_bytes_max,
+  pipelined: limits.pipelined_requests_max,
+};
 
 export class DockerApi {
   readonly #backend: Backend;
@@ -85,39 +96,31 @@ export class DockerApi {
   }
 
   #fullServer(): Server {
-    const access = { readOnly: false };
-    const server = createServer({ ...NO_TIMEOUTS, maxHeaderSize: limits.api_header_bytes_max, ...upgrades(access) });
+    const server = createServer(optionsFor(FULL));
     this.#local.push({ server, connections: new Connections(server, { admitted: connectionsMax('administrators') }) });
-    this.#equip(server, access);
+    this.#equip(server, FULL);
     return server;
   }
 
   /** Its clients are not trusted. A connection keeps its place only while a request on it is answered. */
   #readOnlyServer(): Server {
-    const access = { readOnly: true };
-    const options = { ...NO_TIMEOUTS, maxHeaderSize: limits.read_only_header_bytes_max, ...upgrades(access) };
+    const server = createServer(optionsFor(READ_ONLY));
     const limit = connectionsMax('readOnlyRequests');
-    const server = createSerialServer(options, (request, response) => {
-      const { socket } = request;
-      if (!connections.admit(socket)) {
-        const what = 'the number of open requests on the read-only socket';
-        return this.#refuse(request, response, swarmError('LIMIT_REACHED', { what, limit }));
-      }
-      response.once('finish', () => connections.release(socket));
-      void this.#answerOrRefuse(request, response, access);
-    });
     const connections = new Connections(server, { pending: connectionsMax('readOnlyIdle'), admitted: limit });
     this.#local.push({ server, connections });
-    this.#handleUpgrades(server, access);
+    this.#equip(server, READ_ONLY, ({ socket }, response) => {
+      if (!connections.admit(socket))
+        throw swarmError('LIMIT_REACHED', { what: 'the number of open requests on the read-only socket', limit });
+      response.once('finish', () => connections.release(socket));
+    });
     return server;
   }
 
   /** Serves clients on the network that have a certificate for this API. */
   listenNetwork(at: HostPort, names: () => readonly string[]): void {
     const { cluster, clock, log } = this.#backend;
-    const door = { readOnly: false };
-    const equip = (server: TlsServer): void => this.#equip(server, door);
-    this.#door = new NetworkDoor({ at, cluster, names, clock, log, server: upgrades(door) }, equip);
+    const equip = (server: TlsServer): void => this.#equip(server, FULL);
+    this.#door = new NetworkDoor({ at, cluster, names, clock, log, server: optionsFor(FULL) }, equip);
     this.#door.start();
   }
 
@@ -141,41 +144,28 @@ export class DockerApi {
     this.#elsewhere.close();
   }
 
-  /** Adds the handlers of a server whose clients are trusted. */
-  #equip(server: Server | TlsServer, door: Door): void {
-    server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-      void this.#answerOrRefuse(request, response, door);
-    });
-    this.#handleUpgrades(server, door);
-  }
-
-  #handleUpgrades(server: Server | TlsServer, door: Door): void {
-    server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-      if (door.readOnly ? !offersProtocol(request) : !isHijack(request)) {
-        // Node.js before 24.9 cannot choose which requests to upgrade. Here the server gets the request once more,
-        // without its offer to switch to another protocol.
-        socket.unshift(Buffer.concat([Buffer.from(withoutOffer(request), 'latin1'), head]));
-        server.emit('setSecureContext' in server ? 'secureConnection' : 'connection', socket);
-        return;
+  /** Adds the handlers that all servers share. `admit` throws if there is no room for a request. */
+  #equip(server: Server | TlsServer, access: Access, admit?: RequestListener): void {
+    const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+      response.on('error', () => undefined); // the client has disconnected
+      try {
+        admit?.(request, response);
+        await this.#answer(request, response, access);
+      } catch (error) {
+        this.#refuse(request, response, error);
       }
-      socket.on('error', () => undefined); // the client has disconnected
-      if (isAnswering(socket))
-        socket.destroy(); // the bytes of both would mix
-      else if (door.readOnly) void this.#answerOrRefuse(request, responseOn(socket, request), door);
-      else void this.#upgrade(request, socket, head);
-    });
+    };
+    server.on(
+      'request',
+      inOrder((request, response) => void answer(request, response)),
+    );
+    // The read-only socket takes a request for an upgrade only to refuse it.
+    if (access.readOnly)
+      onUpgrade(server, offersProtocol, (request, socket) => void answer(request, responseOn(socket, request)));
+    else onUpgrade(server, isHijack, (request, socket, head) => void this.#upgrade(request, socket, head));
   }
 
-  async #answerOrRefuse(request: IncomingMessage, response: ServerResponse, door: Door): Promise<void> {
-    response.on('error', () => undefined); // the client has disconnected
-    try {
-      await this.#answer(request, response, door);
-    } catch (error) {
-      this.#refuse(request, response, error);
-    }
-  }
-
-  async #answer(request: IncomingMessage, response: ServerResponse, { readOnly }: Door): Promise<void> {
+  async #answer(request: IncomingMessage, response: ServerResponse, { readOnly }: Access): Promise<void> {
     const { engine, version } = this.#backend;
     response.setHeader('Server', `swarmd/${version} (linux)`);
     response.setHeader('Ostype', 'linux');
@@ -231,12 +221,17 @@ export class DockerApi {
   }
 }
 
-/**
- * Some clients offer another protocol with every request, but our own answers use HTTP/1.1. The return type is written
- * out, since the types are those of the oldest Node.js, which lacks this option.
- */
-const upgrades = (door: Door): ServerOptions & { shouldUpgradeCallback: (request: IncomingMessage) => boolean } => ({
-  shouldUpgradeCallback: (request) => !door.readOnly && isHijack(request),
+/** The return type is written out, since the types are those of the oldest Node.js, which lacks the last option. */
+const optionsFor = (
+  access: Access,
+): ServerOptions & { shouldUpgradeCallback: (request: IncomingMessage) => boolean } => ({
+  // Streams may be silent for days.
+  requestTimeout: 0,
+  keepAliveTimeout: 0,
+  maxHeaderSize: access.headerBytes,
+  ...limitPipelining(access.pipelined),
+  // Some clients offer another protocol with every request, but our own answers use HTTP/1.1.
+  shouldUpgradeCallback: (request) => !access.readOnly && isHijack(request),
 });
 
 /**

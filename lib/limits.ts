@@ -142,6 +142,8 @@ export const limits = {
   read_only_header_bytes_max: 64 * 1024,
   /** Requests that wait behind another on one connection to these two. Usual clients wait for each answer. */
   pipelined_requests_max: 8,
+  /** The same for administrators. */
+  admin_pipelined_requests_max: 256,
   /**
    * Nodes of one cluster, including those that are down. Anybody with a join token can create nodes, and every manager
    * stores each of them.

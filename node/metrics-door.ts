@@ -1,7 +1,8 @@
 /** Serves this node's metrics over HTTP, without authentication. They contain ids, counts and the names of services. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createSerialServer } from '../api/serial-server.js';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { inOrder, limitPipelining } from '../api/pipelining.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
+import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import { metric, METRICS_TYPE, metricsText, type Metric } from '../lib/metrics.js';
 import { connectionsMax } from '../lib/open-files.js';
@@ -35,7 +36,10 @@ export interface MetricsDoorOptions {
 
 export class MetricsDoor {
   readonly #options: MetricsDoorOptions;
-  readonly #server = createSerialServer({}, (request, response) => this.#answer(request, response));
+  readonly #server = createServer(
+    limitPipelining(limits.pipelined_requests_max),
+    inOrder((request, response) => this.#answer(request, response)),
+  );
   /** None is admitted: anyone may ask, and could keep a place by not reading the answer. */
   readonly #connections = new Connections(this.#server, { pending: connectionsMax('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;

@@ -1,6 +1,5 @@
 /** The requests that we answer. All others go to the engine. */
 import type { Route } from '../exchange.js';
-import { inOrder } from '../pipelining.js';
 import { createContainer, inspectContainer, listContainers, locateContainers, startContainer } from './containers.js';
 import { streamEvents } from './events.js';
 import { serviceLogs, taskLogs } from './logs.js';
@@ -89,7 +88,7 @@ export interface Match {
 
 const COMPILED = ROWS.map(([method, pattern, route]) => {
   const source = pattern.replace(/\{(\w+)\}/g, '(?<$1>[^/]+)');
-  return { method, pattern, route: inOrder(route), path: new RegExp(`^${source}$`) };
+  return { method, pattern, route, path: new RegExp(`^${source}$`) };
 });
 
 /**
