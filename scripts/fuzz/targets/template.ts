@@ -57,7 +57,7 @@ export const template: Target = {
   longBytes: limits.service_spec_bytes_max,
   sample(random) {
     const start = '{{$x := "a€"}}{{$y := 1}}';
-    if (random.int(30) > 0) return Buffer.from(start + anyNodes(random, 3));
+    if (random.int(30) > 0) return Buffer.from(start + anyNodes(random, 3)).subarray(0, limits.service_spec_bytes_max);
     // A short template can make a long text, and then work on it many times.
     const doubling = '{{$x = print $x $x}}'.repeat(18) + '{{$y = print $x ""}}';
     const operand = pick(random, ['$x', '$y', '$.Service.Labels']);
