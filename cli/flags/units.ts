@@ -81,13 +81,15 @@ export function parseWord<W extends string>(flag: string, text: string, words: r
 
 /** Parses a point in time, or a duration before now. */
 export function parseMoment(flag: string, text: string, clock: Clock): string {
-  if (/^\d{4}-/.test(text)) {
-    const at = parseTime(text);
-    if (!Number.isNaN(at)) return rfc3339(at);
-  }
-  if (/^\d+(\.\d+)?$/.test(text)) return rfc3339(Number(text) * 1000); // Unix seconds, as in Docker
-  const before = units.parseDuration(text);
-  if (before !== undefined && before >= 0) return rfc3339(clock.now() - before / 1e6);
+  const at = new Date(momentOf(text, clock) ?? NaN).getTime(); // NaN beyond the calendar, too
+  if (!Number.isNaN(at)) return rfc3339(at);
   const expected = 'a time such as 2026-01-02T15:04:05Z, or a duration such as 10m or 1h30m before now';
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected });
+}
+
+function momentOf(text: string, clock: Clock): number | undefined {
+  if (/^\d{4}-/.test(text)) return parseTime(text);
+  if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000; // Unix seconds, as in Docker
+  const before = units.parseDuration(text);
+  return before !== undefined && before >= 0 ? clock.now() - before / 1e6 : undefined;
 }

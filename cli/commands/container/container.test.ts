@@ -228,3 +228,11 @@ test('top: the error says that swarmd has an earlier version, not that it does n
   docker.close();
   assert.match(await top(), earlier);
 });
+
+test('logs and events: a time beyond the calendar is refused with its flag', async () => {
+  for (const command of [['events'], ['logs', 'web']])
+    for (const time of ['999999999999999', '99999999999999999999h']) {
+      const { code, err } = await fake.swarm([...command, '--since', time]);
+      assert.deepEqual([code, err.includes('--since'), err.includes(time)], [1, true, true], err);
+    }
+});
