@@ -23,7 +23,9 @@ export const listContainers = async (exchange: Look): Promise<undefined> => {
 /** Returns where the containers of services and tasks are, for commands such as `swarm exec`. */
 export const locateContainers: Route = async ({ cluster, query, call }) => {
   const containers = await cluster().containers.list(filters(query).ref?.values ?? [], call);
-  return ok(containers.map(({ id, task, taskId, nodeId, node }) => ({ id, task, taskId, nodeId, node })));
+  return ok(
+    containers.map(({ id, task, taskId, nodeId, node, closed }) => ({ id, task, taskId, nodeId, node, closed })),
+  );
 };
 
 export const inspectContainer = (exchange: Look): Promise<undefined> =>

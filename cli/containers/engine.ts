@@ -17,6 +17,8 @@ export interface Place {
   taskId: string;
   nodeId: string;
   node: string;
+  /** Why users may not work in the container. Missing if they may, or if the daemon is too old to say. */
+  closed?: string;
 }
 
 /** `name`: the node's name, if the request is for the whole node. */

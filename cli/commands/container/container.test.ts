@@ -236,3 +236,10 @@ test('logs and events: a time beyond the calendar is refused with its flag', asy
       assert.deepEqual([code, err.includes('--since'), err.includes(time)], [1, true, true], err);
     }
 });
+
+test('port-forward: with exec=off, the command ends before it listens', async () => {
+  answers['GET /containers/where'] = [{ ...place('web.1', 'n1'), closed: 'it is so' }];
+  const { code, out, err } = await fake.swarm(['port-forward', 'web.1', '0:80']);
+  assert.deepEqual([code, out], [1, '']);
+  assert.match(err, /web\.1 is not allowed: it is so/);
+});

@@ -44,7 +44,8 @@ function parsePorts(text: string): Forwarded {
 }
 
 async function forward(app: App, target: Target, ports: readonly Forwarded[], host: string): Promise<ExitCode> {
-  const { task, node } = await target.place();
+  const { task, node, closed } = await target.place();
+  if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
   const servers = ports.map(({ here, there }) => {
     const server = createServer({ allowHalfOpen: true }, (socket) => {
       socket.on('error', () => undefined); // its client has closed it
