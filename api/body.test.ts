@@ -33,7 +33,7 @@ test('body: one that is too large is refused with an answer that the client can 
     const [answer] = (await once(call, 'response')) as [IncomingMessage];
     answers.push((await answer.toArray()).join(''));
   }
-  assert.deepEqual(answers, ['0', String(limits.message_bytes_max), 'LIMIT_REACHED']);
+  assert.deepEqual(answers, ['0', String(limits.message_bytes_max), 'BODY_TOO_LARGE']);
 });
 
 test('body: nothing waits for the rest of a body whose client has disconnected, before or during the call', async (t) => {

@@ -3,7 +3,10 @@ import { messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { checkJsonLimits, invalidJson } from './json/scan.js';
 
-/** Reads the body of a request. Rejects with LIMIT_REACHED, and with CANCELLED if the client disconnects. */
+export const bodyTooLarge = (): Error =>
+  swarmError('BODY_TOO_LARGE', { mebibytes: limits.message_bytes_max / 2 ** 20 });
+
+/** Reads the body of a request. Rejects with BODY_TOO_LARGE, and with CANCELLED if the client disconnects. */
 export function readBytes(request: IncomingMessage): Promise<Buffer> {
   // The events take half as long as an iterator, which matters for short bodies.
   return new Promise((resolve, reject) => {
@@ -15,7 +18,7 @@ export function readBytes(request: IncomingMessage): Promise<Buffer> {
       length += part.length;
       if (length <= limits.message_bytes_max) return void parts.push(part);
       parts.length = 0; // the rest is read too, since clients only read the answer after it
-      reject(swarmError('LIMIT_REACHED', { what: 'the body of a request', limit: limits.message_bytes_max }));
+      reject(bodyTooLarge());
     });
     request.on('end', () => resolve(Buffer.concat(parts)));
     request.on('error', cancel);

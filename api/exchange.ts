@@ -59,7 +59,7 @@ export type Route = (exchange: Exchange) => Promise<Answer | undefined>;
 
 export const ok = (body?: unknown): Answer => ({ status: 200, body });
 
-/** Returns the parsed JSON body. Throws BODY_UNREADABLE, LIMIT_REACHED. */
+/** Returns the parsed JSON body. Throws BODY_UNREADABLE, BODY_TOO_LARGE. */
 export async function readBody({ request }: Exchange): Promise<unknown> {
   const { 'content-type': type = '', origin } = request.headers;
   const bytes = await readBytes(request);
@@ -99,6 +99,7 @@ const SAID_BY_MANAGERS = new Set(['INVALID_ARGUMENT', 'ALREADY_EXISTS', 'FAILED_
 /** Errors that this API finds before it calls a manager. */
 const SAID_BY_THE_API: ReadonlySet<string> = new Set<ErrorCode>([
   'BODY_UNREADABLE',
+  'BODY_TOO_LARGE',
   'REQUEST_UNFIT',
   'BASE64_UNFIT',
   'VERSION_REFUSED',

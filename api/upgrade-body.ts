@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { readBytes } from './body.js';
+import { bodyTooLarge, readBytes } from './body.js';
 import { framingOf } from './headers.js';
 
 const READS_BODIES = Number(process.versions.node.split('.')[0]) >= 26;
@@ -14,7 +14,7 @@ interface Beginning {
   rest: Buffer;
 }
 
-/** `head`: the bytes that followed the headers. Throws LIMIT_REACHED, BODY_UNREADABLE. */
+/** `head`: the bytes that followed the headers. Throws BODY_TOO_LARGE, BODY_UNREADABLE. */
 export async function bodyOf(request: IncomingMessage, client: Duplex, head: Buffer): Promise<Beginning> {
   const framing = framingOf(request);
   if (READS_BODIES) return { body: await readBytes(request), rest: head };
@@ -59,8 +59,7 @@ class Reader {
 
   async take(length: number): Promise<Buffer> {
     this.#taken += length;
-    if (this.#taken > limits.message_bytes_max)
-      throw swarmError('LIMIT_REACHED', { what: 'the body of a request', limit: limits.message_bytes_max });
+    if (this.#taken > limits.message_bytes_max) throw bodyTooLarge();
     const parts = [this.rest];
     for (let size = this.rest.length; size < length;) {
       const more = await this.#next();

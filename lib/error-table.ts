@@ -345,6 +345,7 @@ export const errorTable = {
   CONTAINER_NOT_FOUND: row('No such container: {id}', 'NOT_FOUND'),
   // api
   BODY_UNREADABLE: row('{problem}', 'INVALID_ARGUMENT'),
+  BODY_TOO_LARGE: row('the body of a request is limited to {mebibytes} MiB', 'INVALID_ARGUMENT', false, 413),
   REQUEST_UNFIT: row('invalid {field} "{value}" in the request: {expected}', 'INVALID_ARGUMENT'),
   // The message contains no data, since it may be secret.
   BASE64_UNFIT: row(
