@@ -97,17 +97,18 @@ export class Elsewhere {
     if (named && node && OF_THE_HOST.test(path))
       return this.#isOwn(node.id) ? { here: target } : { here: target, as: this.#as(named, this.#door(node)) };
     if (node) await this.#checkVolume(request, node, path, call);
-    const [, exec] = OF_EXEC.exec(path) ?? [];
+    const [, exec, verb] = OF_EXEC.exec(path) ?? [];
     if (exec !== undefined) {
       const at = node ?? this.#programs.get(exec) ?? (await this.#startedThroughOthers(exec, call));
-      return at && !this.#isOwn(at.id) ? { there: { node: at, url: urlOf(target) } } : { here: target };
+      const away = at && !this.#isOwn(at.id) ? at : undefined;
+      if (verb === 'start') await this.#checkExec(exec, away, call);
+      return away ? { there: { node: away, url: urlOf(target) } } : { here: target };
     }
     const wanted = containerCallOf(method, target);
     const container = wanted && (await this.#resolve(wanted, node, call));
     if (!wanted || !container) return node ? { there: { node, url: urlOf(target) } } : { here: target };
     const { action, isAlwaysAllowed } = wanted;
-    if (!isAlwaysAllowed && container.closed !== undefined)
-      throw swarmError('CONTAINER_CLOSED', { task: container.task, why: container.closed });
+    if (!isAlwaysAllowed) refuseIfClosed(container);
     const there = { node: { id: container.nodeId, name: container.node }, container, ...(action && { action }) };
     const here = withId(target, wanted, container.id);
     if (wanted.verb === PORT || !this.#isOwn(container.nodeId)) return { there: { ...there, url: urlOf(here) } };
@@ -226,6 +227,16 @@ export class Elsewhere {
     return (await this.#options.engine.get<{ Id?: string }>(path, { signal }))?.Id;
   }
 
+  /** An exec instance may be older than `exec=off`. `node`: undefined for this host. Throws CONTAINER_CLOSED. */
+  async #checkExec(id: string, node: Node | undefined, { signal }: Call): Promise<void> {
+    const containers = this.#containers();
+    if (!containers) return;
+    const engine = node ? this.#door(node) : this.#options.engine;
+    const exec = await engine.get<{ ContainerID?: string }>(`/exec/${encodeURIComponent(id)}/json`, { signal });
+    const container = exec?.ContainerID === undefined ? undefined : containers.find(exec.ContainerID);
+    if (container) refuseIfClosed(container);
+  }
+
   /** Throws VOLUME_CLOSED. */
   async #checkVolume(request: IncomingMessage, node: Node, path: string, call: Call): Promise<void> {
     const [, volume] = VOLUME_ARCHIVE.exec(path) ?? [];
@@ -281,9 +292,13 @@ export class Elsewhere {
   }
 }
 
+function refuseIfClosed({ task, closed }: TaskContainer): void {
+  if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
+}
+
 const VOLUME_ARCHIVE = /^\/volumes\/([^/]+)\/archive$/;
 
-const OF_EXEC = /^\/exec\/([^/]+)/;
+const OF_EXEC = /^\/exec\/([^/]+)(?:\/([^/]+))?/;
 
 /**
  * Actions that do not accept the id of a task or the name of a service. `docker inspect` searches for a container

@@ -29,6 +29,8 @@ async function manager(t: TestContext, users: Record<string, string[]> = {}) {
       ...Object.fromEntries(
         Object.entries(KNOWN).map(([ref, Id]) => [`GET /containers/${encodeURIComponent(ref)}/json`, { Id }]),
       ),
+      'GET /exec/early/json': { ContainerID: CLOSED },
+      'GET /exec/other/json': { ContainerID: OPEN },
       'GET /networks': [],
       'GET /volumes': { Volumes: [] },
       'GET /containers/json': ({ url = '' }, response) => {
@@ -96,4 +98,11 @@ test('exec=off: a volume that the container mounts cannot be copied, even if no 
     [],
   );
   assert.match((await ask(socket, 'GET /node/h1/volumes/other/archive')).text, /volume other not found/);
+});
+
+test('exec=off: an exec instance that was created earlier cannot be started', async (t) => {
+  const { socket, calls } = await manager(t);
+  assert.equal((await ask(socket, 'POST /exec/early/start')).status, 403);
+  await ask(socket, 'POST /exec/other/start');
+  assert.deepEqual(calls(), ['POST /exec/other/start']);
 });
