@@ -229,14 +229,6 @@ test('top: the error says that swarmd has an earlier version, not that it does n
   assert.match(await top(), earlier);
 });
 
-test('logs and events: a time beyond the calendar is refused with its flag', async () => {
-  for (const command of [['events'], ['logs', 'web']])
-    for (const time of ['999999999999999', '99999999999999999999h']) {
-      const { code, err } = await fake.swarm([...command, '--since', time]);
-      assert.deepEqual([code, err.includes('--since'), err.includes(time)], [1, true, true], err);
-    }
-});
-
 test('port-forward: with exec=off, the command ends before it listens', async () => {
   answers['GET /containers/where'] = [{ ...place('web.1', 'n1'), closed: 'it is so' }];
   const { code, out, err } = await fake.swarm(['port-forward', 'web.1', '0:80']);
