@@ -20,7 +20,7 @@ import type { Call, ClusterApi, TaskContainer, TaskContainers } from './cluster.
 import { containerCallOf, REMOVE, withId, type ContainerCall } from './container-calls.js';
 import { EngineDoor } from './engine.js';
 import type { EventFeed } from './events.js';
-import { readBytes } from './body.js';
+import { parseForEngine, readBytes } from './body.js';
 import { type Backend } from './exchange.js';
 import type { HostApi } from './host.js';
 import type { Target } from './target.js';
@@ -130,7 +130,7 @@ export class Elsewhere {
     const body = await readBytes(request);
     this.#note(request, action, container, commandIn(body));
     const answer = await door.ask('POST', url, { body, signal });
-    const { Id: id } = readJson(answer.bytes) as { Id?: unknown };
+    const { Id: id } = (parseForEngine(answer.bytes) ?? {}) as { Id?: unknown };
     if (typeof id === 'string') this.#remember(id, there.node);
     pass({ response }, answer);
   }
@@ -325,14 +325,6 @@ const USER_MAX = 100;
 
 const COMMAND_MAX = 1_000;
 function commandIn(body: Buffer): string {
-  const { Cmd: words } = readJson(body) as { Cmd?: unknown };
+  const { Cmd: words } = (parseForEngine(body) ?? {}) as { Cmd?: unknown };
   return (Array.isArray(words) ? words.filter((word) => typeof word === 'string').join(' ') : '').slice(0, COMMAND_MAX);
-}
-
-function readJson(bytes: Buffer): object {
-  try {
-    return (JSON.parse(bytes.toString()) as object | null) ?? {};
-  } catch {
-    return {}; // the engine reports invalid JSON
-  }
 }
