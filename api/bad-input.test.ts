@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { limits } from '../lib/limits.js';
 import { rfc3339 } from '../lib/clock.js';
 import { makeCluster } from '../proto/objects.js';
 import { parseJson } from './body.js';
-import { JSON_DEPTH_MAX, JSON_VALUES_MAX } from './json/scan.js';
 import { moment } from './routes/events.js';
 import { mountApi } from './socket-mounts.js';
 import { ask, stage } from './testing.js';
@@ -13,9 +13,11 @@ const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 test('bad input: JSON has limits for nesting and values, and strings do not count', () => {
   const parse = (text: string): unknown => parseJson(Buffer.from(text));
   const zeros = (count: number): string => JSON.stringify(new Array(count).fill(0));
-  for (const text of [nested(JSON_DEPTH_MAX), zeros(JSON_VALUES_MAX), `"\\"${nested(100)}"`]) parse(text);
-  assert.throws(() => parse(nested(JSON_DEPTH_MAX + 1)), { message: 'invalid JSON: nested deeper than 64 levels' });
-  assert.throws(() => parse(zeros(JSON_VALUES_MAX + 1)), { message: 'invalid JSON: more than 100000 values' });
+  for (const text of [nested(limits.json_depth_max), zeros(limits.json_values_max), `"\\"${nested(100)}"`]) parse(text);
+  assert.throws(() => parse(nested(limits.json_depth_max + 1)), {
+    message: 'invalid JSON: nested deeper than 64 levels',
+  });
+  assert.throws(() => parse(zeros(limits.json_values_max + 1)), { message: 'invalid JSON: more than 100000 values' });
   assert.throws(() => parse('{'), { code: 'BODY_UNREADABLE', message: /^invalid JSON: / });
 });
 

@@ -11,9 +11,7 @@ import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import { readOnlyBeside } from './engine-address.js';
 import { swarmError } from './errors.js';
-
-/** Mounts of the API's sockets in one container. Each is compared with all other mounts. Real containers have one or two. */
-const SOCKET_MOUNTS_MAX = 16;
+import { limits } from './limits.js';
 
 /** Mount points of the folders with swarmd's sockets in containers with links to them. */
 const LINKED_FOLDER = '/run/swarm-docker-api';
@@ -85,11 +83,11 @@ export function planSockets({ isReadOnly, mounts }: Files, socket: string): Sock
   for (const mount of mounts) {
     const own = socketBehind(mount.source, socket);
     if (own === undefined) continue;
-    if (++count > SOCKET_MOUNTS_MAX)
+    if (++count > limits.socket_mounts_max)
       throw swarmError('INVALID_FIELD', {
         field: 'mount target',
         value: mount.target,
-        expected: `a container can mount the API's socket at most ${SOCKET_MOUNTS_MAX} times`,
+        expected: `a container can mount the API's socket at most ${limits.socket_mounts_max} times`,
       });
     const others = mounts.filter(({ target }) => target !== mount.target);
     const above = others.filter(({ target }) => hides(target, mount.target));

@@ -1,10 +1,6 @@
 /** Looks at the text of JSON before it is parsed, in one pass. The text may be invalid. */
 import { swarmError } from '../../lib/errors.js';
-
-/** Nesting of the JSON in a request. Code that walks through it could exhaust the stack. Real requests need ten levels. */
-export const JSON_DEPTH_MAX = 64;
-/** Values of the JSON in a request. Three bytes, `{},`, can stand for a whole message with all its defaults. */
-export const JSON_VALUES_MAX = 100_000;
+import { limits } from '../../lib/limits.js';
 
 /** Throws BODY_UNREADABLE if the text is nested too deeply, or has too many values. */
 export function checkJsonLimits(text: string): void {
@@ -15,8 +11,9 @@ export function checkJsonLimits(text: string): void {
     if (char === '"') at = endOfString(text, at) - 1;
     else if (char === ']' || char === '}') depth = Math.max(0, depth - 1);
     else if (char === '[' || char === '{' || char === ',') {
-      if (char !== ',' && ++depth > JSON_DEPTH_MAX) throw invalidJson(`nested deeper than ${JSON_DEPTH_MAX} levels`);
-      if (++values > JSON_VALUES_MAX) throw invalidJson(`more than ${JSON_VALUES_MAX} values`);
+      if (char !== ',' && ++depth > limits.json_depth_max)
+        throw invalidJson(`nested deeper than ${limits.json_depth_max} levels`);
+      if (++values > limits.json_values_max) throw invalidJson(`more than ${limits.json_values_max} values`);
     }
   }
 }
