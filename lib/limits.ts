@@ -11,6 +11,7 @@ import { names } from './limits/names.js';
 import { network } from './limits/network.js';
 import { orchestration } from './limits/orchestration.js';
 import { raft } from './limits/raft.js';
+import { releases } from './limits/releases.js';
 import { restic } from './limits/restic.js';
 import { rpc } from './limits/rpc.js';
 import { sessions } from './limits/sessions.js';
@@ -34,6 +35,7 @@ export const limits = {
   ...network,
   ...orchestration,
   ...raft,
+  ...releases,
   ...restic,
   ...rpc,
   ...sessions,

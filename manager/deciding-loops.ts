@@ -7,6 +7,7 @@ import { Orchestrator } from './orchestrator/orchestrator.js';
 import { Evictor } from './orchestrator/evictor.js';
 import { TaskReaper } from './orchestrator/task-reaper.js';
 import { RebalanceOnJoin } from './rebalance/on-join.js';
+import { RevisionRecorder } from './revisions/recorder.js';
 import { Scheduler } from './scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 import { VolumeTracker } from './volumes/tracker.js';
@@ -25,5 +26,6 @@ export const decidingLoops = (options: LoopOptions): LeaderLoop[] => [
   new VolumeTracker(options),
   new Scheduler(options),
   new RebalanceOnJoin(options),
+  new RevisionRecorder(options),
   new LevelLoop(options),
 ];

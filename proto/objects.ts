@@ -17,6 +17,11 @@ import type {
 } from './gen/swarm/v1/NodeDescription.js';
 import type { ServiceInput, Service as ServiceMessage } from './gen/swarm/v1/Service.js';
 import type { ServiceSpecInput, ServiceSpec as ServiceSpecMessage } from './gen/swarm/v1/ServiceSpec.js';
+import type {
+  ServiceRevisionInput,
+  ServiceRevision as ServiceRevisionMessage,
+} from './gen/swarm/v1/ServiceRevision.js';
+import type { StackRevisionInput, StackRevision as StackRevisionMessage } from './gen/swarm/v1/StackRevision.js';
 import type { TaskInput, Task as TaskMessage } from './gen/swarm/v1/Task.js';
 import type { VolumeInput, Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
 import type { BackupTargetInput, BackupTarget as BackupTargetMessage } from './gen/swarm/v1/BackupTarget.js';
@@ -29,7 +34,9 @@ import type {
   NodeDescription,
   Secret,
   Service,
+  ServiceRevision,
   ServiceSpec,
+  StackRevision,
   Task,
   Volume,
 } from './types.js';
@@ -45,6 +52,8 @@ const configCodec = codec<ConfigInput, ConfigMessage>('Config');
 const networkCodec = codec<NetworkInput, NetworkMessage>('Network');
 const volumeCodec = codec<VolumeInput, VolumeMessage>('Volume');
 const targetCodec = codec<BackupTargetInput, BackupTargetMessage>('BackupTarget');
+const serviceRevisionCodec = codec<ServiceRevisionInput, ServiceRevisionMessage>('ServiceRevision');
+const stackRevisionCodec = codec<StackRevisionInput, StackRevisionMessage>('StackRevision');
 
 export function makeServiceSpec(input: ServiceSpecInput): ServiceSpec {
   return serviceSpecCodec.canonical(completeServiceSpec(input)) as ServiceSpec;
@@ -105,6 +114,18 @@ export function makeVolume(input: VolumeInput): Volume {
 export function makeBackupTarget(input: BackupTargetInput): BackupTarget {
   const parts = { version: input.version ?? {}, spec: input.spec ?? {}, managers_status: input.managers_status ?? {} };
   return targetCodec.canonical({ ...input, ...parts }) as BackupTarget;
+}
+export function makeServiceRevision(input: ServiceRevisionInput): ServiceRevision {
+  return serviceRevisionCodec.canonical({
+    ...input,
+    version: input.version ?? {},
+    spec_version: input.spec_version ?? {},
+    spec: completeServiceSpec(input.spec ?? {}),
+  }) as ServiceRevision;
+}
+export function makeStackRevision(input: StackRevisionInput): StackRevision {
+  const parts = { version: input.version ?? {}, services: (input.services ?? []).map(completeServiceSpec) };
+  return stackRevisionCodec.canonical({ ...input, ...parts }) as StackRevision;
 }
 
 /** Messages from a manager's store are complete. Completing them again would take half the time of a short command. */

@@ -15,6 +15,8 @@ import type { Task as TaskMessage } from './gen/swarm/v1/Task.js';
 import type { TaskSpec as TaskSpecMessage } from './gen/swarm/v1/TaskSpec.js';
 import type { Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
 import type { BackupTarget as BackupTargetMessage } from './gen/swarm/v1/BackupTarget.js';
+import type { ServiceRevision as ServiceRevisionMessage } from './gen/swarm/v1/ServiceRevision.js';
+import type { StackRevision as StackRevisionMessage } from './gen/swarm/v1/StackRevision.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
 import type { Platform } from './gen/swarm/v1/Platform.js';
 import type { EngineDescription } from './gen/swarm/v1/EngineDescription.js';
@@ -47,6 +49,8 @@ export type Config = Always<ConfigMessage, 'version' | 'spec'>;
 export type Network = Always<NetworkMessage, 'version' | 'spec'>;
 export type Volume = Always<VolumeMessage, 'version' | 'policy' | 'backup_status'>;
 export type BackupTarget = Always<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
+export type ServiceRevision = With<Always<ServiceRevisionMessage, 'version' | 'spec_version'>, { spec: ServiceSpec }>;
+export type StackRevision = With<Always<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
 
 export type { ContainerSpec, Resources, Platform, EngineDescription };
 export type { ConfigReference } from './gen/swarm/v1/ConfigReference.js';

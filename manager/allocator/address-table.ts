@@ -46,6 +46,8 @@ export class AddressTable {
       case 'config':
       case 'volume':
       case 'backup_target':
+      case 'service_revision':
+      case 'stack_revision':
         return false;
     }
   }

@@ -142,6 +142,8 @@ export class Allocator extends KeyedLoop {
       case 'volume':
       case 'backup_target':
         return this.mark(EVERYTHING);
+      case 'service_revision':
+      case 'stack_revision':
       case 'secret':
       case 'config':
         return;

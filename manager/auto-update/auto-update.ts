@@ -21,6 +21,7 @@ import { isUpdating } from '../../model/service/update-state.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { isTooLate, LOOK_AGAIN, nextTurn, retryAt, settledUntil } from '../orchestrator/turns.js';
 import { waitsUntil } from '../orchestrator/wait.js';
+import { withRevision } from '../revisions/service-history.js';
 import type { StoreEvent } from '../store/types.js';
 import { begun, changeOf } from '../control/service-changes.js';
 import { TagChecks, type Tag, type TagCheck, type TagCheckOptions } from './tag-checks.js';
@@ -148,7 +149,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
         : begun(moment, 'updating', 'update to a newer image in progress');
       const updated = change && { ...change, update_status, ...noVersions };
       const object = { ...stored, ...updated, auto_update_status };
-      return [{ action: 'update', kind: 'service', object }];
+      return withRevision(moment, stored, object, { cause: 'auto_updated' });
     });
   }
 }

@@ -27,6 +27,15 @@ export function rollbackOf(moment: Moment, stored: Service): Change & Pick<Servi
   const { previous_spec: previous } = stored;
   if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: stored.spec.name });
   const spec = previous.schedule === '' ? previous : { ...previous, task_template: unforced(previous, stored.spec) };
+  return returnTo(moment, stored, spec);
+}
+
+/** Begins a rollback to `spec`. */
+export function returnTo(
+  moment: Moment,
+  stored: Service,
+  spec: ServiceSpec,
+): Change & Pick<Service, 'auto_update_status'> {
   const previous_spec = recordOf(moment, stored) === 'failed' ? null : stored.spec;
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
   const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', 'manually requested rollback');

@@ -183,6 +183,8 @@ function toMessage(event: StoreEvent, { kinds, services }: Scope): Unsent | unde
     case 'cluster':
     case 'volume':
     case 'backup_target':
+    case 'service_revision':
+    case 'stack_revision':
       return undefined;
   }
 }

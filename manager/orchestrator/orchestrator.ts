@@ -99,6 +99,8 @@ export class Orchestrator extends KeyedLoop {
       case 'config':
       case 'network':
       case 'backup_target':
+      case 'service_revision':
+      case 'stack_revision':
         return;
     }
   }

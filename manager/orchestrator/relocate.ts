@@ -17,7 +17,7 @@ import { isUpdatePaused } from '../../model/service/update-state.js';
 import type { StoreView } from '../store/types.js';
 import { dataNodeOf } from './data-node.js';
 import type { Plan, Slot } from './plan.js';
-import { versionFor } from './paused.js';
+import { versionFor } from './slot-version.js';
 import { crashesUpTo, restartAt, shouldRestart } from './restart.js';
 import { endedByItself, isDirty, isRefused, movesInTurn, newTask, takesTasks } from './task.js';
 import { readRules } from './update-rules.js';

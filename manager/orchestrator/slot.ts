@@ -8,7 +8,7 @@ import { isCompletion, isJob, isOfCurrentRun } from './jobs.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
 import { makeWay } from './make-way.js';
-import { versionFor } from './paused.js';
+import { versionFor } from './slot-version.js';
 import { pastOf, trialOf } from './record.js';
 import { continueMove } from './relocate.js';
 import { isFollowedLate, restartAt, shouldRestart } from './restart.js';

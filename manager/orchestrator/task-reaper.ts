@@ -68,6 +68,8 @@ export class TaskReaper extends KeyedLoop {
       case 'network':
       case 'volume':
       case 'backup_target':
+      case 'service_revision':
+      case 'stack_revision':
         return;
     }
   }

@@ -9,11 +9,12 @@ import { updateReason, type UpdateMessage } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
+import { withRevision } from '../revisions/service-history.js';
 import { portConflict } from '../store/ports.js';
 import type { StoreView } from '../store/types.js';
 import { isFoundByTasks } from '../../model/service/traefik.js';
 import { dataAwaitedUntil } from './data-node.js';
-import { versionFor } from './paused.js';
+import { versionFor } from './slot-version.js';
 import type { Moment, Plan, Slot } from './plan.js';
 import { previousRecord, statusToRetry, statusWithLeftImage, trialOf } from './record.js';
 import { isLeaving, isMoving } from './relocate.js';
@@ -219,13 +220,13 @@ function pauseOrRollBack(plan: Plan, { service, rules }: Update, culprit: Task):
       auto_update_status,
       update_status: null,
     };
-    const message = `update rolled back ${because}`;
-    setStatus(plan, restored, {
+    const next = withStatus(restored, {
       state: 'rollback_started',
       started_at: rfc3339(plan.now),
-      message,
+      message: `update rolled back ${because}`,
       reason_code: 'task_failed',
     });
+    plan.changes.push(...withRevision(plan, service, next, { cause: 'rolled_back', hasFailed: !isUntried }));
   } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code: 'task_failed' });
 }
 
@@ -233,6 +234,10 @@ function pauseOrRollBack(plan: Plan, { service, rules }: Update, culprit: Task):
 type StatusChange = Partial<Omit<UpdateStatus, keyof UpdateMessage>> & (UpdateMessage | { message?: never });
 
 function setStatus(plan: Plan, service: Service, change: StatusChange): void {
+  plan.updateService(withStatus(service, change));
+}
+
+function withStatus(service: Service, change: StatusChange): Service {
   const old = service.update_status ?? {
     state: 'none',
     started_at: '',
@@ -242,7 +247,7 @@ function setStatus(plan: Plan, service: Service, change: StatusChange): void {
     reason_code: '',
     awaited_services: [],
   };
-  plan.updateService({ ...service, update_status: { ...old, ...change } });
+  return { ...service, update_status: { ...old, ...change } };
 }
 
 /**

@@ -83,6 +83,8 @@ export class Draft implements StoreView {
   readonly configs: StoreView['configs'];
   readonly networks: StoreView['networks'];
   readonly backupTargets: StoreView['backupTargets'];
+  readonly serviceRevisions: StoreView['serviceRevisions'];
+  readonly stackRevisions: StoreView['stackRevisions'];
   readonly #cluster: Cluster | undefined;
 
   constructor(view: StoreView) {
@@ -96,6 +98,8 @@ export class Draft implements StoreView {
     this.configs = view.configs;
     this.networks = view.networks;
     this.backupTargets = view.backupTargets;
+    this.serviceRevisions = view.serviceRevisions;
+    this.stackRevisions = view.stackRevisions;
     this.#cluster = view.cluster();
   }
   cluster(): Cluster | undefined {

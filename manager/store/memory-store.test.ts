@@ -275,6 +275,7 @@ test('an update of a task can change each field that may change, to any value an
     data_node_id: 'n3',
     follows: 't9',
     expected_volumes: ['db'],
+    excused: true,
   });
   for (const object of [full, blank]) {
     // Created from the same values, so that the log contains only what may change.

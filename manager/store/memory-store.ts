@@ -13,7 +13,19 @@ import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1
 import { codec } from '../../proto/messages.js';
 import { sameMessage } from '../../proto/objects.js';
 import { isNewRun } from '../../model/service/mode.js';
-import type { BackupTarget, Cluster, Config, Network, Node, Secret, Service, Task, Volume } from '../../proto/types.js';
+import type {
+  BackupTarget,
+  Cluster,
+  Config,
+  Network,
+  Node,
+  Secret,
+  Service,
+  ServiceRevision,
+  StackRevision,
+  Task,
+  Volume,
+} from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
 import { Tables, type ObjectTable } from './tables.js';
 import {
@@ -122,8 +134,8 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   }
 
   snapshot(): Uint8Array {
-    const { index, clusters, nodes, services, tasks, secrets, configs, networks, volumes, backupTargets } =
-      this.#tables;
+    const { index, clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
+    const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
     return snapshotCodec.encode({
       index,
       clusters: [...clusters.values()],
@@ -135,15 +147,17 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       networks: [...networks.values()],
       volumes: [...volumes.values()],
       backup_targets: [...backupTargets.values()],
+      service_revisions: [...serviceRevisions.values()],
+      stack_revisions: [...stackRevisions.values()],
     });
   }
   restore(index: number, snapshot: Uint8Array): void {
     const stored = snapshotCodec.decode(snapshot);
     assert(stored.index <= index, `a snapshot of index ${stored.index} restored as ${index}`);
-    const { clusters, nodes, services, tasks, secrets, configs, networks, volumes, backupTargets } = this.#tables;
+    const { clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
+    const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
+    this.#tables.clear();
     this.#tables.index = stored.index;
-    for (const table of [clusters, nodes, services, tasks, secrets, configs, networks, volumes, backupTargets])
-      for (const { id } of [...table.values()]) table.delete(id);
     // Only complete objects were ever stored, see proto/objects.ts.
     for (const cluster of stored.clusters) clusters.put(frozen(cluster as Cluster));
     for (const node of stored.nodes) nodes.put(frozen(node as Node));
@@ -154,6 +168,8 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     for (const network of stored.networks) networks.put(frozen(network as Network));
     for (const volume of stored.volumes) volumes.put(frozen(volume as Volume));
     for (const target of stored.backup_targets) backupTargets.put(frozen(target as BackupTarget));
+    for (const revision of stored.service_revisions) serviceRevisions.put(frozen(revision as ServiceRevision));
+    for (const revision of stored.stack_revisions) stackRevisions.put(frozen(revision as StackRevision));
     this.#emit({ index: stored.index, events: [], reset: true });
   }
 
@@ -178,6 +194,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
         return write(tables.volumes, change, index);
       case 'backup_target':
         return write(tables.backupTargets, change, index);
+      case 'service_revision':
+        return write(tables.serviceRevisions, withFirstSpecVersion(change, index), index);
+      case 'stack_revision':
+        return write(tables.stackRevisions, change, index);
     }
   }
   #emit(commit: Commit): void {
@@ -221,6 +241,16 @@ function withSpecVersion<C extends { action: StoreChange['action']; object: Serv
     ? { job_iteration: { index }, last_execution: object.updated_at }
     : (old?.job_status ?? null);
   return { ...change, object: { ...object, spec_version: { index }, job_status } };
+}
+
+/** A revision is created in the transaction that changes its service, whose index the writer cannot know. */
+function withFirstSpecVersion<C extends { action: StoreChange['action']; object: ServiceRevision }>(
+  change: C,
+  index: number,
+): C {
+  const { action, object } = change;
+  if (action !== 'create' || object.spec_version.index !== 0) return change;
+  return { ...change, object: { ...object, spec_version: { index } } };
 }
 
 function withNodeSpecVersion<C extends { action: StoreChange['action']; object: Node }>(

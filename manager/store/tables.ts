@@ -1,6 +1,18 @@
 import { must } from '../../lib/assert.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
-import type { BackupTarget, Cluster, Config, Network, Node, Secret, Service, Task, Volume } from '../../proto/types.js';
+import type {
+  BackupTarget,
+  Cluster,
+  Config,
+  Network,
+  Node,
+  Secret,
+  Service,
+  ServiceRevision,
+  StackRevision,
+  Task,
+  Volume,
+} from '../../proto/types.js';
 import { claimKeys } from './ports.js';
 import { networkIds } from './references.js';
 import type { StoreView, Table } from './types.js';
@@ -115,6 +127,9 @@ export class ObjectTable<T extends { id: string }> implements Table<T> {
     this.#rows.delete(id);
     for (const index of this.#indexes) index.delete(row);
   }
+  clear(): void {
+    for (const id of [...this.#rows.keys()]) this.delete(id);
+  }
   /** Must be called while the table is empty: it does not add existing rows. */
   protected addIndex(keyOf: (row: T) => string, hasSameKey?: (a: T, b: T) => boolean): Index<T> {
     const index = new Index(this.#rows, keyOf, hasSameKey);
@@ -183,6 +198,25 @@ class VolumeTable extends ObjectTable<Volume> {
   }
 }
 
+const inOrder = <T extends { number: number }>(revisions: Iterable<T>): T[] =>
+  [...revisions].sort((a, b) => a.number - b.number);
+
+class ServiceRevisionTable extends ObjectTable<ServiceRevision> {
+  readonly #byService = this.addIndex((revision) => revision.service_id);
+
+  byService(serviceId: string): ServiceRevision[] {
+    return inOrder(this.#byService.get(serviceId));
+  }
+}
+
+class StackRevisionTable extends ObjectTable<StackRevision> {
+  readonly #byStack = this.addIndex((revision) => revision.stack);
+
+  byStack(stack: string): StackRevision[] {
+    return inOrder(this.#byStack.get(stack));
+  }
+}
+
 /** Everything that is stored, writable. Only the store holds it. All other code sees it as a StoreView. */
 export class Tables implements StoreView {
   index = 0;
@@ -195,9 +229,14 @@ export class Tables implements StoreView {
   readonly networks = new NamedTable<Network>();
   readonly volumes = new VolumeTable();
   readonly backupTargets = new NamedTable<BackupTarget>();
+  readonly serviceRevisions = new ServiceRevisionTable();
+  readonly stackRevisions = new StackRevisionTable();
 
   cluster(): Cluster | undefined {
     for (const cluster of this.clusters.values()) return cluster;
     return undefined;
+  }
+  clear(): void {
+    for (const table of Object.values(this)) if (table instanceof ObjectTable) table.clear();
   }
 }

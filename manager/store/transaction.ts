@@ -28,6 +28,8 @@ const KINDS = [
   'network',
   'volume',
   'backup_target',
+  'service_revision',
+  'stack_revision',
 ] as const satisfies readonly Kind[];
 
 /**
@@ -166,6 +168,8 @@ const tables: { [P in Kind]: (view: StoreView) => Pick<ObjectTable<ObjectOf[P]>,
   network: (view) => view.networks,
   volume: (view) => view.volumes,
   backup_target: (view) => view.backupTargets,
+  service_revision: (view) => view.serviceRevisions,
+  stack_revision: (view) => view.stackRevisions,
 };
 
 export function tableOf<K extends Kind>(view: StoreView, kind: K): Pick<ObjectTable<ObjectOf[K]>, 'get'> {
@@ -351,6 +355,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     data_node_id: task.data_node_id,
     follows: task.follows,
     expected_volumes: task.expected_volumes,
+    excused: task.excused,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset
   } satisfies Record<Exclude<keyof Task, Origin | 'version'>, unknown>;
 }

@@ -1,6 +1,18 @@
 import type { Cancel } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
-import type { BackupTarget, Cluster, Config, Network, Node, Secret, Service, Task, Volume } from '../../proto/types.js';
+import type {
+  BackupTarget,
+  Cluster,
+  Config,
+  Network,
+  Node,
+  Secret,
+  Service,
+  ServiceRevision,
+  StackRevision,
+  Task,
+  Volume,
+} from '../../proto/types.js';
 
 /** The kinds of object the cluster stores. */
 export interface ObjectOf {
@@ -13,6 +25,8 @@ export interface ObjectOf {
   network: Network;
   volume: Volume;
   backup_target: BackupTarget;
+  service_revision: ServiceRevision;
+  stack_revision: StackRevision;
 }
 export type Kind = keyof ObjectOf;
 
@@ -77,6 +91,9 @@ export interface StoreView {
   readonly networks: Table<Network> & { byName(name: string): Network | undefined };
   readonly volumes: Table<Volume> & { byName(name: string): Iterable<Volume> };
   readonly backupTargets: Table<BackupTarget> & { byName(name: string): BackupTarget | undefined };
+  /** Both return the oldest first. */
+  readonly serviceRevisions: Table<ServiceRevision> & { byService(serviceId: string): ServiceRevision[] };
+  readonly stackRevisions: Table<StackRevision> & { byStack(stack: string): StackRevision[] };
   /** Returns the only cluster object, or undefined before there is one. */
   cluster(): Cluster | undefined;
 }

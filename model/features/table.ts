@@ -22,7 +22,10 @@ export const FEATURES: readonly Feature[] = [
   { name: 'backup targets', level: 2, marks: ['Change.backup_target'] },
   { name: 'x-on-loss and x-backup', level: 2, marks: ['ServiceSpec.volumes'] },
   { name: 'the setting --on-loss', level: 2, marks: ['ClusterSpec.on_loss'] },
+  { name: 'the history of services and stacks', level: 3, marks: ['Change.service_revision', 'Change.stack_revision'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
 export const VOLUMES_LEVEL = 2;
+/** From this level on, services and stacks have revisions, and the leader carries out deploys. */
+export const REVISIONS_LEVEL = 3;

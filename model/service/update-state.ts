@@ -1,4 +1,5 @@
 import type { Service } from '../../proto/types.js';
+import { updateReason } from '../reasons.js';
 
 type Updated = Pick<Service, 'update_status'>;
 
@@ -13,3 +14,7 @@ export const isUpdatePaused = ({ update_status: status }: Updated): boolean =>
 /** Whether the service is being rolled back, or that has failed. */
 export const isRollingBack = ({ update_status: status }: Updated): boolean =>
   status?.state === 'rollback_started' || status?.state === 'rollback_paused';
+
+/** Whether the service's update has not begun, because it waits for other services. */
+export const isPutOff = ({ update_status: status }: Updated): boolean =>
+  status?.state === 'updating' && updateReason(status) === 'awaits_dependencies';

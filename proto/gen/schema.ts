@@ -473,6 +473,10 @@ export const schema: object = {
         "zone_warning": {
          "type": "string",
          "id": 17
+        },
+        "run_skipped": {
+         "type": "bool",
+         "id": 18
         }
        }
       },
@@ -619,6 +623,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 27
+        },
+        "excused": {
+         "type": "bool",
+         "id": 28
         },
         "networks": {
          "rule": "repeated",
@@ -1273,215 +1281,6 @@ export const schema: object = {
         }
        }
       },
-      "SecretSpec": {
-       "fields": {
-        "name": {
-         "type": "string",
-         "id": 1
-        },
-        "labels": {
-         "keyType": "string",
-         "type": "string",
-         "id": 2
-        },
-        "data": {
-         "type": "bytes",
-         "id": 3
-        },
-        "driver": {
-         "type": "Driver",
-         "id": 4
-        },
-        "templating": {
-         "type": "Driver",
-         "id": 5
-        }
-       }
-      },
-      "Secret": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "spec": {
-         "type": "SecretSpec",
-         "id": 5
-        }
-       }
-      },
-      "ConfigSpec": {
-       "fields": {
-        "name": {
-         "type": "string",
-         "id": 1
-        },
-        "labels": {
-         "keyType": "string",
-         "type": "string",
-         "id": 2
-        },
-        "data": {
-         "type": "bytes",
-         "id": 3
-        },
-        "templating": {
-         "type": "Driver",
-         "id": 4
-        }
-       }
-      },
-      "Config": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "spec": {
-         "type": "ConfigSpec",
-         "id": 5
-        }
-       }
-      },
-      "NetworkSpec": {
-       "fields": {
-        "name": {
-         "type": "string",
-         "id": 1
-        },
-        "labels": {
-         "keyType": "string",
-         "type": "string",
-         "id": 2
-        },
-        "driver_config": {
-         "type": "Driver",
-         "id": 3
-        },
-        "ipv6_enabled": {
-         "type": "bool",
-         "id": 4
-        },
-        "internal": {
-         "type": "bool",
-         "id": 5
-        },
-        "attachable": {
-         "type": "bool",
-         "id": 6
-        },
-        "ingress": {
-         "type": "bool",
-         "id": 7
-        },
-        "ipam": {
-         "type": "IpamOptions",
-         "id": 8
-        }
-       }
-      },
-      "IpamOptions": {
-       "fields": {
-        "driver": {
-         "type": "Driver",
-         "id": 1
-        },
-        "configs": {
-         "rule": "repeated",
-         "type": "IpamConfig",
-         "id": 2
-        }
-       }
-      },
-      "IpamConfig": {
-       "fields": {
-        "subnet": {
-         "type": "string",
-         "id": 1
-        },
-        "ip_range": {
-         "type": "string",
-         "id": 2
-        },
-        "gateway": {
-         "type": "string",
-         "id": 3
-        }
-       }
-      },
-      "Network": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "spec": {
-         "type": "NetworkSpec",
-         "id": 5
-        },
-        "state": {
-         "type": "NetworkState",
-         "id": 6
-        },
-        "pending_delete": {
-         "type": "bool",
-         "id": 7
-        }
-       }
-      },
-      "NetworkState": {
-       "fields": {
-        "vni": {
-         "type": "uint32",
-         "id": 1
-        },
-        "ipam": {
-         "rule": "repeated",
-         "type": "IpamConfig",
-         "id": 2
-        },
-        "err": {
-         "type": "string",
-         "id": 3
-        }
-       }
-      },
       "ContainerSpec": {
        "oneofs": {
         "_stop_grace_period": {
@@ -2086,6 +1885,223 @@ export const schema: object = {
         }
        }
       },
+      "NetworkSpec": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "labels": {
+         "keyType": "string",
+         "type": "string",
+         "id": 2
+        },
+        "driver_config": {
+         "type": "Driver",
+         "id": 3
+        },
+        "ipv6_enabled": {
+         "type": "bool",
+         "id": 4
+        },
+        "internal": {
+         "type": "bool",
+         "id": 5
+        },
+        "attachable": {
+         "type": "bool",
+         "id": 6
+        },
+        "ingress": {
+         "type": "bool",
+         "id": 7
+        },
+        "ipam": {
+         "type": "IpamOptions",
+         "id": 8
+        }
+       }
+      },
+      "IpamOptions": {
+       "fields": {
+        "driver": {
+         "type": "Driver",
+         "id": 1
+        },
+        "configs": {
+         "rule": "repeated",
+         "type": "IpamConfig",
+         "id": 2
+        }
+       }
+      },
+      "IpamConfig": {
+       "fields": {
+        "subnet": {
+         "type": "string",
+         "id": 1
+        },
+        "ip_range": {
+         "type": "string",
+         "id": 2
+        },
+        "gateway": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "Network": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "spec": {
+         "type": "NetworkSpec",
+         "id": 5
+        },
+        "state": {
+         "type": "NetworkState",
+         "id": 6
+        },
+        "pending_delete": {
+         "type": "bool",
+         "id": 7
+        }
+       }
+      },
+      "NetworkState": {
+       "fields": {
+        "vni": {
+         "type": "uint32",
+         "id": 1
+        },
+        "ipam": {
+         "rule": "repeated",
+         "type": "IpamConfig",
+         "id": 2
+        },
+        "err": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "Version": {
+       "fields": {
+        "index": {
+         "type": "uint64",
+         "id": 1
+        }
+       }
+      },
+      "SecretSpec": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "labels": {
+         "keyType": "string",
+         "type": "string",
+         "id": 2
+        },
+        "data": {
+         "type": "bytes",
+         "id": 3
+        },
+        "driver": {
+         "type": "Driver",
+         "id": 4
+        },
+        "templating": {
+         "type": "Driver",
+         "id": 5
+        }
+       }
+      },
+      "Secret": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "spec": {
+         "type": "SecretSpec",
+         "id": 5
+        }
+       }
+      },
+      "ConfigSpec": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "labels": {
+         "keyType": "string",
+         "type": "string",
+         "id": 2
+        },
+        "data": {
+         "type": "bytes",
+         "id": 3
+        },
+        "templating": {
+         "type": "Driver",
+         "id": 4
+        }
+       }
+      },
+      "Config": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "spec": {
+         "type": "ConfigSpec",
+         "id": 5
+        }
+       }
+      },
       "Autoscale": {
        "fields": {
         "min": {
@@ -2431,14 +2447,6 @@ export const schema: object = {
         "cross_signed": {
          "type": "bytes",
          "id": 3
-        }
-       }
-      },
-      "Version": {
-       "fields": {
-        "index": {
-         "type": "uint64",
-         "id": 1
         }
        }
       },
@@ -2944,6 +2952,155 @@ export const schema: object = {
         "ssh_key": {
          "type": "string",
          "id": 4
+        }
+       }
+      },
+      "ServiceRevision": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "service_id": {
+         "type": "string",
+         "id": 5
+        },
+        "number": {
+         "type": "uint64",
+         "id": 6
+        },
+        "spec": {
+         "type": "ServiceSpec",
+         "id": 7
+        },
+        "spec_version": {
+         "type": "Version",
+         "id": 8
+        },
+        "cause": {
+         "type": "Cause",
+         "id": 9
+        },
+        "author": {
+         "type": "string",
+         "id": 10
+        },
+        "restores": {
+         "type": "uint64",
+         "id": 11
+        },
+        "stack_revision": {
+         "type": "uint64",
+         "id": 12
+        },
+        "outcome": {
+         "type": "Outcome",
+         "id": 13
+        }
+       },
+       "nested": {
+        "Cause": {
+         "values": {
+          "found": 0,
+          "created": 1,
+          "updated": 2,
+          "auto_updated": 3,
+          "rolled_back": 4
+         }
+        },
+        "Outcome": {
+         "values": {
+          "untried": 0,
+          "well": 1,
+          "failed": 2
+         }
+        }
+       }
+      },
+      "StackRevision": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "stack": {
+         "type": "string",
+         "id": 5
+        },
+        "number": {
+         "type": "uint64",
+         "id": 6
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "ServiceSpec",
+         "id": 7
+        },
+        "cause": {
+         "type": "Cause",
+         "id": 8
+        },
+        "author": {
+         "type": "string",
+         "id": 9
+        },
+        "restores": {
+         "type": "uint64",
+         "id": 10
+        },
+        "state": {
+         "type": "State",
+         "id": 11
+        },
+        "message": {
+         "type": "string",
+         "id": 12
+        },
+        "ended_at": {
+         "type": "string",
+         "id": 13
+        }
+       },
+       "nested": {
+        "Cause": {
+         "values": {
+          "found": 0,
+          "deployed": 1,
+          "rolled_back": 2
+         }
+        },
+        "State": {
+         "values": {
+          "applying": 0,
+          "converging": 1,
+          "succeeded": 2,
+          "failed": 3,
+          "superseded": 4
+         }
         }
        }
       },
@@ -6026,7 +6183,9 @@ export const schema: object = {
           "abridged_task",
           "network",
           "volume",
-          "backup_target"
+          "backup_target",
+          "service_revision",
+          "stack_revision"
          ]
         }
        },
@@ -6078,6 +6237,14 @@ export const schema: object = {
         "backup_target": {
          "type": "BackupTarget",
          "id": 12
+        },
+        "service_revision": {
+         "type": "ServiceRevision",
+         "id": 13
+        },
+        "stack_revision": {
+         "type": "StackRevision",
+         "id": 14
         }
        },
        "nested": {
@@ -6149,6 +6316,16 @@ export const schema: object = {
          "rule": "repeated",
          "type": "BackupTarget",
          "id": 10
+        },
+        "service_revisions": {
+         "rule": "repeated",
+         "type": "ServiceRevision",
+         "id": 11
+        },
+        "stack_revisions": {
+         "rule": "repeated",
+         "type": "StackRevision",
+         "id": 12
         }
        }
       }

@@ -124,6 +124,8 @@ export class NetworkProjection {
       case 'config':
       case 'volume':
       case 'backup_target':
+      case 'service_revision':
+      case 'stack_revision':
         return;
     }
   }

@@ -9,6 +9,8 @@ import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config }
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from '../../swarm/v1/Volume.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
+import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from '../../swarm/v1/ServiceRevision.js';
+import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from '../../swarm/v1/StackRevision.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -42,7 +44,9 @@ export interface ChangeInput {
   'network'?: (_swarm_v1_NetworkInput | null);
   'volume'?: (_swarm_v1_VolumeInput | null);
   'backup_target'?: (_swarm_v1_BackupTargetInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target";
+  'service_revision'?: (_swarm_v1_ServiceRevisionInput | null);
+  'stack_revision'?: (_swarm_v1_StackRevisionInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision";
 }
 
 export interface Change {
@@ -58,4 +62,6 @@ export interface Change {
   'network'?: (_swarm_v1_Network | null);
   'volume'?: (_swarm_v1_Volume | null);
   'backup_target'?: (_swarm_v1_BackupTarget | null);
+  'service_revision'?: (_swarm_v1_ServiceRevision | null);
+  'stack_revision'?: (_swarm_v1_StackRevision | null);
 }

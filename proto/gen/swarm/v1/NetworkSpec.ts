@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/network.proto
 
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from '../../swarm/v1/Driver.js';
 import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _swarm_v1_IpamOptions } from '../../swarm/v1/IpamOptions.js';

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/network.proto
 
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from '../../swarm/v1/IpamConfig.js';
 

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/payload.proto
 
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from '../../swarm/v1/Driver.js';
 

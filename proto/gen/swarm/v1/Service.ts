@@ -29,6 +29,7 @@ export interface ServiceInput {
   'versions_before_runs'?: (number | string | Long)[];
   'versions_before_scaling'?: (_swarm_v1_ScaledVersionInput)[];
   'zone_warning'?: (string);
+  'run_skipped'?: (boolean);
 }
 
 export interface Service {
@@ -49,4 +50,5 @@ export interface Service {
   'versions_before_runs': (number)[];
   'versions_before_scaling': (_swarm_v1_ScaledVersion)[];
   'zone_warning': (string);
+  'run_skipped': (boolean);
 }

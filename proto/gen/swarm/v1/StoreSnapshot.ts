@@ -9,6 +9,8 @@ import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config }
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from '../../swarm/v1/Volume.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
+import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from '../../swarm/v1/ServiceRevision.js';
+import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from '../../swarm/v1/StackRevision.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -22,6 +24,8 @@ export interface StoreSnapshotInput {
   'networks'?: (_swarm_v1_NetworkInput)[];
   'volumes'?: (_swarm_v1_VolumeInput)[];
   'backup_targets'?: (_swarm_v1_BackupTargetInput)[];
+  'service_revisions'?: (_swarm_v1_ServiceRevisionInput)[];
+  'stack_revisions'?: (_swarm_v1_StackRevisionInput)[];
 }
 
 export interface StoreSnapshot {
@@ -35,4 +39,6 @@ export interface StoreSnapshot {
   'networks': (_swarm_v1_Network)[];
   'volumes': (_swarm_v1_Volume)[];
   'backup_targets': (_swarm_v1_BackupTarget)[];
+  'service_revisions': (_swarm_v1_ServiceRevision)[];
+  'stack_revisions': (_swarm_v1_StackRevision)[];
 }

@@ -88,6 +88,7 @@ export interface TaskInput {
   'data_node_id'?: (string);
   'follows'?: (string);
   'expected_volumes'?: (string)[];
+  'excused'?: (boolean);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -119,4 +120,5 @@ export interface Task {
   'data_node_id': (string);
   'follows': (string);
   'expected_volumes': (string)[];
+  'excused': (boolean);
 }

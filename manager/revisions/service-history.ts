@@ -1,0 +1,75 @@
+/** Decides what the history of a service gains and loses. Pure. */
+import { limits } from '../../lib/limits.js';
+import { REVISIONS_LEVEL } from '../../model/features/table.js';
+import { lastGood } from '../../model/revision/service-history.js';
+import { isSameVersion } from '../../model/revision/version.js';
+import { makeServiceRevision } from '../../proto/objects.js';
+import type { Service, ServiceRevision } from '../../proto/types.js';
+import { clusterLevel } from '../features/levels.js';
+import type { Moment } from '../orchestrator/plan.js';
+import type { StoreChange, StoreView } from '../store/types.js';
+import { lastOutcomeOf } from './outcome.js';
+
+/** Why a service gets another specification. */
+export interface Origin extends Partial<Pick<ServiceRevision, 'author' | 'stack_revision'>> {
+  cause: ServiceRevision['cause'];
+  /** The writer knows that the version before has failed. */
+  hasFailed?: boolean;
+}
+
+export const keepsRevisions = (view: StoreView): boolean => clusterLevel(view) >= REVISIONS_LEVEL;
+
+/**
+ * Returns the write of `next`, and that of its revision if it has a new version. They must be one transaction. Whoever
+ * may change the version of a service writes it through here. `stored`: undefined for a new service.
+ */
+export function withRevision(
+  moment: Moment,
+  stored: Service | undefined,
+  next: Service,
+  origin: Origin,
+): StoreChange[] {
+  const write: StoreChange = { action: stored ? 'update' : 'create', kind: 'service', object: next };
+  if (!keepsRevisions(moment.view) || (stored && isSameVersion(stored.spec, next.spec))) return [write];
+  const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
+  const history = moment.view.serviceRevisions.byService(next.id);
+  const closed = stored && closing(stored, history, hasFailed ? 'failed' : lastOutcomeOf(moment, stored));
+  const before = closed?.action === 'create' ? [closed.object] : history;
+  const restored = before.findLast(({ spec }) => cause === 'rolled_back' && isSameVersion(spec, next.spec));
+  const revision = revisionOf(next, (before.at(-1)?.number ?? 0) + 1, {
+    cause,
+    author,
+    stack_revision,
+    restores: restored?.number ?? 0,
+  });
+  return [write, ...(closed ? [closed] : []), { action: 'create', kind: 'service_revision', object: revision }];
+}
+
+type RevisionChange = StoreChange & { kind: 'service_revision' };
+
+/**
+ * Returns the write that gives the present version its outcome, if that is news. It also begins the history of a
+ * service that has none.
+ */
+export function closing(
+  service: Service,
+  history: readonly ServiceRevision[],
+  outcome: ServiceRevision['outcome'],
+): RevisionChange | undefined {
+  const present = history.at(-1);
+  if (!present) {
+    const object = revisionOf(service, 1, { cause: 'found', spec_version: service.spec_version, outcome });
+    return { action: 'create', kind: 'service_revision', object };
+  }
+  if (present.outcome === 'well' || present.outcome === outcome || outcome === 'untried') return undefined;
+  return { action: 'update', kind: 'service_revision', object: { ...present, outcome } };
+}
+
+const revisionOf = ({ id, spec }: Service, number: number, more: Partial<ServiceRevision>): ServiceRevision =>
+  makeServiceRevision({ id: `${id}.${number}`, service_id: id, number, spec, ...more });
+
+/** Returns the revisions beyond the limit. The last good one stays, however many have failed since. */
+export function surplusOf(history: readonly ServiceRevision[]): ServiceRevision[] {
+  const good = lastGood(history);
+  return history.slice(0, -limits.revisions_kept).filter((revision) => revision !== good);
+}

@@ -1,0 +1,43 @@
+/**
+ * What belongs to a version of a service. The number of replicas, the login for the registry and the count of forced
+ * restarts do not: they belong to the present, and a return to an earlier version keeps them.
+ */
+import { sameMessage } from '../../proto/objects.js';
+import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
+import { isSameRegistry, loginFor } from '../image/registry-login.js';
+import { meaningOf } from '../task/meaning.js';
+import { withPoliciesOf } from '../volume/policy.js';
+
+/** Returns the specification without what is no part of its version. */
+export function versionOf(spec: ServiceSpec): ServiceSpec {
+  const mode = spec.mode.replicated ? { ...spec.mode, replicated: { replicas: 0 } } : spec.mode;
+  return { ...spec, mode, task_template: unforced(spec.task_template) };
+}
+
+const unforced = (template: TaskSpec): TaskSpec => ({ ...meaningOf(template), force_update: 0 });
+
+export const isSameVersion = (a: ServiceSpec, b: ServiceSpec): boolean => sameMessage(versionOf(a), versionOf(b));
+
+/** Whether tasks of the two do the same. Versions that differ in labels or in their update settings do. */
+export const isSameTask = (a: TaskSpec, b: TaskSpec): boolean => sameMessage(unforced(a), unforced(b));
+
+/**
+ * Returns the version of `earlier` as the next specification of a service that has `live`. The policies of its volumes
+ * stay too, so that a rollback does not end the backups.
+ */
+export function restoredSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSpec {
+  const { force_update } = live.task_template;
+  return {
+    ...withPoliciesOf(live, earlier),
+    mode: earlier.mode.replicated ? live.mode : earlier.mode,
+    task_template: { ...withLoginOf(live.task_template, earlier.task_template), force_update },
+  };
+}
+
+/** Returns `earlier` with the present login, which may have changed since. For another registry, it keeps its own. */
+export function withLoginOf({ container_spec: live }: TaskSpec, earlier: TaskSpec): TaskSpec {
+  const { container_spec: container } = earlier;
+  const fits = isSameRegistry(container.image, live.image) || loginFor(container.image, live) !== '';
+  if (!fits || !live.pull_options) return earlier;
+  return { ...earlier, container_spec: { ...container, pull_options: live.pull_options } };
+}

@@ -1,0 +1,79 @@
+// Original file: proto/revision.proto
+
+import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
+import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
+import type { Long } from '@grpc/proto-loader';
+
+// Original file: proto/revision.proto
+
+export const _swarm_v1_StackRevision_Cause = {
+  found: 'found',
+  deployed: 'deployed',
+  rolled_back: 'rolled_back',
+} as const;
+
+export type _swarm_v1_StackRevision_CauseInput =
+  | 'found'
+  | 0
+  | 'deployed'
+  | 1
+  | 'rolled_back'
+  | 2
+
+export type _swarm_v1_StackRevision_Cause = typeof _swarm_v1_StackRevision_Cause[keyof typeof _swarm_v1_StackRevision_Cause]
+
+// Original file: proto/revision.proto
+
+export const _swarm_v1_StackRevision_State = {
+  applying: 'applying',
+  converging: 'converging',
+  succeeded: 'succeeded',
+  failed: 'failed',
+  superseded: 'superseded',
+} as const;
+
+export type _swarm_v1_StackRevision_StateInput =
+  | 'applying'
+  | 0
+  | 'converging'
+  | 1
+  | 'succeeded'
+  | 2
+  | 'failed'
+  | 3
+  | 'superseded'
+  | 4
+
+export type _swarm_v1_StackRevision_State = typeof _swarm_v1_StackRevision_State[keyof typeof _swarm_v1_StackRevision_State]
+
+export interface StackRevisionInput {
+  'id'?: (string);
+  'version'?: (_swarm_v1_VersionInput | null);
+  'created_at'?: (string);
+  'updated_at'?: (string);
+  'stack'?: (string);
+  'number'?: (number | string | Long);
+  'services'?: (_swarm_v1_ServiceSpecInput)[];
+  'cause'?: (_swarm_v1_StackRevision_CauseInput);
+  'author'?: (string);
+  'restores'?: (number | string | Long);
+  'state'?: (_swarm_v1_StackRevision_StateInput);
+  'message'?: (string);
+  'ended_at'?: (string);
+}
+
+export interface StackRevision {
+  'id': (string);
+  'version': (_swarm_v1_Version | null);
+  'created_at': (string);
+  'updated_at': (string);
+  'stack': (string);
+  'number': (number);
+  'services': (_swarm_v1_ServiceSpec)[];
+  'cause': (_swarm_v1_StackRevision_Cause);
+  'author': (string);
+  'restores': (number);
+  'state': (_swarm_v1_StackRevision_State);
+  'message': (string);
+  'ended_at': (string);
+}
