@@ -52,6 +52,7 @@ const OMITTED_AT_ZERO = new Set([
   'driver_opts',
   'rebalance',
   'reapplied',
+  'stopped',
   'sticky',
   'networks_beside',
   'former_manager',

@@ -23,6 +23,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'x-on-loss and x-backup', level: 2, marks: ['ServiceSpec.volumes'] },
   { name: 'the setting --on-loss', level: 2, marks: ['ClusterSpec.on_loss'] },
   { name: 'the history of services and stacks', level: 3, marks: ['Change.service_revision', 'Change.stack_revision'] },
+  { name: 'stopped services', level: 3, marks: ['Service.stopped'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -16,7 +16,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "Placement": () => ({ constraints: [], preferences: [], platforms: [], max_replicas: 0 }),
   "PlacementPreference": () => ({ spread: null }),
   "SpreadOver": () => ({ spread_descriptor: "" }),
-  "Service": () => ({ versions_before_runs: [], versions_before_scaling: [], id: "", version: null, created_at: "", updated_at: "", spec: null, previous_spec: null, update_status: null, spec_version: null, job_status: null, endpoint: null, reapplied: false, schedule_status: null, auto_update_status: null, autoscale_status: null, zone_warning: "", run_skipped: false }),
+  "Service": () => ({ versions_before_runs: [], versions_before_scaling: [], id: "", version: null, created_at: "", updated_at: "", spec: null, previous_spec: null, update_status: null, spec_version: null, job_status: null, endpoint: null, reapplied: false, schedule_status: null, auto_update_status: null, autoscale_status: null, zone_warning: "", run_skipped: false, stopped: false }),
   "ScaledVersion": () => ({ spec_version: 0, replicas: 0 }),
   "JobStatus": () => ({ job_iteration: null, last_execution: "" }),
   "Task": () => ({ ports: [], assigned_generic_resources: [], networks: [], expected_volumes: [], service_labels: {}, id: "", version: null, created_at: "", updated_at: "", service_id: "", service_name: "", slot: 0, node_id: "", spec: null, spec_version: null, status: null, desired_state: "new", start_after: "", running_since: "", job_iteration: null, relocation: null, replaces: "", crashes: 0, ran_well: false, data_node_id: "", follows: "", excused: false }),

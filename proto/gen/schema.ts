@@ -477,6 +477,10 @@ export const schema: object = {
         "run_skipped": {
          "type": "bool",
          "id": 18
+        },
+        "stopped": {
+         "type": "bool",
+         "id": 19
         }
        }
       },

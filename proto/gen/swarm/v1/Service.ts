@@ -30,6 +30,7 @@ export interface ServiceInput {
   'versions_before_scaling'?: (_swarm_v1_ScaledVersionInput)[];
   'zone_warning'?: (string);
   'run_skipped'?: (boolean);
+  'stopped'?: (boolean);
 }
 
 export interface Service {
@@ -51,4 +52,5 @@ export interface Service {
   'versions_before_scaling': (_swarm_v1_ScaledVersion)[];
   'zone_warning': (string);
   'run_skipped': (boolean);
+  'stopped': (boolean);
 }
