@@ -65,6 +65,8 @@ export interface Call {
   isForwarded?: boolean;
   /** The feature level of the caller's version. Missing: the caller is a part of this daemon. */
   featureLevel?: number;
+  /** Who asks, for the history. It is a claim of the caller. Missing or "": not known. */
+  author?: string;
 }
 
 /** Receives a stream of messages. It is not an iterable, since the writer must notice that the reader is behind. */

@@ -1,8 +1,8 @@
 /** Records what people do in the containers of tasks, in the log and as audit events. Copies of volumes are logged. */
 import type { IncomingMessage } from 'node:http';
-import type { TLSSocket } from 'node:tls';
 import { parseForEngine } from '../../engine/http/body.js';
 import type { Log } from '../../lib/log.js';
+import { certificateName } from '../call.js';
 import type { EventFeed } from '../events.js';
 import type { Subject } from './destination.js';
 
@@ -43,7 +43,6 @@ export function commandIn(body: Buffer): string {
 }
 
 function userOf({ socket, headers }: IncomingMessage): string {
-  const certificate = 'getPeerCertificate' in socket ? (socket as TLSSocket).getPeerCertificate() : undefined;
-  const name = certificate?.subject?.CN ?? headers[USER_HEADER] ?? 'local';
+  const name = certificateName(socket) ?? headers[USER_HEADER] ?? 'local';
   return String(name).slice(0, USER_MAX);
 }

@@ -1,12 +1,12 @@
 /** The engine of a task's node, reached through this host's manager. */
 import type { IncomingMessage } from 'node:http';
-import { userInfo } from 'node:os';
 import type { Duplex } from 'node:stream';
 import { dockerSocketOf } from '../../engine/address.js';
 import { EngineClient, EngineFailure, type CallOptions } from '../../engine/client.js';
 import { swarmError, type ErrorCode, type SwarmError } from '../../lib/errors.js';
 import { refusalReason } from '../../model/reasons.js';
 import type { App } from '../app.js';
+import { userOf } from '../author.js';
 import { answers, notRunning, socketPath } from '../connect.js';
 
 /** The place of a task's container. */
@@ -37,8 +37,7 @@ export class NodeEngine {
     this.#control = socketPath(host);
     this.#addr = `unix://${dockerSocketOf(this.#control)}`;
     this.#client = new EngineClient(this.#addr);
-    // The user who ran sudo is named, not root.
-    this.#headers = { 'Swarm-User': encodeURIComponent(io.env['SUDO_USER'] ?? userInfo().username) };
+    this.#headers = { 'Swarm-User': encodeURIComponent(userOf(io.env)) };
   }
 
   /**

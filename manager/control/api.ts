@@ -114,10 +114,10 @@ export function clusterApi(options: Options): ClusterApi {
     updateNode: method('UpdateNode', (request, call) => updateNode(nodes, request, options, call.caller)),
     removeNode: method('RemoveNode', (request) => emptyAnswer(nodes.remove(request))),
 
-    createService: method('CreateService', (request) => services.create(request)),
+    createService: method('CreateService', (request, { author }) => services.create(request, author)),
     listServices: read('ListServices', (request) => ({ services: services.list(request) })),
     getService: read('GetService', ({ ref }) => services.get(ref)),
-    updateService: method('UpdateService', (request) => services.update(request)),
+    updateService: method('UpdateService', (request, { author }) => services.update(request, author)),
     removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
 
     listTasks: read('ListTasks', (request) => ({ tasks: tasks.list(request) })),

@@ -2,6 +2,7 @@
 import type { handleUnaryCall, Metadata, StatusObject } from '@grpc/grpc-js';
 import { AssertionFailure } from '../../lib/assert.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
+import { authorIn } from './author.js';
 import { factsOf, type CallFacts } from './authorize.js';
 import type { Caller } from './caller.js';
 import { forLevel, levelIn } from './feature-level.js';
@@ -17,6 +18,8 @@ export interface CallContext {
   peer: string;
   /** The feature level of the caller's version. */
   featureLevel: number;
+  /** Who asks, as the caller claims. "": it names nobody. */
+  author: string;
 }
 
 /** What every kind of grpc-js server call has. */
@@ -41,7 +44,13 @@ export function unary<Request extends object, Response extends object>(
 
 export function contextOf(call: AnyCall): CallContext {
   const { caller, peer } = factsOf(call);
-  return { caller, peer, signal: signalOf(call), featureLevel: levelIn(call.metadata) };
+  return {
+    caller,
+    peer,
+    signal: signalOf(call),
+    featureLevel: levelIn(call.metadata),
+    author: authorIn(call.metadata),
+  };
 }
 
 /**

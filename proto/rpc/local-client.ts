@@ -17,6 +17,7 @@ import { messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { codec, methodPath, methodsOf, type Codec } from '../messages.js';
+import { AUTHOR_KEY, authorHeader } from './author.js';
 import type { RequestOf, ResponseOf, UnaryMethod } from './client.js';
 import { LEVEL_KEY } from './feature-level.js';
 import { isListMethod, LISTS, type ListMethod, type Slice } from './lists.js';
@@ -47,11 +48,14 @@ export class CallError extends Error implements Ending {
 /** The connection to the daemon. The first call opens it, and so does the first call after it broke. */
 class Connection {
   isClosed = false;
+  /** What each call says about its caller. */
+  readonly headers: Readonly<Record<string, string>>;
   readonly #path: string;
   #session: ClientHttp2Session | undefined;
   #ready: Promise<ClientHttp2Session> | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, author: string) {
+    this.headers = { [LEVEL_KEY]: String(FEATURE_LEVEL), [AUTHOR_KEY]: authorHeader(author) };
     this.#path = path;
   }
   /**
@@ -160,7 +164,7 @@ class Call extends Duplex {
       ':path': this.#method.path,
       'content-type': 'application/grpc',
       te: 'trailers',
-      [LEVEL_KEY]: String(FEATURE_LEVEL),
+      ...this.#connection.headers,
       ...(left !== undefined && { 'grpc-timeout': `${left}m` }),
     });
     const note = (headers: IncomingHttpHeaders): void => {
@@ -234,8 +238,8 @@ export const isClosed = (client: Client): boolean => connections.get(client)?.is
  * Returns a client of `service` at the local socket `path`. Its methods take the arguments of those of grpc-js.
  * Callers must `close()` it after use.
  */
-export function localClient<C extends Client>(service: string, path: string): C {
-  const connection = new Connection(path);
+export function localClient<C extends Client>(service: string, path: string, author = ''): C {
+  const connection = new Connection(path, author);
   const methods = Object.entries(methodsOf(service)).map(([name, { requestStream, requestType, responseType }]) => {
     const method = { path: methodPath(service, name), request: codec(requestType), response: codec(responseType) };
     const ask = (...words: Words): Call => {

@@ -83,6 +83,19 @@ const CLIENTS: Record<string, Way> = {
   },
 };
 
+test('a handler sees the author that a command names, as one short line', async (t) => {
+  const { path, client } = await start(t, { getNode: async (_, { author }) => ({ id: author }) });
+  const seen = async (author: string): Promise<string> => {
+    const command = local.localClient<ControlClient>('Control', path, author);
+    t.after(() => command.close());
+    return (await local.unary(command, 'GetNode', {}, { timeoutMs: 10_000 })).id;
+  };
+  assert.equal(await seen('Zoë 😀 100%@host'), 'Zoë 😀 100%@host');
+  assert.equal(await seen(' ci\r\n\u001b[2Jrun\u202e7\ud83d\n'), 'ci [2Jrun 7');
+  assert.equal(await seen('ü'.repeat(50_000)), `${'ü'.repeat(48)}…`);
+  assert.equal((await unary(client, 'GetNode', {})).id, '');
+});
+
 for (const [name, { of, to, unary, asThrown }] of Object.entries(CLIENTS)) {
   test(`${name}: a handler sees the local caller, and the client its answer`, async (t) => {
     let seen: CallContext | undefined;
