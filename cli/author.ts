@@ -1,12 +1,13 @@
 /** Who runs this command, for histories and the audit log. */
 import { hostname, userInfo } from 'node:os';
-import type { Io } from './app.js';
+
+export type Env = Readonly<Record<string, string | undefined>>;
 
 /** Returns $SWARM_AUTHOR, by which a pipeline names itself, or else "user@host". */
-export const authorOf = (env: Io['env']): string => env['SWARM_AUTHOR']?.trim() || `${userOf(env)}@${hostname()}`;
+export const authorOf = (env: Env): string => env['SWARM_AUTHOR']?.trim() || `${userOf(env)}@${hostname()}`;
 
 /** The user who ran sudo is named, not root. */
-export const userOf = (env: Io['env']): string => env['SUDO_USER'] || ownUser();
+export const userOf = (env: Env): string => env['SUDO_USER'] || ownUser();
 
 function ownUser(): string {
   try {

@@ -10,8 +10,7 @@ import type { Random } from '../lib/random.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import { asThrown, CallError, localClient, silenceOf } from '../proto/rpc/local-client.js';
-import type { Io } from './app.js';
-import { authorOf } from './author.js';
+import { authorOf, type Env } from './author.js';
 import { notRunning, socketPath, type Patience } from './connect.js';
 
 const PATIENCE: Patience = { noticeMs: 5_000, answerMs: 60_000 };
@@ -33,7 +32,7 @@ const lines = new WeakMap<Client, Line>();
 export function connectLocal<C extends Client>(
   service: 'Control' | 'LocalNode',
   host: string,
-  io: Pick<Io, 'clock' | 'random' | 'err' | 'env' | 'patience'>,
+  io: Omit<Line, 'host' | 'patience'> & { patience?: Patience; env: Env },
 ): C {
   const client = localClient<C>(service, socketPath(host), authorOf(io.env));
   const { clock, random, patience = PATIENCE } = io;
@@ -41,6 +40,7 @@ export function connectLocal<C extends Client>(
   return client;
 }
 
+type Io = Parameters<typeof connectLocal>[2];
 export const connectControl = (host: string, io: Io): ControlClient => connectLocal('Control', host, io);
 export const connectNode = (host: string, io: Io): LocalNodeClient => connectLocal('LocalNode', host, io);
 
