@@ -167,7 +167,7 @@ test('the message names several dependencies together', async () => {
   assert.equal(message(w), 'waiting for service db to be created, service cache to be created');
 });
 
-test('once a version has started, its restarts, scaling and moves do not wait', async () => {
+test('once a version has started, a dependency that has failed delays no unlimited restart and no scaling', async () => {
   const w = await world({ ...dependsOn('healthy'), mode: { replicated: { replicas: 1 } } }, {});
   await w.settle();
   await put(w, 'failed');

@@ -1,12 +1,13 @@
 /**
  * Decides whether a service may start tasks of its present version, by its `depends_on` (Compose Specification,
  * "depends_on"). Until it may, its tasks stay in the state `new` and show what they wait for, and its rolling update
- * does not begin. Once one task of the version has left the state `new`, the version never waits again: if a dependency
- * fails later, this delays no restart, scaling or move. A rollback never waits.
+ * does not begin. Once one task of the version has left the state `new`, only its restarts may wait again (outage.ts).
+ * A rollback to a version that has run never waits.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { taskReason } from '../../model/reasons.js';
+import { hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
 import { jobSize } from '../../model/service/mode.js';
 import type { ServiceDependency, Service, Task } from '../../proto/types.js';
 import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
@@ -14,8 +15,11 @@ import { isRollingBack, isUpdating } from '../../model/service/update-state.js';
 import { hasAddresses } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
 import { isCompletion, isGlobal, isJob } from './jobs.js';
+import { outageOf } from './outage.js';
 import type { Moment, Plan, Waits } from './plan.js';
+import { tasksOfSlot } from './reap.js';
 import { givenUpAt, slotState } from './slot.js';
+import { versionFor } from './slot-version.js';
 import { hasEnded, isAlive, isDirty, isLost, takesTasks } from './task.js';
 import { waitsUntil } from './wait.js';
 
@@ -27,7 +31,7 @@ export function waitsOf(moment: Moment, service: Service): Waits | undefined {
   const { depends_on } = service.spec;
   if (depends_on.length === 0 || isLetThrough(service, moment.view)) return undefined;
   const unmet = depends_on.flatMap((dependency) => {
-    const found = unmetOf(dependency, moment);
+    const found = unmetOf(dependency, service, moment);
     return found ? { ...found, service: dependency.service } : [];
   });
   if (unmet.length === 0) return undefined;
@@ -39,18 +43,27 @@ export function waitsOf(moment: Moment, service: Service): Waits | undefined {
 }
 
 /** Passes waiting tasks that have their addresses on to the scheduler, or updates what they still wait for. */
-export function admit(plan: Plan, tasks: Iterable<Task>): void {
-  for (const task of tasks) {
+export function admit(plan: Plan, service: Service): void {
+  const { view } = plan;
+  for (const task of view.tasks.byService(service.id)) {
     if (plan.full) return;
     if (task.status.state !== 'new' || !isWanted(task)) continue;
-    if (!plan.waits) {
+    const isOutdated = isDirty(task, service, view);
+    const hasWaited = taskReason(task.status) === 'awaits_dependencies';
+    // Its version may never have met its dependencies. The next decision replaces it.
+    if (isOutdated && hasWaited && isDirty(task, versionFor(tasksOfSlot(view, task), service, view), view)) continue;
+    const waits =
+      (isOutdated ? undefined : plan.waits) ?? (hasWaited ? plan.outage(() => outageOf(service, view)) : undefined);
+    if (!waits) {
       if (hasAddresses(task)) plan.report(task, 'pending');
       else if (taskReason(task.status) !== 'awaits_addresses') plan.report(task, 'new');
-    } else if (task.status.message !== plan.waits.message) {
-      const at = waitsUntil(parseTime(task.status.timestamp), MESSAGE_PERIOD_MS, plan.now);
-      if (at > plan.now) plan.wake(at);
-      else plan.report(task, 'new');
+      continue;
     }
+    plan.heeded.push(...waits.services.filter((name) => !plan.heeded.includes(name)));
+    if (task.status.message === waits.message) continue;
+    const at = waitsUntil(parseTime(task.status.timestamp), MESSAGE_PERIOD_MS, plan.now);
+    if (at > plan.now) plan.wake(at);
+    else plan.report(task, 'new', waits);
   }
 }
 
@@ -88,7 +101,8 @@ function dependsOn({ spec }: Service, name: string, view: StoreView, seen = new 
 }
 
 function isLetThrough(service: Service, view: StoreView): boolean {
-  if (isRollingBack(service)) return true;
+  const history = view.serviceRevisions.byService(service.id);
+  if (isRollingBack(service) && (history.length === 0 || hasBeenTried(history))) return true;
   for (const task of view.tasks.byService(service.id))
     if (hasBeenPastNew(task) && !isDirty(task, service, view)) return true;
   return false;
@@ -98,7 +112,7 @@ function isLetThrough(service: Service, view: StoreView): boolean {
  * Whether this task, or an earlier one of its version, has left the state `new`. The earlier one may already be
  * deleted.
  */
-const hasBeenPastNew = ({ status, ran_well, crashes }: Task): boolean =>
+export const hasBeenPastNew = ({ status, ran_well, crashes }: Task): boolean =>
   isAfter(status.state, 'new') || ran_well || crashes > 0;
 
 interface Unmet {
@@ -106,13 +120,17 @@ interface Unmet {
   count: string;
 }
 
-function unmetOf(dependency: ServiceDependency, moment: Moment): Unmet | undefined {
+function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Moment): Unmet | undefined {
   const { view } = moment;
   const { condition, required } = dependency;
   const service = view.services.byName(dependency.service);
   const name = `service ${dependency.service}`;
   if (!service) return required ? { what: `${name} to be created`, count: '' } : undefined;
   const what = `${name} to be ${condition}`;
+  const since = lastTaskChange(view.serviceRevisions.byService(dependent.id))?.spec_version.index;
+  if (since !== undefined && hasGoneBack(view.serviceRevisions.byService(service.id), since))
+    return { what: `${name} to be deployed again, since it was rolled back`, count: '' };
+  if (service.run_skipped) return undefined;
   const { met, of } = tally(condition, service, view);
   if (met < of) {
     const failed = condition === 'completed' ? givenUp(moment, service) : 0;

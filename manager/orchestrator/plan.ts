@@ -68,7 +68,7 @@ export class Plan implements Context {
   readonly changes: StoreChange[] = [];
   /** Time of the next decision. Undefined: after the next change only. */
   wakeAt: Millis | undefined;
-  /** If set, new tasks of this plan wait in the state `new`. */
+  /** If set, new tasks of the present version wait in the state `new`. */
   waits: Waits | undefined;
   /** Names of other services whose tasks may cause another decision. */
   readonly heeded: string[] = [];
@@ -86,6 +86,7 @@ export class Plan implements Context {
   readonly #changed = new Set<string>();
   #hasOpenNode: boolean | undefined;
   #trial: Millis | undefined;
+  #outage: { waits: Waits | undefined } | undefined;
 
   constructor({ view, now, newId }: Context, template?: TaskSpec) {
     this.view = view;
@@ -108,20 +109,29 @@ export class Plan implements Context {
   trial(look: () => Millis): Millis {
     return (this.#trial ??= look());
   }
+  /** What restarts wait for, since a dependency is down. Calls `look` only once. */
+  outage(look: () => Waits | undefined): Waits | undefined {
+    return (this.#outage ??= { waits: look() }).waits;
+  }
 
   updateService(service: Service): void {
     this.changes.push({ action: 'update', kind: 'service', object: service });
   }
-  create(task: Task): void {
-    const object = this.waits ? { ...task, status: this.#waiting(task, 'new') } : task;
+  /** With `waits`, the task stays in the state `new` for that reason. */
+  create(task: Task, waits?: Waits): void {
+    const object = waits ? { ...task, status: waitingStatus(task, 'new', waits) } : task;
     this.changes.push({ action: 'create', kind: 'task', object });
   }
   /**
    * Passes a waiting task on to the scheduler (`pending`), or updates what it waits for (`new`): other services, or its
    * addresses.
    */
-  report(task: Task, state: 'new' | 'pending'): void {
-    this.#update(task, { status: { ...this.#waiting(task, state), timestamp: rfc3339(this.now) } });
+  report(task: Task, state: 'new' | 'pending', waits?: Waits): void {
+    this.#update(task, { status: { ...waitingStatus(task, state, waits), timestamp: rfc3339(this.now) } });
+  }
+  /** Gives up a task that has failed, without counting it as a restart attempt. */
+  excuse(task: Task): void {
+    this.#update(task, { desired_state: 'shutdown', excused: true });
   }
   /** Sets the desired state. `why` is the reason in `service ps`. */
   desire(task: Task, state: TaskState, why?: TaskError): void {
@@ -173,12 +183,13 @@ export class Plan implements Context {
     this.#changed.add(task.id);
     this.changes.push({ action: 'update', kind: 'task', object: { ...task, ...change } });
   }
-  /** The reason is also in `err`, which `docker service ps` shows. */
-  #waiting(task: Task, state: 'new' | 'pending'): TaskStatus {
-    const status = { ...task.status, state, awaited_services: [] };
-    if (state === 'pending') return { ...status, message: PENDING_MESSAGE, ...NO_ERROR };
-    if (!this.waits) return { ...status, ...AWAITS_ADDRESSES };
-    const { message, services } = this.waits;
-    return { ...status, message, err: message, reason_code: 'awaits_dependencies', awaited_services: services };
-  }
+}
+
+/** The reason is also in `err`, which `docker service ps` shows. */
+function waitingStatus(task: Task, state: 'new' | 'pending', waits: Waits | undefined): TaskStatus {
+  const status = { ...task.status, state, awaited_services: [] };
+  if (state === 'pending') return { ...status, message: PENDING_MESSAGE, ...NO_ERROR };
+  if (!waits) return { ...status, ...AWAITS_ADDRESSES };
+  const { message, services } = waits;
+  return { ...status, message, err: message, reason_code: 'awaits_dependencies', awaited_services: services };
 }

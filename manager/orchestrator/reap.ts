@@ -4,6 +4,7 @@ import type { Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { evidenceOf } from './evidence.js';
 import { isCompletion, isJob } from './jobs.js';
+import { isAttempt } from './restart.js';
 import { endedByItself, hasEnded } from './task.js';
 
 // Docker reference, "docker swarm init": --task-history-limit.
@@ -25,7 +26,7 @@ export const slotKey = ({ service_id, slot, node_id }: SlotRef): string => `${se
 
 /** Returns the tasks of a slot to delete. */
 export function reap(view: StoreView, ref: SlotRef): Task[] {
-  const tasks = tasksOf(view, ref);
+  const tasks = tasksOfSlot(view, ref);
   const dead = tasks.filter((task) => isDead(task, view));
   const rest = tasks.filter((task) => !dead.includes(task));
   const surplus = rest.length - historyLimit(view);
@@ -72,11 +73,11 @@ function historyLimit(view: StoreView): number {
  */
 function attemptsOf(tasks: readonly Task[], { spec }: Service): Task[] {
   const attempts = spec.task_template.restart_policy?.max_attempts ?? 0;
-  return attempts > 0 ? tasks.slice(0, -1).filter(endedByItself).slice(-attempts) : [];
+  return attempts > 0 ? tasks.slice(0, -1).filter(isAttempt).slice(-attempts) : [];
 }
 
 /** In the order of their creation, oldest first. */
-function tasksOf(view: StoreView, { service_id, slot, node_id }: SlotRef): Task[] {
+export function tasksOfSlot(view: StoreView, { service_id, slot, node_id }: SlotRef): Task[] {
   if (slot !== 0) return [...view.tasks.bySlot(service_id, slot)];
   return [...view.tasks.byNode(node_id)].filter((task) => task.service_id === service_id && task.slot === 0);
 }

@@ -3,17 +3,18 @@
  * - reconcile-replicated.ts, reconcile-global.ts and reconcile-jobs.ts: which slots there should be
  * - slot.ts: the tasks of one slot
  * - dependencies.ts: whether new tasks may start
+ * - slot-version.ts: which version a slot runs meanwhile
  * - relocate.ts: moves to other nodes
  * - update.ts: rolling updates
  */
 import { rfc3339 } from '../../lib/clock.js';
-import { updateReason } from '../../model/reasons.js';
+import { isPutOff, isUpdatePaused } from '../../model/service/update-state.js';
 import { isWanted } from '../../model/task/state.js';
-import type { Service, UpdateStatus } from '../../proto/types.js';
-import { admit, waitsForDependents, waitsOf } from './dependencies.js';
+import type { Service, Task, UpdateStatus } from '../../proto/types.js';
+import { admit, hasBeenPastNew, waitsForDependents, waitsOf } from './dependencies.js';
 import { isGlobal, isJob } from './jobs.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
-import { Plan, type Context, type Slot, type Waits } from './plan.js';
+import { Plan, type Context, type Waits } from './plan.js';
 import { reconcileGlobal } from './reconcile-global.js';
 import { endEarlierRuns, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
@@ -39,7 +40,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   if (plan.waits) plan.heeded.push(...service.spec.depends_on.map((dependency) => dependency.service));
   if (isJob(service)) reconcileJob(plan, service);
   else reconcileService(plan, service);
-  admit(plan, view.tasks.byService(serviceId));
+  admit(plan, service);
   return plan;
 }
 
@@ -48,7 +49,7 @@ function reconcileJob(plan: Plan, job: Service): void {
   const isScheduled = job.spec.schedule !== '';
   if (isScheduled && (carryOver(plan, job) || followSchedule(plan, job) || isBetweenRuns(job))) return;
   endEarlierRuns(plan, job);
-  if (plan.changes.length > 0) return;
+  if (plan.changes.length > 0 || job.run_skipped) return;
   if (isGlobal(job)) reconcileGlobal(plan, job);
   else reconcileReplicatedJob(plan, job);
   if (isScheduled && plan.changes.length === 0) endRun(plan, job);
@@ -57,6 +58,7 @@ function reconcileJob(plan: Plan, job: Service): void {
 function reconcileService(plan: Plan, service: Service): void {
   if (dateUpdate(plan, service) || forgetPreviousSpec(plan, service)) return;
   if (waitsForDependents(plan, service)) return;
+  if (plan.waits && putOffUpdate(plan, service, plan.waits)) return;
   const slots = isGlobal(service)
     ? reconcileGlobal(plan, service)
     : reconcileReplicated(plan, service, service.spec.mode.replicated?.replicas ?? 1);
@@ -64,22 +66,24 @@ function reconcileService(plan: Plan, service: Service): void {
   // here.
   if (plan.changes.length > 0) return;
   relocateService(plan, service, slots, () => turnsTaken(plan, service, slots));
-  if (plan.changes.length > 0) return;
-  if (plan.waits) return putOffUpdate(plan, service, slots, plan.waits);
-  const wasPutOff = updateReason(service.update_status) === 'awaits_dependencies';
+  if (plan.changes.length > 0 || plan.waits) return;
+  const wasPutOff = isPutOff(service);
   const fresh = wasPutOff ? { ...service, update_status: null } : service;
   updateService(plan, fresh, slots);
   if (wasPutOff && plan.changes.length === 0) plan.updateService(fresh); // nothing is left to update
 }
 
 /**
- * Keeps the running tasks until the service's dependencies let its new version start. Then the update begins as usual.
+ * Stores that the update waits, if an earlier version is at work. That version continues until the dependencies are met
+ * (slot-version.ts). Then the update begins as usual. Returns whether it changed the service.
  */
-function putOffUpdate(plan: Plan, service: Service, slots: readonly Slot[], waits: Waits): void {
-  const isDue = slots.some(({ tasks }) => tasks.some((task) => isWanted(task) && isDirty(task, service, plan.view)));
+function putOffUpdate(plan: Plan, service: Service, waits: Waits): boolean {
+  const { view } = plan;
+  const isEarlier = (task: Task): boolean => isWanted(task) && hasBeenPastNew(task) && isDirty(task, service, view);
+  const isDue = isPutOff(service) || [...view.tasks.byService(service.id)].some(isEarlier);
   const message = `update waits for ${waits.summary}`;
-  const { state, message: told, started_at } = service.update_status ?? { state: 'none', message: '', started_at: '' };
-  if (!isDue || told === message || (state !== 'none' && state !== 'updating')) return;
+  const { message: told, started_at } = service.update_status ?? { message: '', started_at: '' };
+  if (!isDue || told === message || isUpdatePaused(service)) return false;
   const update_status: UpdateStatus = {
     state: 'updating',
     started_at: started_at || rfc3339(plan.now),
@@ -90,4 +94,5 @@ function putOffUpdate(plan: Plan, service: Service, slots: readonly Slot[], wait
     awaited_services: waits.services,
   };
   plan.updateService({ ...service, update_status });
+  return true;
 }

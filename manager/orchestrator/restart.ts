@@ -66,25 +66,35 @@ export function hasCrashed(task: Task): boolean {
   return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) < STEADY_MS;
 }
 
+/** Whether the restart policy replaces a task that ended by itself like this one, as long as attempts are left. */
+function isRestarted({ status, spec, job_iteration }: Task): boolean {
+  const condition = spec.restart_policy?.condition ?? 'any';
+  if (status.final || condition === 'none') return false;
+  // A job's task does not run again after it ended well, whatever the condition is (as in swarmkit).
+  return status.state !== 'complete' || (condition === 'any' && job_iteration === null);
+}
+
+/** Whether only the number of attempts decides if a task that ended by itself is replaced. */
+export const limitsAttempts = (task: Task): boolean =>
+  isRestarted(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
+
+/** Whether the task has used one of the restart attempts of its slot. */
+export const isAttempt = (task: Task): boolean => endedByItself(task) && !task.excused;
+
 /**
  * Whether the restart policy replaces a task that ended by itself. `slot` holds all stored tasks of its slot. Attempts
  * with another version of the service's spec do not count.
  */
 export function shouldRestart(task: Task, slot: readonly Task[], now: Millis): boolean {
-  if (task.status.final) return false;
+  if (!isRestarted(task)) return false;
   const policy = task.spec.restart_policy;
-  if (!policy) return task.job_iteration === null || task.status.state !== 'complete';
-  if (policy.condition === 'none') return false;
-  // A job's task does not run again after it ended well, whatever the condition is (as in swarmkit).
-  const onFailure = policy.condition === 'on_failure' || task.job_iteration !== null;
-  if (onFailure && task.status.state === 'complete') return false;
-  if (policy.max_attempts === 0) return true;
+  if (!policy || policy.max_attempts === 0 || task.excused) return true;
   // If the task was given up, the decision of that time still holds.
   const endedAt = isWanted(task) ? now : parseTime(task.updated_at);
   const windowStart = policy.window ? endedAt - nanosToMillis(policy.window) : -Infinity;
   const earlier = slot.slice(0, slot.indexOf(task)).filter((other) => {
     const sameSpec = other.spec_version.index === task.spec_version.index;
-    return sameSpec && endedByItself(other) && parseTime(other.updated_at) > windowStart;
+    return sameSpec && isAttempt(other) && parseTime(other.updated_at) > windowStart;
   });
   return earlier.length < policy.max_attempts;
 }

@@ -8,10 +8,11 @@ import { isCompletion, isJob, isOfCurrentRun } from './jobs.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
 import { makeWay } from './make-way.js';
+import { isExcused, outageOf } from './outage.js';
 import { versionFor } from './slot-version.js';
 import { pastOf, trialOf } from './record.js';
 import { continueMove } from './relocate.js';
-import { isFollowedLate, restartAt, shouldRestart } from './restart.js';
+import { isFollowedLate, limitsAttempts, restartAt, shouldRestart } from './restart.js';
 import {
   awaitsNodeUntil,
   endedByItself,
@@ -77,6 +78,10 @@ export function fillSlot(plan: Plan, asked: Service, { place, tasks }: Slot, sta
   // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
   // already be stopping.
   const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
+  const isRestart = tasks.length > 0 && !old;
+  const waits =
+    (service === asked ? plan.waits : undefined) ??
+    (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
   plan.create(
     newTask(plan, service, place, {
       desired_state: startAfter !== undefined || old ? 'ready' : 'running',
@@ -85,6 +90,7 @@ export function fillSlot(plan: Plan, asked: Service, { place, tasks }: Slot, sta
       data_node_id: dataNodeOf(tasks, service, view),
       follows: old && !startsBesideOld(tasks, service, view) ? old.id : '',
     }),
+    waits,
   );
 }
 
@@ -143,7 +149,8 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
   const { view, now } = plan;
   const last = must(gone.at(-1), 'the last task of a slot');
   const hasFailed = endedByItself(last);
-  const restarts = hasFailed && mayReplace && shouldRestart(last, slot.tasks, now);
+  const excused = hasFailed && limitsAttempts(last) && isExcused(last, service, view);
+  const restarts = hasFailed && mayReplace && (excused || shouldRestart(last, slot.tasks, now));
   const restartsAt = hasEnded(last) ? restartAt(last, service, now) : now;
   if (restarts && restartsAt > now && isFollowedLate(last) && !isDirty(last, service, view))
     return plan.wake(restartsAt);
@@ -154,6 +161,7 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
   const needsSuccessor = mayReplace && (!hasFailed || restarts) && !slot.tasks.some(isSuccessor);
   const awaited = needsSuccessor && gone.every(hasEnded) ? dataAwaitedUntil(slot.tasks, service, plan) : undefined;
   if (awaited !== undefined) return plan.wake(awaited);
+  if (excused) plan.excuse(last);
   for (const task of gone) {
     const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
     dismiss(plan, task, whyOffVolume(task, service, view) ?? (isUnfit ? NODE_UNFIT : undefined));

@@ -5,10 +5,10 @@
  * no new version, such as one of the number of replicas, leaves the update as it is.
  */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
-import { updateReason, type UpdateMessage } from '../../model/reasons.js';
+import type { UpdateMessage } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
-import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
+import { isPutOff, isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { withRevision } from '../revisions/service-history.js';
 import { portConflict } from '../store/ports.js';
 import type { StoreView } from '../store/types.js';
@@ -332,7 +332,7 @@ export function isOfUpdate(task: Task, service: Service, since: string, view: St
 export function awaitsBlockedUpdate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service || !isDirty(task, versionFor([task], service, view), view)) return false;
-  if (updateReason(service.update_status) === 'awaits_dependencies') return true;
+  if (isPutOff(service)) return true;
   return [...view.tasks.byService(service.id)].some((other) => isWanted(other) && isRefused(other));
 }
 

@@ -1,14 +1,16 @@
 import { SimClock, rfc3339, type Millis } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { newId } from '../../lib/id.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import { NO_ERROR } from '../../model/reasons.js';
-import { makeNetwork, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
+import { makeCluster, makeNetwork, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
 import { allocateAll } from './allocator.js';
 import { changeOf, rollbackOf } from '../control/service-changes.js';
+import { withRevision, type Origin } from '../revisions/service-history.js';
 import { localStore } from './store.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { MemoryStore } from '../store/memory-store.js';
@@ -53,6 +55,11 @@ export class World {
   async write(...changes: StoreChange[]): Promise<void> {
     await this.store.update(() => changes);
   }
+  /** From now on, services have revisions, as in a cluster whose managers all have this version. */
+  async keepRevisions(): Promise<void> {
+    const object = makeCluster({ id: 'cluster', feature_level: FEATURE_LEVEL });
+    await this.write({ action: 'create', kind: 'cluster', object });
+  }
   async addNode(id: string, input: NodeInput = {}): Promise<void> {
     await this.write({
       action: 'create',
@@ -71,19 +78,20 @@ export class World {
     await this.write({ action: 'create', kind: 'network', object });
   }
   async addService(id: string, spec: ServiceSpecInput): Promise<void> {
-    await this.write({ action: 'create', kind: 'service', object: makeService({ id, spec: { name: id, ...spec } }) });
+    const service = makeService({ id, spec: { name: id, ...spec } });
+    await this.write(...withRevision(this.#moment, undefined, service, { cause: 'created' }));
   }
   /** Changes the service as manager/control does. */
   async setService(id: string, spec: ServiceSpecInput): Promise<void> {
     const old = this.service(id);
-    await this.#change(old, changeOf(this.#moment, old, makeServiceSpec({ ...old.spec, ...spec })));
+    await this.#change(old, changeOf(this.#moment, old, makeServiceSpec({ ...old.spec, ...spec })), 'updated');
   }
   async rollBack(id: string): Promise<void> {
     const old = this.service(id);
-    await this.#change(old, rollbackOf(this.#moment, old));
+    await this.#change(old, rollbackOf(this.#moment, old), 'rolled_back');
   }
-  async #change(old: Service, change: Partial<Service> | undefined): Promise<void> {
-    if (change) await this.write({ action: 'update', kind: 'service', object: { ...old, ...change } });
+  async #change(old: Service, change: Partial<Service> | undefined, cause: Origin['cause']): Promise<void> {
+    if (change) await this.write(...withRevision(this.#moment, old, { ...old, ...change }, { cause }));
   }
   get #moment() {
     return { view: this.store.view, now: this.clock.now() };
@@ -127,9 +135,9 @@ export class World {
     return { changed, wakeAt: wakes.length > 0 ? Math.min(...wakes) : undefined };
   }
   /** Moves every task on by one state, or each with the given chance. Returns whether any task moved. */
-  async work(chance = 1): Promise<boolean> {
+  async work(chance = 1, only: (task: Task) => boolean = () => true): Promise<boolean> {
     const changes = [...this.store.view.tasks.values()]
-      .filter(() => this.random.int(1000) < chance * 1000)
+      .filter((task) => only(task) && this.random.int(1000) < chance * 1000)
       .flatMap((task) => this.#moved(task) ?? [])
       .map((object): StoreChange => ({ action: 'update', kind: 'task', object }));
     for (let rest = changes; rest.length > 0;) {

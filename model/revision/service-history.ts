@@ -24,3 +24,19 @@ export function hasBeenTried(history: History): boolean {
     ({ outcome, spec }) => outcome !== 'untried' && isSameTask(spec.task_template, present.spec.task_template),
   );
 }
+
+/**
+ * Whether rollbacks have taken the service behind the version that it had at the index `since`. A service that was
+ * changed at that index may need this version, or a later one.
+ */
+export function hasGoneBack(history: History, since: number): boolean {
+  const present = history.at(-1);
+  if (!present) return false;
+  const then = history.findLastIndex(({ spec_version }) => spec_version.index <= since);
+  const forward = history.filter(({ cause }, at) => at === then || (at > then && cause !== 'rolled_back'));
+  const latest = lastTaskChange(history);
+  if (latest?.cause !== 'rolled_back' || latest.spec_version.index <= since) return false;
+  return !forward.some(
+    ({ number, spec }) => number < latest.number && isSameTask(spec.task_template, present.spec.task_template),
+  );
+}

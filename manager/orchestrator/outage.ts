@@ -1,0 +1,70 @@
+/**
+ * Follows `depends_on` for restarts. After a power failure, all tasks start again at once, and an application would
+ * fail until its database is up. Pure.
+ */
+import { isRollingBack } from '../../model/service/update-state.js';
+import { isAtLeast, isWanted } from '../../model/task/state.js';
+import type { Service, ServiceDependency, Task } from '../../proto/types.js';
+import type { StoreView } from '../store/types.js';
+import { isJob } from './jobs.js';
+import type { Waits } from './plan.js';
+import { hasEnded, isLost, isRefused } from './task.js';
+
+/**
+ * Returns what the next task of a slot waits for, if the last one has ended. A service that may run out of restart
+ * attempts waits as long as a dependency is down. Any other waits only for one that is starting: without it, the
+ * service may still be of some use, and it loses nothing by trying.
+ */
+export function outageOf(service: Service, view: StoreView): Waits | undefined {
+  if (isRollingBack(service)) return undefined;
+  const policy = service.spec.task_template.restart_policy;
+  const mayGiveUp = policy?.condition === 'none' || (policy?.max_attempts ?? 0) > 0;
+  const down = runningDependencies(service, view).filter(({ condition, tasks }) => {
+    const least = condition === 'healthy' ? 'running' : 'starting';
+    if (tasks.some((task) => isHeard(task, view) && isAtLeast(task.status.state, least))) return false;
+    return mayGiveUp || tasks.some((task) => isOnItsWay(task, view));
+  });
+  if (down.length === 0) return undefined;
+  const summary = down.map(({ name, condition }) => `service ${name} to be ${condition} again`).join(', ');
+  return { message: `waiting for ${summary}`, summary, services: down.map(({ name }) => name) };
+}
+
+/** Whether a dependency was down when the task started, or is down now that it has failed. */
+export function isExcused(task: Task, service: Service, view: StoreView): boolean {
+  const started = task.running_since || task.updated_at;
+  const ranBefore = (other: Task): boolean =>
+    isHeard(other, view) && other.status.state === 'running' && other.running_since <= started;
+  return runningDependencies(service, view).some(({ tasks }) => !tasks.some(ranBefore));
+}
+
+interface Dependency {
+  name: string;
+  condition: ServiceDependency['condition'];
+  /** Those that are wanted and have not ended. */
+  tasks: Task[];
+}
+
+/** Returns the dependencies that should be running. Jobs and services without replicas should not. */
+function runningDependencies({ spec }: Service, view: StoreView): Dependency[] {
+  return spec.depends_on.flatMap(({ service: name, condition }) => {
+    const other = view.services.byName(name);
+    if (!other || condition === 'completed' || isJob(other) || other.spec.mode.replicated?.replicas === 0) return [];
+    const all = [...view.tasks.byService(other.id)];
+    const tasks = all.filter((task) => isWanted(task) && !hasEnded(task));
+    return tasks.length === 0 && hasDoneItsWork(all) ? [] : [{ name, condition, tasks }];
+  });
+}
+
+/** Whether a service that is meant to end, such as one that prepares a volume, has done so. */
+function hasDoneItsWork(tasks: readonly Task[]): boolean {
+  const last = tasks.at(-1);
+  return last?.status.state === 'complete' && !last.status.unheard;
+}
+
+/** Whether the task's status is news. After a power failure, the store still has that of the time before. */
+const isHeard = ({ node_id, status }: Task, view: StoreView): boolean =>
+  !status.unheard && view.nodes.get(node_id)?.status.state === 'ready';
+
+/** Whether nothing says that the task will not run soon. */
+const isOnItsWay = (task: Task, view: StoreView): boolean =>
+  task.status.state !== 'new' && task.crashes === 0 && !isRefused(task) && !isLost(task, view);
