@@ -24,8 +24,7 @@ export function versionFor(tasks: readonly Task[], service: Service, view: Store
   if (service.update_status?.state === 'paused') {
     // A version that has failed is not tried beside the one that serves, nor in new slots.
     const last = lastToServe(tasks, view);
-    if (last) return versionOf(last, service, view);
-    return tasks.length === 0 ? (stableVersion(service, view) ?? service) : service;
+    return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
   }
   if (!isPutOff(service)) return service;
   const serving = tasks.findLast((task) => serves(task, view));
