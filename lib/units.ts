@@ -59,6 +59,12 @@ export function parseBytes(text: string): number | undefined {
   return bytes <= Number.MAX_SAFE_INTEGER ? Math.trunc(bytes) : undefined;
 }
 
+/** Formats bytes without rounding, in the largest unit that allows it: "512M", "1536M", "1000". */
+export function formatSize(bytes: number): string {
+  const power = sizeUnits.findLastIndex((_, index) => bytes !== 0 && bytes % 1024 ** index === 0);
+  return power > 0 ? `${bytes / 1024 ** power}${sizeUnits[power]?.toUpperCase()}` : String(bytes);
+}
+
 /** Whether these are so few bytes that the user has forgotten a unit: "512" stands for "512m". */
 export const lacksUnit = (memory: number): boolean => memory > 0 && memory < 100_000;
 

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { makeVolumePolicy } from '../proto/blank.js';
 import { changesBetween } from './plan/diff.js';
 import { renderPlan } from './plan/format.js';
+import { serviceDifferences } from './words/differences.js';
 import { renderConfig } from './render.js';
 import { loadFiles, refusal, serviceSpec } from './testing/files.js';
 
@@ -124,9 +125,13 @@ test('a plan shows the changed key, and that no task restarts', () => {
   const specOf = (choice: string) => serviceSpec(load(stack(`x-on-loss: ${choice}`)), 'db');
   const spec = specOf('wait');
   const changes = changesBetween(specOf('empty'), spec);
-  const plan = { stack: 'st', operations: [{ kind: 'service', action: 'update', name: 'st_db', changes, spec }] };
+  const differences = serviceDifferences(specOf('empty'), spec);
+  const plan = {
+    stack: 'st',
+    operations: [{ kind: 'service', action: 'update', name: 'st_db', changes, differences, spec }],
+  };
   assert.match(
     renderPlan(plan as Parameters<typeof renderPlan>[0], { services: new Map(), warnings: [] }),
-    /Volumes\[st_data\]\.OnLoss: "empty" -> "wait"\n {4}restarts no task\n$/,
+    /volumes\.st_data\.x-on-loss: empty -> wait\n {4}restarts no task\n$/,
   );
 });

@@ -90,7 +90,7 @@ test('stack: a plan shows what would change, restart and not fit, and changes no
   const second = file('    environment: {COLOUR: blue}', '    deploy: {resources: {reservations: {memory: 4096G}}}');
   const before = JSON.stringify([cluster.services, cluster.tasks('shop_web')]);
   const plan = await cluster.swarm('stack', 'deploy', '--dry-run', '-c', second, 'shop');
-  assert.match(plan, /Env\[COLOUR\]: "red" -> "blue"/);
+  assert.match(plan, /environment\.COLOUR: red -> blue/);
   assert.match(plan, /restarts 3 tasks: shop_web\.1 on h1/);
   assert.match(plan, /3 tasks would not fit: .*insufficient resources on 1 node/);
   assert.equal(JSON.stringify([cluster.services, cluster.tasks('shop_web')]), before);

@@ -57,8 +57,8 @@ secrets: {key: {file: ./key.txt}}
     plan,
     /^Stack shop: 1 to create, 1 to update, 2 unchanged\n= network shop_default\n\+ secret shop_key\.v2 /,
   );
-  assert.match(plan, /Secrets\[key\]\.SecretName: "shop_key" -> "shop_key\.v2"/);
-  assert.match(plan, /Resources\.Reservations\.MemoryBytes: none -> 966367641600/);
+  assert.match(plan, /secrets\.key: shop_key -> shop_key\.v2/);
+  assert.match(plan, /deploy\.resources\.reservations\.memory: unset -> 900G/);
   assert.match(plan, /restarts 2 tasks: shop_web\.1 on h\d, shop_web\.2 on h\d/);
   assert.match(plan, /would not fit: .*insufficient resources on 2 nodes/);
   assert.doesNotMatch(plan, /second/);

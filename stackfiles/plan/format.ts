@@ -2,6 +2,7 @@
  * Plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not show
  * them.
  */
+import { describeDifference, type Difference } from '../words/differences.js';
 import { stepOf, type Action, type Operation, type Plan, type Step } from './operations.js';
 
 /** The managers' prediction of a plan's effects, with warnings. */
@@ -29,34 +30,60 @@ const DONE: Record<Action, string> = {
   unchanged: 'unchanged',
 };
 
-/** Renders the whole plan for people: its operations in order, with every field that changes. */
-export function renderPlan({ stack, operations }: Plan, { services, warnings }: Outlook): string {
+export interface Detail {
+  /** Lists every setting of a new service, instead of a summary. */
+  verbose?: boolean | undefined;
+}
+
+/** Renders the whole plan for people: its operations in order, with every setting that changes. */
+export function renderPlan({ stack, operations }: Plan, { services, warnings }: Outlook, detail: Detail = {}): string {
   const counts = Object.entries(DONE).flatMap(([action, words]) => {
     const count = operations.filter((operation) => operation.action === action).length;
     return count > 0 ? [`${count} ${words}`] : [];
   });
-  const lines = [
+  return asLines([
     `Stack ${stack}: ${counts.join(', ') || 'nothing to do'}`,
-    ...operations.flatMap((operation) => describe(operation, services.get(operation.name))),
+    ...operations.flatMap((operation) => describe(operation, services.get(operation.name), detail)),
     ...warnings.map((warning) => `Warning: ${warning}`),
-  ];
-  // The keys of labels may have line breaks, which must not pose as further operations.
-  return lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
+  ]);
 }
 
-function describe(operation: Operation, outlook: ServiceOutlook | undefined): string[] {
+/** The keys of labels may have line breaks, which must not pose as further operations. */
+const asLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
+
+function describe(operation: Operation, outlook: ServiceOutlook | undefined, detail: Detail): string[] {
   const { action, kind, name, changes } = operation;
   const why = 'why' in operation && operation.why !== '' ? ` (${operation.why})` : '';
-  const details = changes.map(({ field, old, new: value }) => {
-    return action === 'create' ? `${field}: ${shown(value)}` : `${field}: ${shown(old)} -> ${shown(value)}`;
-  });
   const effects = operation.kind === 'service' && outlook ? effectsOf(outlook) : [];
   const isOfPolicies = action === 'update' && changes.every(({ field }) => field.startsWith('Volumes'));
   if (kind === 'service' && isOfPolicies && effects.length === 0) effects.push('restarts no task');
-  return [`${SIGNS[action]} ${kind} ${name}${why}`, ...[...details, ...effects].map((line) => `    ${line}`)];
+  const lines = [...settingLines(operation, detail), ...effects];
+  return [`${SIGNS[action]} ${kind} ${name}${why}`, ...lines.map((line) => `    ${line}`)];
 }
 
-export const shown = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
+function settingLines(
+  { action, kind, differences }: Pick<Step, 'action' | 'kind' | 'differences'>,
+  { verbose }: Detail,
+): string[] {
+  if (action !== 'create') return differences.map(describeDifference);
+  return kind === 'service' && !verbose ? [summary(differences)] : differences.map(setting);
+}
+
+const setting = ({ key, new: value }: Difference): string => `${key}: ${value}`;
+
+const MAIN_KEYS = ['image', 'deploy.mode', 'deploy.replicas', 'ports'];
+
+/** Returns the main settings of a new service, and the names of its other sections. */
+function summary(all: readonly Difference[]): string {
+  const main = all.filter(({ key }) => MAIN_KEYS.includes(key));
+  const sections = all.flatMap((one) =>
+    main.includes(one) ? [] : (/^(?:deploy\.)?([^.[]+)/.exec(one.key)?.[1] ?? []),
+  );
+  const others = sections.length > 0 ? [`also ${[...new Set(sections)].join(', ')}`] : [];
+  return [...main.map(setting), ...others].join('; ');
+}
+
 const tasks = (count: number): string => (count === 1 ? '1 task' : `${count} tasks`);
 
 function effectsOf(outlook: ServiceOutlook): string[] {
@@ -76,7 +103,10 @@ function effectsOf(outlook: ServiceOutlook): string[] {
 export function planJson({ stack, operations }: Plan, { services, warnings }: Outlook): object {
   return {
     stack,
-    operations: operations.map((operation) => ({ ...stepOf(operation), ...extras(operation, services) })),
+    operations: operations.map((operation) => {
+      const { action, kind, name, id, changes } = stepOf(operation);
+      return { action, kind, name, id, changes, ...extras(operation, services) };
+    }),
     warnings,
   };
 }
@@ -94,13 +124,13 @@ function extras(operation: Operation, services: Outlook['services']): object {
 }
 
 /** Returns a line of progress in Docker's wording, or undefined if there is nothing to report. */
-export function progressLine({ action, kind, name, id, changes }: Step): string | undefined {
+export function progressLine({ action, kind, name, id, differences }: Step): string | undefined {
   const withId = kind === 'service' && id !== null ? `${name} (id: ${id})` : name;
   switch (action) {
     case 'create':
       return `Creating ${kind} ${name}`;
     case 'update':
-      return `Updating ${kind} ${withId}: ${changes.map(({ field }) => field).join(', ')}`;
+      return `Updating ${kind} ${withId}: ${differences.map(({ key }) => key).join(', ')}`;
     case 'unchanged':
       return kind === 'service' ? `Unchanged ${kind} ${withId}` : undefined;
     case 'remove':

@@ -120,14 +120,12 @@ test('plan: output shows each field of a new network, and names instead of ids i
     text,
     `Stack st: 1 to create, 1 to update, 1 unchanged
 + network st_back
-    DriverConfig.Name: "overlay"
-    DriverConfig.Options.x: "y"
-    Labels[com.docker.stack.namespace]: "st"
+    driver_opts.x: y
 = network st_front
 ~ service st_web
-    TaskTemplate.Networks[st_back].Aliases: none -> ["web"]
-    TaskTemplate.Networks[st_back].Target: none -> "st_back"
-    TaskTemplate.Networks[st_front].Aliases: ["web"] -> ["www","web"]
+    networks: [st_front] -> [st_back, st_front]
+    networks.st_back.aliases: unset -> [web]
+    networks.st_front.aliases: [web] -> [www, web]
 `,
   );
 });

@@ -11,7 +11,8 @@ import type { Network, NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import { changesBetween, type Change } from './diff.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import type { NetworkOperation } from './operations.js';
+import { noChanges, type NetworkOperation } from './operations.js';
+import { networkDifferences } from '../words/differences.js';
 import type { StackNetwork } from '../stack-specs.js';
 
 export class NetworkPlanner {
@@ -66,7 +67,16 @@ export class NetworkPlanner {
     const current = this.#stored.find((one) => one.spec.name === name);
     if (!current) {
       this.#claimSubnets(spec);
-      return { kind: 'network', action: 'create', name, changes: contentOf(spec), kept: [], current: null, spec };
+      return {
+        kind: 'network',
+        action: 'create',
+        name,
+        changes: contentOf(spec),
+        differences: networkDifferences(spec),
+        kept: [],
+        current: null,
+        spec,
+      };
     }
     const owner = current.spec.labels[STACK_LABEL];
     if (owner === undefined) {
@@ -76,7 +86,7 @@ export class NetworkPlanner {
     if (owner !== this.#stack) throw swarmError('STACK_NAME_TAKEN', { kind: 'network', name, owner });
     this.#present.set(name, current.id);
     const kept = changesBetween(comparable(current.spec, spec), comparable(spec, spec));
-    return { kind: 'network', action: 'unchanged', name, changes: [], kept, current, spec };
+    return { kind: 'network', action: 'unchanged', name, ...noChanges(), kept, current, spec };
   }
 
   /**
@@ -101,10 +111,13 @@ export class NetworkPlanner {
 
   /** Replaces ids of networks by names, for output. */
   withNames(spec: ServiceSpec): ServiceSpec {
-    const names = new Map(this.#stored.map((one) => [one.id, one.spec.name]));
-    return mapTargets(spec, (id) => names.get(id) ?? id);
+    return withNetworkNames(spec, this.#stored);
   }
 }
+
+/** Replaces ids of networks by names, for output. A network that is gone keeps its id. */
+export const withNetworkNames = (spec: ServiceSpec, networks: readonly Network[]): ServiceSpec =>
+  mapTargets(spec, (target) => networks.find(({ id }) => id === target)?.spec.name ?? target);
 
 function blocksOf(subnet: string, name: string): { block: Block; name: string }[] {
   const block = parseBlock(subnet);

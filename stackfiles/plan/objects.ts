@@ -10,12 +10,20 @@ import { makeConfig, makeSecret, sameMessage } from '../../proto/objects.js';
 import type { Config, Secret } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
 import { changesBetween } from './diff.js';
-import type { ObjectKind, ObjectOperation, Objects } from './operations.js';
+import { noChanges, type ObjectKind, type ObjectOperation, type Objects } from './operations.js';
+import { differences } from '../words/differences.js';
+import { at, mapping, type Row } from '../words/rows.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
 /** Labels of every version: the name of the first version, and the version's number. */
 const baseLabel = 'swarm-ts.stack.object';
 const versionLabel = 'swarm-ts.stack.version';
+
+const labels: Row<Record<string, string>> = (all) => [
+  ...at('labels', mapping(STACK_LABEL, baseLabel, versionLabel))(all),
+  ...at('stack')(all[STACK_LABEL]),
+  ...at('version')(all[versionLabel]),
+];
 
 /** Returns the name of the first version. */
 export const baseOf = ({ spec }: Pick<Secret | Config, 'spec'>): string => spec.labels[baseLabel] ?? spec.name;
@@ -124,7 +132,16 @@ export class ObjectPlanner<K extends ObjectKind> {
     const spec = this.#spec(name, version, wanted);
     const changes = changesBetween({ labels: current.spec.labels }, { labels: spec.labels });
     const action = changes.length > 0 ? 'update' : 'unchanged';
-    return { kind: this.#kind, action, name, changes, why: '', current, spec };
+    return {
+      kind: this.#kind,
+      action,
+      name,
+      changes,
+      differences: differences(labels, current.spec.labels, spec.labels),
+      why: '',
+      current,
+      spec,
+    };
   }
 
   #create(versions: readonly Objects[K]['stored'][], wanted: StackObject): ObjectOperation<K> {
@@ -135,7 +152,7 @@ export class ObjectPlanner<K extends ObjectKind> {
     this.#present.set(wanted.name, { name, id: '' });
     const why = versions.length > 0 ? `version ${version} of ${wanted.name}: content changed` : '';
     const spec = this.#spec(name, version, wanted);
-    return { kind: this.#kind, action: 'create', name, changes: [], why, current: null, spec };
+    return { kind: this.#kind, action: 'create', name, ...noChanges(), why, current: null, spec };
   }
 
   #spec(name: string, version: number, wanted: StackObject): Objects[K]['spec'] {
@@ -175,7 +192,15 @@ export class ObjectPlanner<K extends ObjectKind> {
       .filter((object) => (wanted.has(baseOf(object)) || prune) && !kept.has(object.id) && !used.has(object.id))
       .map((current) => {
         const why = wanted.has(baseOf(current)) ? 'no longer used' : 'no longer in the files';
-        return { kind: this.#kind, action: 'remove', name: current.spec.name, changes: [], why, current, spec: null };
+        return {
+          kind: this.#kind,
+          action: 'remove',
+          name: current.spec.name,
+          ...noChanges(),
+          why,
+          current,
+          spec: null,
+        };
       });
   }
 }

@@ -9,6 +9,7 @@ import type {
   Service,
   ServiceSpec,
 } from '../../proto/types.js';
+import type { Difference } from '../words/differences.js';
 import type { Change } from './diff.js';
 
 export interface Plan {
@@ -19,23 +20,30 @@ export interface Plan {
 export type Operation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
 export type Action = 'create' | 'update' | 'unchanged' | 'remove';
 
+interface Described {
+  /** For programs, under the names of `inspect`. */
+  changes: Change[];
+  /** The same for people. */
+  differences: Difference[];
+}
+
 /** A change of a service. `current` is the service as it was read. An update applies to that version only. */
-export type ServiceOperation = { kind: 'service'; name: string; changes: Change[] } & (
-  | { action: 'create'; current: null; spec: ServiceSpec }
-  | { action: 'update' | 'unchanged'; current: Service; spec: ServiceSpec }
-  | { action: 'remove'; current: Service; spec: null }
-);
+export type ServiceOperation = Described & { kind: 'service'; name: string } & (
+    | { action: 'create'; current: null; spec: ServiceSpec }
+    | { action: 'update' | 'unchanged'; current: Service; spec: ServiceSpec }
+    | { action: 'remove'; current: Service; spec: null }
+  );
 
 /** A network is created once and never changed. */
-export type NetworkOperation = {
+export type NetworkOperation = Described & {
   kind: 'network';
   name: string;
-  changes: Change[];
   /** Fields in which the existing network differs from the file. The old values stay. */
   kept: Change[];
 } & (
-  { action: 'create'; current: null; spec: NetworkSpec } | { action: 'unchanged'; current: Network; spec: NetworkSpec }
-);
+    | { action: 'create'; current: null; spec: NetworkSpec }
+    | { action: 'unchanged'; current: Network; spec: NetworkSpec }
+  );
 
 export type ObjectKind = keyof Objects;
 export interface Objects {
@@ -44,29 +52,32 @@ export interface Objects {
 }
 
 /** A change of one version of a secret or config. */
-export type ObjectOperation<K extends ObjectKind> = {
+export type ObjectOperation<K extends ObjectKind> = Described & {
   kind: K;
   /** The name of this version in the cluster. */
   name: string;
-  changes: Change[];
   /** The reason, for people. Empty if none is needed. */
   why: string;
 } & (
-  | { action: 'create'; current: null; spec: Objects[K]['spec'] }
-  | { action: 'update' | 'unchanged'; current: Objects[K]['stored']; spec: Objects[K]['spec'] }
-  | { action: 'remove'; current: Objects[K]['stored']; spec: null }
-);
+    | { action: 'create'; current: null; spec: Objects[K]['spec'] }
+    | { action: 'update' | 'unchanged'; current: Objects[K]['stored']; spec: Objects[K]['spec'] }
+    | { action: 'remove'; current: Objects[K]['stored']; spec: null }
+  );
 
 /** An operation without its specification, which may contain the data of a secret. */
-export interface Step extends Pick<Operation, 'action' | 'kind' | 'name' | 'changes'> {
+export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'name'> {
   /** Null for an object that does not exist yet. */
   id: string | null;
 }
 
-export const stepOf = ({ action, kind, name, current, changes }: Operation): Step => ({
+export const stepOf = ({ action, kind, name, current, changes, differences }: Operation): Step => ({
   action,
   kind,
   name,
   id: current?.id ?? null,
   changes,
+  differences,
 });
+
+/** For an operation that changes no field. */
+export const noChanges = (): Described => ({ changes: [], differences: [] });

@@ -233,6 +233,7 @@ test('warnings: services that keep the earlier version of a secret, and until wh
     action: 'create',
     name: 'pw.v2',
     changes: [],
+    differences: [],
     why: '',
     current: null,
     spec,

@@ -9,7 +9,8 @@ import type { Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
 import { byDependencies, dependentsFirst } from './dependency-order.js';
 import { changesBetween, type Change } from './diff.js';
-import type { ServiceOperation } from './operations.js';
+import { noChanges, type ServiceOperation } from './operations.js';
+import { serviceDifferences } from '../words/differences.js';
 import type { NetworkPlanner } from './networks.js';
 import type { ObjectPlanner } from './objects.js';
 import { portsFreedFirst } from './port-order.js';
@@ -49,7 +50,7 @@ export function planServices(input: Input): ServiceOperation[] {
   const surplus = prune ? own.filter(({ spec }) => !names.has(spec.name)) : [];
   return [
     ...dependentsFirst(surplus).map((current): ServiceOperation => {
-      return { kind: 'service', action: 'remove', name: current.spec.name, changes: [], current, spec: null };
+      return { kind: 'service', action: 'remove', name: current.spec.name, ...noChanges(), current, spec: null };
     }),
     ...portsFreedFirst([
       ...byDependencies(specs.filter(runs)),
@@ -64,15 +65,21 @@ function deploy(current: Service | null, spec: ServiceSpec, networks: NetworkPla
   const { name } = spec;
   const after = meaningful(spec);
   const shown = networks.withNames(after);
-  if (!current) return { kind: 'service', action: 'create', name, changes: contentOf(shown), current, spec };
+  const differences = serviceDifferences(current && networks.withNames(current.spec), shown);
+  if (!current)
+    return { kind: 'service', action: 'create', name, changes: contentOf(shown), differences, current, spec };
   const before = meaningful(current.spec);
   if (modeOf(before) !== modeOf(spec)) {
     throw swarmError('MODE_CHANGE', { name, mode: modeOf(before).replaceAll('_', '-') });
   }
   const changes = changesBetween(networks.withNames(before), shown).filter(isKnown);
-  changes.push(...takenUpAgain(current));
+  const stopped = stoppedUpdate(current);
+  if (stopped) {
+    changes.push({ field: 'UpdateStatus.State', old: stopped, new: null });
+    differences.push({ key: 'update', old: stopped.replace('_', ' '), new: 'started again' });
+  }
   const action = sameMessage(before, after) && changes.length === 0 ? 'unchanged' : 'update';
-  return { kind: 'service', action, name, changes, current, spec };
+  return { kind: 'service', action, name, changes, differences, current, spec };
 }
 
 /** The id of a secret or config that is not created yet is unknown, which is not a change. */
@@ -82,14 +89,14 @@ const isKnown = ({ field, new: value }: Change): boolean => value !== null || !/
  * Deploying a service whose update has stopped continues the update, even with an unchanged specification. `service
  * update` does the same.
  */
-function takenUpAgain({ update_status: status }: Service): Change[] {
+function stoppedUpdate({ update_status: status }: Service): string | undefined {
   switch (status?.state) {
     case 'paused':
     case 'rollback_paused':
     case 'rollback_completed':
-      return [{ field: 'UpdateStatus.State', old: status.state, new: null }];
+      return status.state;
     default:
-      return [];
+      return undefined;
   }
 }
 

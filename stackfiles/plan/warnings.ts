@@ -3,7 +3,6 @@ import { optionWarnings } from '../../model/network/options.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
 import type { NetworkOperation, Operation, Plan } from './operations.js';
-import { shown } from './format.js';
 import { baseOf, isVersionOf, versionOf } from './objects.js';
 
 /** `services`: all current services of the cluster. */
@@ -30,6 +29,8 @@ function versionWarnings(operation: Operation, services: readonly Service[]): st
     return `${user}: it keeps its version of ${kind} ${base} until ${next}`;
   });
 }
+
+const shown = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
 
 function networkWarnings({ name, action, spec, kept }: NetworkOperation): string[] {
   if (action === 'create') return optionWarnings(name, { driver: spec.driver_config?.options ?? {} });

@@ -6,11 +6,16 @@ const RESOLVE = ['always', 'changed', 'never'] as const;
 const FORMATS = ['text', 'json'] as const;
 
 /** The options that decide what a plan contains. */
-export interface PlanOptions extends FileOptions {
+export interface PlanOptions extends FileOptions, PlanFormat {
   prune?: boolean;
   resolveImage?: (typeof RESOLVE)[number];
   withRegistryAuth?: boolean;
+}
+
+/** The options that decide how a plan is printed. */
+export interface PlanFormat {
   format?: (typeof FORMATS)[number];
+  verbose?: boolean;
 }
 
 /** Help texts of the options whose effect depends on the command. */
@@ -30,8 +35,11 @@ export function addPlanOptions(command: Command, says: Says): Command {
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }
 
+export const addVerbose = (command: Command): Command =>
+  command.addOption(new Option('--verbose', 'Show every setting of a new service, instead of a summary'));
+
 export const addPlanFormat = (command: Command, says: string): Command =>
-  command.addOption(
+  addVerbose(command).addOption(
     new Option('--format <string>', `${says} ("text", "json") (default "text")`).argParser(oneOf('--format', FORMATS)),
   );
 

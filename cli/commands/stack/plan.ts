@@ -26,10 +26,10 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-export async function printPlan(app: App, request: DeployRequest, { format }: PlanOptions): Promise<void> {
+export async function printPlan(app: App, request: DeployRequest, { format, verbose }: PlanOptions): Promise<void> {
   const context = contextOf(app);
   const planned = await makePlan(context, request, printProgress(app.io));
   const outlook = await outlookOf(context, planned);
   if (format === 'json') app.io.out(exact(`${JSON.stringify(planJson(planned.plan, outlook))}\n`));
-  else app.io.out(renderPlan(planned.plan, outlook));
+  else app.io.out(renderPlan(planned.plan, outlook, { verbose }));
 }

@@ -92,7 +92,7 @@ test('deploy changes labels in place', async () => {
   withFiles();
   await deploy();
   files['shop.yml'] = WITH_FILES.replace('{file: ./key.txt}', '{file: ./key.txt, labels: {tier: a}}');
-  assert.match((await deploy()).out, /^Updating secret shop_key: Labels.tier\nUnchanged/);
+  assert.match((await deploy()).out, /^Updating secret shop_key: labels.tier\nUnchanged/);
   assert.equal([...fake.payloads.secrets.byId.values()][0]?.spec.labels['tier'], 'a');
 });
 
@@ -127,9 +127,8 @@ test('plan and --dry-run print what deploy would change, with old and new values
 + secret shop_key.v2 (version 2 of shop_key: content changed)
 = config shop_site
 ~ service shop_web
-    Labels[com.docker.stack.image]: "nginx:1" -> "nginx:2"
-    TaskTemplate.ContainerSpec.Image: "nginx:1" -> "nginx:2"
-    TaskTemplate.ContainerSpec.Secrets[key].SecretName: "shop_key" -> "shop_key.v2"
+    image: nginx:1 -> nginx:2
+    secrets.key: shop_key -> shop_key.v2
     starts 1 task
     restarts 2 tasks: shop_web.1 on host-1, shop_web.2
     1 task would not fit: no suitable node (insufficient resources on 2 nodes)
@@ -137,6 +136,23 @@ test('plan and --dry-run print what deploy would change, with old and new values
   );
   assert.deepEqual(changes(), before);
   assert.doesNotMatch(planned.out, /hush/);
+});
+
+test('plan folds a new service, and --verbose shows all of it', async () => {
+  withFiles();
+  const service = async (...flags: string[]) =>
+    (await stack('plan', '-c', 'shop.yml', ...flags, 'shop')).out.split('+ service shop_web\n')[1];
+  assert.equal(await service(), '    image: nginx:1; deploy.replicas: 2; also secrets, configs, networks\n');
+  assert.equal(
+    await service('--verbose'),
+    `    image: nginx:1
+    secrets.key: shop_key
+    configs[/site.conf]: shop_site
+    networks: [shop_default]
+    networks.shop_default.aliases: [web]
+    deploy.replicas: 2
+`,
+  );
 });
 
 test('plan, deploy and service update warn of a task that would leave its local volume behind', async () => {
@@ -281,7 +297,7 @@ test('images are pinned always, when changed, or never; a registry that does not
   fake.resolves = (image) => ({ image: `${image}@sha256:2`, platforms });
   assert.match((await deploy('--resolve-image', 'changed')).out, /^Unchanged/);
   assert.match((await deploy('--resolve-image', 'never')).out, /^Unchanged/);
-  assert.match((await deploy()).out, /^Updating service shop_web.*Image/);
+  assert.match((await deploy()).out, /^Updating service shop_web.*image/);
   files['shop.yml'] = 'services: {web: {image: nginx:2}}';
   await deploy('--resolve-image', 'never');
   assert.equal(container()?.image, 'nginx:2');
@@ -296,7 +312,7 @@ test('deploy restores an image that was changed by hand, even if the registry do
   assert.match((await deploy('--resolve-image', 'changed')).out, /^Unchanged/, 'as Docker does');
   fake.resolves = (image) => ({ image, warning: 'in many lines', reason: 'no route' });
   const { out, err } = await deploy();
-  assert.match(out, /^Updating service shop_web .*: TaskTemplate.ContainerSpec.Image\n$/);
+  assert.match(out, /^Updating service shop_web .*: image\n$/);
   assert.match(err, /nginx:1 \(no route\), so nodes may run different versions\./);
   assert.equal(container()?.image, 'nginx:1');
 });

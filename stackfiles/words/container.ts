@@ -1,0 +1,160 @@
+/** The settings of a container in the words of a stack file: the opposite of convert/container.ts. */
+import { STACK_LABEL } from '../../model/labels.js';
+import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
+import type { ContainerSpec } from '../../proto/gen/swarm/v1/ContainerSpec.js';
+import type { Driver } from '../../proto/gen/swarm/v1/Driver.js';
+import type { FileTarget } from '../../proto/gen/swarm/v1/FileTarget.js';
+import type { Mount } from '../../proto/gen/swarm/v1/Mount.js';
+import type { Privileges } from '../../proto/gen/swarm/v1/Privileges.js';
+import type { SecretReference } from '../../proto/gen/swarm/v1/SecretReference.js';
+import {
+  always,
+  alwaysDuration,
+  at,
+  duration,
+  hidden,
+  inline,
+  list,
+  mapping,
+  message,
+  named,
+  permissions,
+  said,
+  shortDigests,
+  size,
+  under,
+  withDefault,
+  type Row,
+  type Setting,
+} from './rows.js';
+
+export const driver = (optionsKey: string): Row<Driver> =>
+  message<Driver>({ name: at('driver'), options: at(optionsKey, mapping()) });
+
+/** A name without a value removes the image's variable. */
+const environment: Row<readonly string[]> = (variables) =>
+  variables.flatMap((variable) => {
+    const [, name = variable, value = null] = /^([^=]*)=(.*)$/s.exec(variable) ?? [];
+    return under([name], always(value));
+  });
+
+const mount = message<Mount>({
+  target: hidden,
+  source: at('source'),
+  type: at('type', withDefault('volume', always)),
+  bind_options: at('bind', message({ create_mountpoint: at('create_host_path') })),
+  volume_options: at(
+    'volume',
+    message({
+      no_copy: at('nocopy'),
+      labels: at('labels', mapping(STACK_LABEL)),
+      driver_config: driver('driver_opts'),
+    }),
+  ),
+  tmpfs_options: at(
+    'tmpfs',
+    message({
+      size_bytes: at('size', size),
+      mode: at('mode', withDefault(0, permissions)),
+      options: at(
+        'options',
+        list(({ values }) => inline(values.join('='))),
+      ),
+    }),
+  ),
+});
+
+/** An anonymous volume has only its place. */
+const mounted: Row<Mount> = (one) => [
+  ...(one.source === '' && one.type === 'volume' ? said('anonymous') : []),
+  ...mount(one),
+];
+
+const file = message<FileTarget>({
+  name: hidden,
+  uid: at('uid', withDefault('0', always)),
+  gid: at('gid', withDefault('0', always)),
+  mode: at('mode', withDefault(0o444, permissions)),
+});
+
+/** The id matters only if another object has got the same name. One that a plan creates has no id yet. */
+const source = (name: string, id: string): Setting[] => [
+  { path: [], text: inline(name), exact: `${inline(name)} (id ${id || 'not known yet'})` },
+];
+
+const secret: Row<SecretReference> = ({ secret_name, secret_id, ...rest }) => [
+  ...source(secret_name, secret_id),
+  ...message<typeof rest>({ file })(rest),
+];
+const config: Row<ConfigReference> = ({ config_name, config_id, ...rest }) => [
+  ...source(config_name, config_id),
+  ...message<typeof rest>({ file })(rest),
+];
+
+const privileges = message<Privileges>({
+  no_new_privileges: at('no-new-privileges'),
+  se_linux_context: at('label'),
+  seccomp: at('seccomp', message({ mode: (mode) => said(mode.replace('seccomp_', '')) })),
+  app_armor: at('apparmor', message({ mode: (mode) => said(mode.replace('apparmor_', '')) })),
+});
+
+export const container = message<ContainerSpec>({
+  image: at('image', (image) => [{ path: [], text: shortDigests(inline(image)), exact: inline(image) }]),
+  command: at('entrypoint'),
+  args: at('command'),
+  env: at('environment', environment),
+  labels: at('labels', mapping(STACK_LABEL)),
+  dir: at('working_dir'),
+  groups: at('group_add'),
+  open_stdin: at('stdin_open'),
+  mounts: at(
+    'volumes',
+    named(({ target }) => target, mounted),
+  ),
+  secrets: at(
+    'secrets',
+    named(({ file }) => file?.name ?? '', secret),
+  ),
+  configs: at(
+    'configs',
+    named(({ file }) => file?.name ?? '', config),
+  ),
+  healthcheck: at(
+    'healthcheck',
+    message({
+      test: at('test'),
+      interval: at('interval', duration),
+      timeout: at('timeout', duration),
+      start_period: at('start_period', duration),
+      start_interval: at('start_interval', duration),
+    }),
+  ),
+  stop_grace_period: at('stop_grace_period', alwaysDuration),
+  init: at('init', always),
+  privileges: at('security_opt', privileges),
+  hosts: at(
+    'extra_hosts',
+    list((line) => inline(line.replace(/^(\S+) (\S+)$/, '$2:$1'))),
+  ),
+  dns_config: message({ nameservers: at('dns'), search: at('dns_search'), options: at('dns_opt') }),
+  sysctls: at('sysctls', mapping()),
+  capability_add: at('cap_add'),
+  capability_drop: at('cap_drop'),
+  ulimits: at(
+    'ulimits',
+    named(({ name }) => name, message({ name: hidden, soft: at('soft', always), hard: at('hard', always) })),
+  ),
+  devices: at(
+    'devices',
+    list((device) => inline(`${device.path_on_host}:${device.path_in_container}:${device.cgroup_permissions}`)),
+  ),
+  device_requests: at('deploy.resources.reservations.devices'),
+  pid_mode: at('pid'),
+  ipc_mode: at('ipc'),
+  cgroupns_mode: at('cgroup'),
+  shm_size: at('shm_size', size),
+  storage_opt: at('storage_opt', mapping()),
+  annotations: at('annotations', mapping()),
+  never_pull: at('pull_policy', (never) => (never ? said('never') : [])),
+  pull_options: hidden, // a password
+});

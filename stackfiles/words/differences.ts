@@ -1,0 +1,78 @@
+/** Differences between two specifications for people: in the words and units of a stack file. */
+import { STACK_LABEL } from '../../model/labels.js';
+import { meaningOf } from '../../model/task/meaning.js';
+import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
+import { changesBetween } from '../plan/diff.js';
+import { at, hidden, keyOf, mapping, message, UNSET, withDefault, always, type Row, type Setting } from './rows.js';
+import { service, task } from './service.js';
+
+export interface Difference {
+  /** Such as `deploy.resources.limits.memory`. */
+  key: string;
+  /** Such as `512M`. Null if it is not set. */
+  old: string | null;
+  new: string | null;
+}
+
+/** Returns `healthcheck.interval: 3s -> 5s`. */
+export const describeDifference = ({ key, old, new: next }: Difference): string =>
+  `${key}: ${old ?? UNSET} -> ${next ?? UNSET}`;
+
+/**
+ * Returns what differs, except for the name and the login for the registry. Without `old`, that is all that `next` sets.
+ * Networks appear as the specifications name them, so pass these through `withNetworkNames` first.
+ *
+ * Some changes have no words, such as another order of the variables. If they are the only reason for an update, or for
+ * new tasks, they appear under the names of `inspect`.
+ */
+export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
+  const [before, after] = [old && meaningOf(old.task_template), meaningOf(next.task_template)];
+  const ofTasks = orRaw(differences(task, before, after), { task_template: before }, { task_template: after });
+  const rest = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
+  return orRaw([...ofTasks, ...differences(service, old, next)], rest(old), rest(next));
+}
+
+const network = message<NetworkSpec>({
+  name: hidden,
+  labels: at('labels', mapping(STACK_LABEL)),
+  driver_config: message({ name: at('driver', withDefault('overlay', always)), options: at('driver_opts', mapping()) }),
+  ipv6_enabled: at('enable_ipv6'),
+  ipam: at(
+    'ipam',
+    message({ driver: message({ name: at('driver'), options: at('options', mapping()) }), configs: at('config') }),
+  ),
+});
+
+/** Returns what a new network sets. */
+export const networkDifferences = (spec: NetworkSpec): Difference[] => differences(network, null, spec);
+
+export function differences<Value>(row: Row<Value>, old: Value | null, next: Value): Difference[] {
+  const [before, after] = [byKey(old === null ? [] : row(old)), byKey(row(next))];
+  return [...new Set([...after.keys(), ...before.keys()])].flatMap((key) => {
+    const [was, is] = [before.get(key), after.get(key)];
+    if ((!was || was.isDefault) && (!is || is.isDefault)) return [];
+    if (was?.text !== is?.text) return [{ key, old: was?.text ?? null, new: is?.text ?? null }];
+    return was?.exact === is?.exact ? [] : [{ key, old: was?.exact ?? null, new: is?.exact ?? null }];
+  });
+}
+
+/** A key can occur twice, as a variable can. It then has both values. */
+function byKey(settings: readonly Setting[]): Map<string, Setting> {
+  const found = new Map<string, Setting>();
+  for (const setting of settings) {
+    const key = keyOf(setting.path);
+    const first = found.get(key);
+    found.set(key, first ? { path: setting.path, text: `${first.text}, ${setting.text}` } : setting);
+  }
+  return found;
+}
+
+function orRaw(worded: Difference[], old: object, next: object): Difference[] {
+  if (worded.length > 0) return worded;
+  const text = (value: unknown): string | null => (value === null ? null : JSON.stringify(value));
+  return changesBetween(old, next).map((change) => ({
+    key: change.field,
+    old: text(change.old),
+    new: text(change.new),
+  }));
+}
