@@ -8,6 +8,7 @@ import {
   makeConfig,
   makeNetwork,
   makeSecret,
+  makeStackRevision,
   makeVolume,
   storedNode,
   storedService,
@@ -50,6 +51,9 @@ function clusterClient(control: ControlClient): Pick<ClusterApi, DeployMethod> {
     createService: (request) => unary(control, 'CreateService', request).then(storedService),
     updateService: (request) => unary(control, 'UpdateService', request).then(storedService),
     removeService: (request) => unary(control, 'RemoveService', request),
+    listStackRevisions: async (request) => ({
+      revisions: (await unary(control, 'ListStackRevisions', request)).revisions.map(makeStackRevision),
+    }),
     preview: (request) => unary(control, 'Preview', request),
     resolveImage: (request) => unary(control, 'ResolveImage', request, { timeoutMs: RESOLVE_TIMEOUT_MS }),
 

@@ -25,6 +25,7 @@ import type { GetUnlockKeyResponse } from '../proto/gen/swarm/v1/GetUnlockKeyRes
 import type { IssueApiCertificateRequest } from '../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponse } from '../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
+import type { ListStackRevisionsRequest } from '../proto/gen/swarm/v1/ListStackRevisionsRequest.js';
 import type { MatchSecretRequest } from '../proto/gen/swarm/v1/MatchSecretRequest.js';
 import type { MatchSecretResponse } from '../proto/gen/swarm/v1/MatchSecretResponse.js';
 import type { PreviewRequest } from '../proto/gen/swarm/v1/PreviewRequest.js';
@@ -55,7 +56,18 @@ import type { VolumeOnNode } from '../proto/gen/swarm/v1/VolumeOnNode.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../proto/gen/swarm/v1/WatchRequest.js';
 import type { Caller } from '../proto/rpc/caller.js';
-import type { BackupTarget, Cluster, Config, Network, Node, Secret, Service, Task, Volume } from '../proto/types.js';
+import type {
+  BackupTarget,
+  Cluster,
+  Config,
+  Network,
+  Node,
+  Secret,
+  Service,
+  StackRevision,
+  Task,
+  Volume,
+} from '../proto/types.js';
 
 export interface Call {
   caller: Caller;
@@ -150,6 +162,8 @@ export interface ClusterApi {
   getService: Method<GetRequest, Service>;
   updateService: Method<UpdateServiceRequest, Service>;
   removeService: Method<RemoveServiceRequest, object>;
+
+  listStackRevisions: Method<ListStackRevisionsRequest, { revisions: StackRevision[] }>;
 
   listTasks: Method<ListRequest, { tasks: Listing<Task> }>;
   getTask: Method<GetRequest, Task>;

@@ -26,6 +26,7 @@ import { onlyRoots, shownTask } from './redact.js';
 import { forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
 import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
+import { StackApi } from './stacks.js';
 import { TaskApi } from './tasks.js';
 import { nodeQuestions, updateNode, type LeaderOptions } from './through-leader.js';
 import { findContainer, findNode, listContainers, whyVolumeClosed } from '../tunnels/containers.js';
@@ -58,6 +59,7 @@ interface Options extends LeaderOptions {
 export function clusterApi(options: Options): ClusterApi {
   const { store, barrier, clock, features = knownFeatures } = options;
   const services = new ServiceApi(options);
+  const stacks = new StackApi(options);
   const nodes = new NodeApi(options);
   const tasks = new TaskApi(store);
   const secrets = secretApi(options);
@@ -119,6 +121,8 @@ export function clusterApi(options: Options): ClusterApi {
     getService: read('GetService', ({ ref }) => services.get(ref)),
     updateService: method('UpdateService', (request, { author }) => services.update(request, author)),
     removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
+
+    listStackRevisions: method('ListStackRevisions', (request) => ({ revisions: stacks.revisions(request) })),
 
     listTasks: read('ListTasks', (request) => ({ tasks: tasks.list(request) })),
     getTask: read('GetTask', ({ ref }) => tasks.get(ref)),

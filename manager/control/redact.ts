@@ -2,7 +2,17 @@
 import { limits } from '../../lib/limits.js';
 import { cut } from '../../lib/cut.js';
 import { makeCluster } from '../../proto/objects.js';
-import type { BackupTarget, Cluster, Config, Secret, Service, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
+import type {
+  BackupTarget,
+  Cluster,
+  Config,
+  Secret,
+  Service,
+  ServiceSpec,
+  StackRevision,
+  Task,
+  TaskSpec,
+} from '../../proto/types.js';
 
 const NOTHING = Buffer.alloc(0);
 
@@ -54,6 +64,19 @@ export function shownTask(task: Task): Task {
     status: { ...task.status, message: text(message), err: text(err) },
   };
 }
+
+/** Removes the registry credentials. */
+export const shownStackRevision = (revision: StackRevision): StackRevision => ({
+  ...revision,
+  logins: {},
+  former_logins: {},
+});
+
+/** Also removes the specifications, which are most of its size. */
+export const stackRevisionSummary = (revision: StackRevision): StackRevision => ({
+  ...shownStackRevision(revision),
+  services: [],
+});
 
 const hasCredentials = (spec: TaskSpec): boolean => spec.container_spec.pull_options !== null;
 const shownTemplate = (spec: TaskSpec): TaskSpec => ({

@@ -36,6 +36,9 @@ import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, Cr
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from './swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from './swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from './swarm/v1/CreateServiceRequest.js';
+import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from './swarm/v1/DeployStackRequest.js';
+import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from './swarm/v1/DeployStackResponse.js';
+import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from './swarm/v1/DeployedService.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceInput, DiscreteGenericResource as _swarm_v1_DiscreteGenericResource } from './swarm/v1/DiscreteGenericResource.js';
@@ -80,6 +83,8 @@ import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNo
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from './swarm/v1/ListRequest.js';
 import type { ListSecretsResponseInput as _swarm_v1_ListSecretsResponseInput, ListSecretsResponse as _swarm_v1_ListSecretsResponse } from './swarm/v1/ListSecretsResponse.js';
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from './swarm/v1/ListServicesResponse.js';
+import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from './swarm/v1/ListStackRevisionsRequest.js';
+import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from './swarm/v1/ListStackRevisionsResponse.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from './swarm/v1/ListTasksResponse.js';
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from './swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from './swarm/v1/ListVolumesResponse.js';
@@ -177,9 +182,11 @@ import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, Serv
 import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, ServiceLogsResponse as _swarm_v1_ServiceLogsResponse } from './swarm/v1/ServiceLogsResponse.js';
 import type { ServiceModeInput as _swarm_v1_ServiceModeInput, ServiceMode as _swarm_v1_ServiceMode } from './swarm/v1/ServiceMode.js';
 import type { ServicePreviewInput as _swarm_v1_ServicePreviewInput, ServicePreview as _swarm_v1_ServicePreview } from './swarm/v1/ServicePreview.js';
+import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from './swarm/v1/ServiceRevision.js';
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from './swarm/v1/ServiceSpec.js';
 import type { ServiceStatusInput as _swarm_v1_ServiceStatusInput, ServiceStatus as _swarm_v1_ServiceStatus } from './swarm/v1/ServiceStatus.js';
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
+import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
@@ -263,6 +270,9 @@ export interface ProtoGrpcType {
       CreateNetworkRequest: MessageTypeDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_CreateNetworkRequest>
       CreateSecretRequest: MessageTypeDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_CreateSecretRequest>
       CreateServiceRequest: MessageTypeDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_CreateServiceRequest>
+      DeployStackRequest: MessageTypeDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackRequest>
+      DeployStackResponse: MessageTypeDefinition<_swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackResponse>
+      DeployedService: MessageTypeDefinition<_swarm_v1_DeployedServiceInput, _swarm_v1_DeployedService>
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DiscreteGenericResource: MessageTypeDefinition<_swarm_v1_DiscreteGenericResourceInput, _swarm_v1_DiscreteGenericResource>
@@ -307,6 +317,8 @@ export interface ProtoGrpcType {
       ListRequest: MessageTypeDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListRequest>
       ListSecretsResponse: MessageTypeDefinition<_swarm_v1_ListSecretsResponseInput, _swarm_v1_ListSecretsResponse>
       ListServicesResponse: MessageTypeDefinition<_swarm_v1_ListServicesResponseInput, _swarm_v1_ListServicesResponse>
+      ListStackRevisionsRequest: MessageTypeDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsRequest>
+      ListStackRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsResponse>
       ListTasksResponse: MessageTypeDefinition<_swarm_v1_ListTasksResponseInput, _swarm_v1_ListTasksResponse>
       ListVolumesRequest: MessageTypeDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesRequest>
       ListVolumesResponse: MessageTypeDefinition<_swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesResponse>
@@ -405,9 +417,11 @@ export interface ProtoGrpcType {
       ServiceLogsResponse: MessageTypeDefinition<_swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsResponse>
       ServiceMode: MessageTypeDefinition<_swarm_v1_ServiceModeInput, _swarm_v1_ServiceMode>
       ServicePreview: MessageTypeDefinition<_swarm_v1_ServicePreviewInput, _swarm_v1_ServicePreview>
+      ServiceRevision: MessageTypeDefinition<_swarm_v1_ServiceRevisionInput, _swarm_v1_ServiceRevision>
       ServiceSpec: MessageTypeDefinition<_swarm_v1_ServiceSpecInput, _swarm_v1_ServiceSpec>
       ServiceStatus: MessageTypeDefinition<_swarm_v1_ServiceStatusInput, _swarm_v1_ServiceStatus>
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
+      StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>

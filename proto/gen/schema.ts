@@ -2959,6 +2959,89 @@ export const schema: object = {
         }
        }
       },
+      "ListStackRevisionsRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "with_services": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "ListStackRevisionsResponse": {
+       "fields": {
+        "revisions": {
+         "rule": "repeated",
+         "type": "StackRevision",
+         "id": 1
+        }
+       }
+      },
+      "DeployStackRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "id": {
+         "type": "string",
+         "id": 2
+        },
+        "follows": {
+         "type": "string",
+         "id": 3
+        },
+        "remove_services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "DeployedService",
+         "id": 5
+        },
+        "restores": {
+         "type": "uint64",
+         "id": 6
+        },
+        "rollback_on_failure": {
+         "type": "bool",
+         "id": 7
+        },
+        "timeout": {
+         "type": "int64",
+         "id": 8
+        }
+       }
+      },
+      "DeployedService": {
+       "fields": {
+        "spec": {
+         "type": "ServiceSpec",
+         "id": 1
+        },
+        "version": {
+         "type": "uint64",
+         "id": 2
+        },
+        "keeps_replicas": {
+         "type": "bool",
+         "id": 3
+        }
+       }
+      },
+      "DeployStackResponse": {
+       "fields": {
+        "revision": {
+         "type": "StackRevision",
+         "id": 1
+        }
+       }
+      },
       "ServiceRevision": {
        "fields": {
         "id": {
@@ -3087,6 +3170,41 @@ export const schema: object = {
         "ended_at": {
          "type": "string",
          "id": 13
+        },
+        "request_id": {
+         "type": "string",
+         "id": 14
+        },
+        "steps": {
+         "rule": "repeated",
+         "type": "Step",
+         "id": 15
+        },
+        "steps_done": {
+         "type": "uint32",
+         "id": 16
+        },
+        "rollback_on_failure": {
+         "type": "bool",
+         "id": 17
+        },
+        "timeout": {
+         "type": "int64",
+         "id": 18
+        },
+        "deadline": {
+         "type": "string",
+         "id": 19
+        },
+        "logins": {
+         "keyType": "string",
+         "type": "string",
+         "id": 20
+        },
+        "former_logins": {
+         "keyType": "string",
+         "type": "string",
+         "id": 21
         }
        },
        "nested": {
@@ -3104,6 +3222,31 @@ export const schema: object = {
           "succeeded": 2,
           "failed": 3,
           "superseded": 4
+         }
+        },
+        "Step": {
+         "fields": {
+          "service": {
+           "type": "string",
+           "id": 1
+          },
+          "removes": {
+           "type": "bool",
+           "id": 2
+          },
+          "service_id": {
+           "type": "string",
+           "id": 3
+          },
+          "keeps_replicas": {
+           "type": "bool",
+           "id": 4
+          },
+          "dependents": {
+           "rule": "repeated",
+           "type": "string",
+           "id": 5
+          }
          }
         }
        }
@@ -3339,6 +3482,10 @@ export const schema: object = {
         "RemoveService": {
          "requestType": "RemoveServiceRequest",
          "responseType": "RemoveServiceResponse"
+        },
+        "ListStackRevisions": {
+         "requestType": "ListStackRevisionsRequest",
+         "responseType": "ListStackRevisionsResponse"
         },
         "ListTasks": {
          "requestType": "ListRequest",

@@ -2,10 +2,10 @@
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { isJob } from '../../model/service/mode.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
-import { dependsOn } from '../plan/dependency-order.js';
+import { dependsOn } from '../../model/stack/dependency-order.js';
 import { stepOf, type ObjectOperation, type Operation, type ServiceOperation } from '../plan/operations.js';
 import { withIds } from '../plan/plan.js';
-import { takesPortOf } from '../plan/port-order.js';
+import { takesPortOf } from '../../model/stack/port-order.js';
 import { changeService } from './change-service.js';
 import type { Context, Report } from './context.js';
 import { createNetwork } from './create-network.js';

@@ -8,7 +8,7 @@ import type { ObjectKind, Step } from '../plan/operations.js';
 /** The methods of `ClusterApi` that a deploy calls. */
 export type DeployMethod =
   | RuleMethod
-  | `list${'Networks' | 'Secrets' | 'Configs'}`
+  | `list${'Networks' | 'Secrets' | 'Configs' | 'StackRevisions'}`
   | `get${'Service' | 'Config'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | 'createNetwork'

@@ -14,6 +14,7 @@ import { convert } from '../convert/convert.js';
 import { loadFiles } from '../testing/files.js';
 import type { Context, Progress } from './context.js';
 import { deploy } from './deploy.js';
+import { makePlan } from './make-plan.js';
 import { waitForServices } from './wait.js';
 
 const PASSWORD = 'correct horse';
@@ -68,9 +69,9 @@ test('a stack is deployed, followed until it runs, and pruned, with its progress
     const { project } = loadFiles({ 'a.yml': text }, { toDeploy: true, readData: () => Buffer.from(PASSWORD) });
     const request = { stack: 'shop', wanted: convert(project, 'shop'), credentials: () => Promise.resolve('') };
     const progress: Progress[] = [];
-    const { services } = await deploy(context, { ...request, prune: true, resolveImage: 'changed' }, (each) =>
-      progress.push(each),
-    );
+    const report = (each: Progress): void => void progress.push(each);
+    const planned = await makePlan(context, { ...request, prune: true, resolveImage: 'changed' }, report);
+    const { services } = await deploy(context, planned, report);
     const steps = progress.flatMap((each) => (each.type === 'step' ? [`${each.step.action} ${each.step.name}`] : []));
     return { serviceIds: services.map(({ id }) => id), progress, steps };
   };

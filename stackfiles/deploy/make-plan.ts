@@ -10,6 +10,7 @@ import { plan } from '../plan/plan.js';
 import type { ResolvedImages } from '../plan/services.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { Context, Report } from './context.js';
+import { readHistory, type History } from './history.js';
 
 /**
  * Returns the credentials for an image's registry, as PullOptions of a service contain them, or "" if there are none.
@@ -30,6 +31,8 @@ export interface Planned {
   plan: Plan;
   /** All services of the cluster, in their current state. */
   services: Service[];
+  /** The stack's revisions, read before the services. */
+  history: History;
   /** A plan is printed, so credentials are added only when a service is sent. */
   credentials: Credentials;
 }
@@ -37,6 +40,7 @@ export interface Planned {
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
   const { cluster, call } = context;
   const { stack, wanted, prune, credentials } = request;
+  const history = await readHistory(context, stack);
   const all = { filters: {} };
   const [listed, networks, secrets, listedConfigs] = await Promise.all([
     cluster.listServices(all, call).then(({ services }) => collect(services)),
@@ -52,7 +56,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     resolveImages(context, request, services, report),
   ]);
   const input = { stack, wanted, services, networks, secrets, configs, sameSecrets, tasks, images, prune };
-  return { plan: plan(input), services, credentials };
+  return { plan: plan(input), services, history, credentials };
 }
 
 /** Adds the data of the configs that the plan compares. Lists do not contain it. */

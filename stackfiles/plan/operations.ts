@@ -16,6 +16,8 @@ export interface Plan {
   stack: string;
   /** In the order in which they must be carried out. */
   operations: Operation[];
+  /** Set for a rollback: the number of the revision that it returns to. */
+  restores?: number;
 }
 export type Operation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
 export type Action = 'create' | 'update' | 'unchanged' | 'remove';

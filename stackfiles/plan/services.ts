@@ -7,13 +7,13 @@ import { modeOf } from '../../model/service/mode.js';
 import { meaningOf } from '../../model/task/meaning.js';
 import type { Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
-import { byDependencies, dependentsFirst } from './dependency-order.js';
+import { byDependencies, dependentsFirst } from '../../model/stack/dependency-order.js';
 import { changesBetween, type Change } from './diff.js';
 import { noChanges, type ServiceOperation } from './operations.js';
 import { serviceDifferences } from '../words/differences.js';
 import type { NetworkPlanner } from './networks.js';
 import type { ObjectPlanner } from './objects.js';
-import { portsFreedFirst } from './port-order.js';
+import { portsFreedFirst } from '../../model/stack/port-order.js';
 
 /**
  * Images that a registry has resolved, by their names in the specifications: each with its digest and platforms.

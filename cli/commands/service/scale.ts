@@ -3,7 +3,7 @@ import { hasCode, swarmError } from '../../../lib/errors.js';
 import { scaledVolumeWarnings } from '../../../model/warnings/volume-settings.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
-import { dependentsFirst } from '../../../stackfiles/plan/dependency-order.js';
+import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';

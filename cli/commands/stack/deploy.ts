@@ -1,11 +1,9 @@
 import { Option } from 'commander';
-import { shellQuote } from '../../../lib/shell-quote.js';
-import { deploy } from '../../../stackfiles/deploy/deploy.js';
+import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
 import { contextOf } from '../../cluster-client.js';
-import { exitCodes } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
-import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
+import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
 import { printPlan } from './plan.js';
 import { readRequest } from './request.js';
@@ -18,7 +16,7 @@ export const addCommand: AddCommand = (command, app) => {
   });
   addPlanFormat(command, 'With --dry-run: format of the plan');
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
-  addWaitOptions(command);
+  addDeployOptions(command);
   command.addHelpText(
     'after',
     `
@@ -31,16 +29,10 @@ Examples:
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(
-    app.action<PlanOptions & WaitFlags & { dryRun?: boolean }>(async ([operand], options) => {
+    app.action<PlanOptions & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
       const request = await readRequest(app.io, operand, options);
       if (options.dryRun) return printPlan(app, request, options);
-      const { stack } = request;
-      const { services, interrupted } = await deploy(contextOf(app), request, printProgress(app.io));
-      if (interrupted) {
-        app.io.err(`Stack ${stack} is not completely deployed: run the command again.\n`);
-        return exitCodes.interrupted;
-      }
-      return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, options);
+      return carryOut(app, await makePlan(contextOf(app), request, printProgress(app.io)), options);
     }),
   );
 };

@@ -5,7 +5,7 @@ import { makeConfig, makeNetwork, makeSecret } from '../../../proto/objects.js';
 import type { Service } from '../../../proto/types.js';
 import { STOP_MS, waitForDependents } from '../../../stackfiles/deploy/dependents.js';
 import { waitForEnd } from '../../../stackfiles/deploy/wait.js';
-import { dependentsFirst } from '../../../stackfiles/plan/dependency-order.js';
+import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { contextOf } from '../../cluster-client.js';

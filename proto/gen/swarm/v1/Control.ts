@@ -32,6 +32,8 @@ import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNo
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from '../../swarm/v1/ListRequest.js';
 import type { ListSecretsResponseInput as _swarm_v1_ListSecretsResponseInput, ListSecretsResponse as _swarm_v1_ListSecretsResponse } from '../../swarm/v1/ListSecretsResponse.js';
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from '../../swarm/v1/ListServicesResponse.js';
+import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from '../../swarm/v1/ListStackRevisionsRequest.js';
+import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from '../../swarm/v1/ListStackRevisionsResponse.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from '../../swarm/v1/ListTasksResponse.js';
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from '../../swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from '../../swarm/v1/ListVolumesResponse.js';
@@ -333,6 +335,15 @@ export interface ControlClient extends grpc.Client {
   listServices(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
   listServices(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
   listServices(argument: _swarm_v1_ListRequestInput, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
+  
+  ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  listStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  listStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  listStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
+  listStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
   
   ListTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListTasksResponse>): grpc.ClientUnaryCall;
   ListTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListTasksResponse>): grpc.ClientUnaryCall;
@@ -658,6 +669,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListServices: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListServicesResponseInput>;
   
+  ListStackRevisions: grpc.handleUnaryCall<_swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponseInput>;
+  
   ListTasks: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListTasksResponseInput>;
   
   ListVolumes: grpc.handleUnaryCall<_swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponseInput>;
@@ -755,6 +768,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>
   ListSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
   ListServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
+  ListStackRevisions: MethodDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponse>
   ListTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   ListVolumes: MethodDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponse>
   MatchSecret: MethodDefinition<_swarm_v1_MatchSecretRequestInput, _swarm_v1_MatchSecretResponseInput, _swarm_v1_MatchSecretRequest, _swarm_v1_MatchSecretResponse>

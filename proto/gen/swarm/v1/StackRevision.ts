@@ -46,6 +46,22 @@ export type _swarm_v1_StackRevision_StateInput =
 
 export type _swarm_v1_StackRevision_State = typeof _swarm_v1_StackRevision_State[keyof typeof _swarm_v1_StackRevision_State]
 
+export interface _swarm_v1_StackRevision_StepInput {
+  'service'?: (string);
+  'removes'?: (boolean);
+  'service_id'?: (string);
+  'keeps_replicas'?: (boolean);
+  'dependents'?: (string)[];
+}
+
+export interface _swarm_v1_StackRevision_Step {
+  'service': (string);
+  'removes': (boolean);
+  'service_id': (string);
+  'keeps_replicas': (boolean);
+  'dependents': (string)[];
+}
+
 export interface StackRevisionInput {
   'id'?: (string);
   'version'?: (_swarm_v1_VersionInput | null);
@@ -60,6 +76,14 @@ export interface StackRevisionInput {
   'state'?: (_swarm_v1_StackRevision_StateInput);
   'message'?: (string);
   'ended_at'?: (string);
+  'request_id'?: (string);
+  'steps'?: (_swarm_v1_StackRevision_StepInput)[];
+  'steps_done'?: (number);
+  'rollback_on_failure'?: (boolean);
+  'timeout'?: (number | string | Long);
+  'deadline'?: (string);
+  'logins'?: ({[key: string]: string});
+  'former_logins'?: ({[key: string]: string});
 }
 
 export interface StackRevision {
@@ -76,4 +100,12 @@ export interface StackRevision {
   'state': (_swarm_v1_StackRevision_State);
   'message': (string);
   'ended_at': (string);
+  'request_id': (string);
+  'steps': (_swarm_v1_StackRevision_Step)[];
+  'steps_done': (number);
+  'rollback_on_failure': (boolean);
+  'timeout': (number);
+  'deadline': (string);
+  'logins': ({[key: string]: string});
+  'former_logins': ({[key: string]: string});
 }

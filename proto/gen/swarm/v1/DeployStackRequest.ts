@@ -1,0 +1,26 @@
+// Original file: proto/release.proto
+
+import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from '../../swarm/v1/DeployedService.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface DeployStackRequestInput {
+  'stack'?: (string);
+  'id'?: (string);
+  'follows'?: (string);
+  'remove_services'?: (string)[];
+  'services'?: (_swarm_v1_DeployedServiceInput)[];
+  'restores'?: (number | string | Long);
+  'rollback_on_failure'?: (boolean);
+  'timeout'?: (number | string | Long);
+}
+
+export interface DeployStackRequest {
+  'stack': (string);
+  'id': (string);
+  'follows': (string);
+  'remove_services': (string)[];
+  'services': (_swarm_v1_DeployedService)[];
+  'restores': (number);
+  'rollback_on_failure': (boolean);
+  'timeout': (number);
+}
