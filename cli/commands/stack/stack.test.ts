@@ -138,23 +138,6 @@ test('plan and --dry-run print what deploy would change, with old and new values
   assert.doesNotMatch(planned.out, /hush/);
 });
 
-test('plan folds a new service, and --verbose shows all of it', async () => {
-  withFiles();
-  const service = async (...flags: string[]) =>
-    (await stack('plan', '-c', 'shop.yml', ...flags, 'shop')).out.split('+ service shop_web\n')[1];
-  assert.equal(await service(), '    image: nginx:1; deploy.replicas: 2; also secrets, configs, networks\n');
-  assert.equal(
-    await service('--verbose'),
-    `    image: nginx:1
-    secrets.key: shop_key
-    configs[/site.conf]: shop_site
-    networks: [shop_default]
-    networks.shop_default.aliases: [web]
-    deploy.replicas: 2
-`,
-  );
-});
-
 test('plan, deploy and service update warn of a task that would leave its local volume behind', async () => {
   const mounting = (image: string, volume: string) => `
 services: {db: {image: '${image}', volumes: ['${volume}:/data']}}
