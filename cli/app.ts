@@ -19,6 +19,8 @@ export interface Io {
   err(data: string | Uint8Array): void;
   /** Size of the terminal in characters. Only set if stderr is a terminal. */
   terminalSize?: () => Size;
+  /** Whether `out` is a terminal, and its user has not turned colours off. */
+  hasColours?: boolean;
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
   clock: Clock;

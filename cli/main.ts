@@ -82,6 +82,7 @@ const io: Io = {
   },
   err: (data) => void process.stderr.write(data),
   ...(process.stderr.isTTY ? { terminalSize } : {}),
+  hasColours: process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
   env: process.env,
   cwd: process.cwd(),
   clock: new SystemClock(),

@@ -116,6 +116,7 @@ const stackVerbs: readonly Verb[] = [
     () => import('./commands/stack/config.js'),
   ),
   verb('deploy', 'Deploy a new stack or update an existing stack', () => import('./commands/stack/deploy.js'), 'up'),
+  verb('logs', 'Fetch the logs of all services in the stack', () => import('./commands/stack/logs.js')),
   verb('ls', 'List stacks', () => import('./commands/stack/ls.js'), 'list'),
   verb('plan', 'Show what a deploy would change', () => import('./commands/stack/plan.js')),
   verb('ps', 'List the tasks in the stack', () => import('./commands/stack/ps.js')),

@@ -56,7 +56,7 @@ async function stream(exchange: Exchange, subject: Subject): Promise<undefined> 
   };
   const missing: string[] = [];
   try {
-    await reads().serviceLogs({ ref: subject.id, options }, call, {
+    await reads().serviceLogs({ ref: subject.id, options, stack: null }, call, {
       write: ({ lines = [], notice = '', is_removed = false }) => {
         // `docker container prune` removes the containers of ended tasks. Docker does not
         // report them as missing either.

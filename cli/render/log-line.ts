@@ -8,27 +8,66 @@ export interface LogFormat {
   raw: boolean;
   taskIds: boolean;
   trunc: boolean;
-  /** Digits of the highest slot, so that the bars are aligned. */
-  slotWidth: number;
 }
+
+/** Where a line comes from. Without `task`, only its id is known. */
+export interface LineOrigin {
+  id: string;
+  task: Task | undefined;
+  node: string;
+}
+
+/** Returns what stands before the text of a line, ready for a terminal. */
+export type Marker = (origin: LineOrigin) => string;
+
+/** As in Docker, each line is marked with its task, and keeps its colours. */
+export function renderLogLine(line: LogLine, origin: LineOrigin, marker: Marker, format: LogFormat): Buffer {
+  const time = format.timestamps ? onOneLine(`${line.timestamp} `) : '';
+  return Buffer.concat([Buffer.from(time + (format.raw ? '' : marker(origin))), line.data, Buffer.from('\n')]);
+}
+
+/** Docker's marks, such as "web.2.q1w2e3r4t5y6@host-3    | ". They are aligned for slots up to `slotMax`. */
+export function serviceMarker(slotMax: number, format: LogFormat): Marker {
+  return (origin) => {
+    const padding = Math.max(0, String(slotMax).length - String(origin.task?.slot ?? 0).length);
+    return `${originName(origin, origin.task?.service_name ?? '', format)}${' '.repeat(padding)}    | `;
+  };
+}
+
+/** ANSI colours that are legible on dark and light backgrounds. Red would look like an error. */
+const COLOURS = ['36', '33', '32', '35', '34', '1;36', '1;33', '1;32', '1;35', '1;34'];
 
 /**
- * Returns a line such as "web.2.q1w2e3r4t5y6@host-3 | the line". As in Docker, each line is marked with its task, and
- * keeps its colours.
+ * Marks without the name of the stack, and with a colour for each service. They are aligned for the `known` origins,
+ * and get wider when a longer one comes.
  */
-export function renderLogLine(line: LogLine, task: Task | undefined, node: string, format: LogFormat): Buffer {
-  const time = format.timestamps ? `${line.timestamp} ` : '';
-  const mark = format.raw ? '' : `${taskMark(line, task, format)}@${node}${padding(task, format)}    | `;
-  return Buffer.concat([Buffer.from(onOneLine(time + mark)), line.data, Buffer.from('\n')]);
+export function stackMarker(
+  stack: string,
+  known: readonly LineOrigin[],
+  format: LogFormat,
+  hasColours: boolean,
+): Marker {
+  const nameOf = (origin: LineOrigin): string =>
+    originName(origin, shortName(stack, origin.task?.service_name ?? ''), format);
+  const services = [...new Set(known.flatMap(({ task }) => task?.service_name ?? []))].sort();
+  let width = known.reduce((most, origin) => Math.max(most, nameOf(origin).length), 0);
+  return (origin) => {
+    const name = nameOf(origin);
+    width = Math.max(width, name.length);
+    const mark = `${name.padEnd(width)} |`;
+    const service = origin.task?.service_name;
+    if (!hasColours || service === undefined) return `${mark} `;
+    if (!services.includes(service)) services.push(service);
+    return `\x1b[${COLOURS[services.indexOf(service) % COLOURS.length]}m${mark}\x1b[0m `;
+  };
 }
 
-function taskMark(line: LogLine, task: Task | undefined, { taskIds, trunc }: LogFormat): string {
-  const id = trunc ? shortId(line.task_id) : line.task_id;
-  if (!task) return id;
-  const name = `${task.service_name}.${task.slot > 0 ? task.slot : shortId(task.node_id)}`;
-  return taskIds ? `${name}.${id}` : name;
-}
+/** Returns the name that a service has in its stack file. */
+export const shortName = (stack: string, name: string): string =>
+  name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 
-function padding(task: Task | undefined, { slotWidth }: LogFormat): string {
-  return ' '.repeat(Math.max(0, slotWidth - String(task?.slot ?? 0).length));
+function originName({ id, task, node }: LineOrigin, service: string, { taskIds, trunc }: LogFormat): string {
+  const shown = trunc ? shortId(id) : id;
+  const name = task && `${service}.${task.slot > 0 ? task.slot : shortId(task.node_id)}`;
+  return onOneLine(`${name === undefined ? shown : taskIds ? `${name}.${shown}` : name}@${node}`);
 }

@@ -5,7 +5,7 @@ import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import { bytesSize, ellipsis, familiarImage, humanDuration, naturalOrder } from './human.js';
 import { renderInspect } from './inspect.js';
 import { renderList } from './list.js';
-import { renderLogLine } from './log-line.js';
+import { renderLogLine, serviceMarker, type LogFormat } from './log-line.js';
 import { nodeColumns, renderNodePretty } from './node.js';
 import { serviceColumns } from './service.js';
 import { renderServicePretty } from './service-pretty.js';
@@ -218,13 +218,18 @@ test('log lines are marked with their task', () => {
     data: Buffer.from('hi'),
   } as const;
   const task = makeTask({ id: line.task_id, service_name: 'web', slot: 2 });
-  const format = { timestamps: false, raw: false, taskIds: true, trunc: true, slotWidth: 2 };
-  assert.equal(renderLogLine(line, task, 'host-1', format).toString(), 'web.2.abcdefghijkl@host-1     | hi\n');
-  assert.equal(renderLogLine(line, task, 'host-1', { ...format, raw: true, timestamps: true }).toString(), 'T hi\n');
-  assert.equal(
-    renderLogLine(line, task, 'host-1', { ...format, taskIds: false, slotWidth: 1 }).toString(),
-    'web.2@host-1    | hi\n',
-  );
+  const render = (slotMax: number, more: Partial<LogFormat> = {}): string => {
+    const format = { timestamps: false, raw: false, taskIds: true, trunc: true, ...more };
+    return renderLogLine(
+      line,
+      { id: task.id, task, node: 'host-1' },
+      serviceMarker(slotMax, format),
+      format,
+    ).toString();
+  };
+  assert.equal(render(10), 'web.2.abcdefghijkl@host-1     | hi\n');
+  assert.equal(render(10, { raw: true, timestamps: true }), 'T hi\n');
+  assert.equal(render(2, { taskIds: false }), 'web.2@host-1    | hi\n');
 });
 
 test('durations, sizes and images as lists show them', () => {

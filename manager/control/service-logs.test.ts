@@ -3,7 +3,8 @@ import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { makeService, makeTask } from '../../proto/objects.js';
-import type { LogSelector, MergedLogs } from '../logs/merged-logs.js';
+import type { MergedLogs } from '../logs/merged-logs.js';
+import type { LogSelector } from '../logs/selector.js';
 import { storeWith } from '../testing/store.js';
 import type { StoreChange } from '../store/types.js';
 import { serveLogs } from './service-logs.js';
@@ -27,7 +28,7 @@ test('service logs: a task’s name refers to the task with log lines, even whil
   for (const ref of ['web.1', 'new', 'web'])
     await serveLogs(
       { store, logs: { send } },
-      { ref, options },
+      { ref, stack: null, options },
       { write: () => true, onDrain: () => undefined },
       new AbortController().signal,
       { kind: 'local' },

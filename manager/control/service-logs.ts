@@ -21,13 +21,13 @@ type Reader = Sink<ServiceLogsResponseInput>;
 /** Rejects like MergedLogs.send, and with NOT_FOUND. */
 export function serveLogs(
   { store, logs }: { store: Store; logs: Pick<MergedLogs, 'send'> },
-  { ref, options }: ServiceLogsRequest,
+  { ref, stack, options }: ServiceLogsRequest,
   reader: Reader,
   signal: AbortSignal,
   caller: Caller,
 ): Promise<void> {
   if (!options) throw swarmError('MISSING_FIELD', { field: 'options', expected: 'which lines are wanted' });
-  return logs.send(logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
+  return logs.send(stack ? { stack } : logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
 }
 
 /** A manager that forwards a request does so for its administrators. */

@@ -8,11 +8,13 @@ import { connectionsMax } from '../../lib/open-files.js';
 import type { EngineLogLine } from '../../engine/streams/logs.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import { storeWith } from '../testing/store.js';
 import type { StoreChange } from '../store/types.js';
-import { MergedLogs, type LogClients, type LogSelector } from './merged-logs.js';
+import { MergedLogs, type LogClients } from './merged-logs.js';
+import type { LogSelector } from './selector.js';
 import type { TaskLines } from './task-lines.js';
 
 const web = { serviceId: 'web' };
@@ -298,4 +300,32 @@ test('logs: read-only clients have a limited number of connections to tasks, and
   const next = read(web, follow, 'readers');
   await settle();
   assert.deepEqual([admin.outcome, next.outcome], ['reads', 'reads']);
+});
+
+test('logs: the reader of a stack follows services that come later, unless it has named others, until all are gone', async () => {
+  const { store, nodes, read, settle } = await cluster(newTask('outside', 'n1', 'running'));
+  const deploy = async (id: string, stack: string): Promise<void> => {
+    const service = makeService({ id, spec: { name: id, labels: { [STACK_LABEL]: stack } } });
+    const task = makeTask({ id: `${id}.1`, service_id: id, slot: 1, node_id: 'n1', status: { state: 'running' } });
+    await store.update(() => [{ action: 'create', kind: 'service', object: service }]);
+    await store.update(() => [{ action: 'create', kind: 'task', object: task }]);
+  };
+  await deploy('db', 'shop');
+  const all = read({ stack: { name: 'shop', service_names: [] } }, { ...follow, tail: 5 });
+  await deploy('api', 'shop');
+  await deploy('blog', 'other');
+  assert.deepEqual(nodes.asked.splice(0), ['db.1 on n1 last 5', 'api.1 on n1']);
+  nodes.say('db.1', '1', 'end');
+  nodes.say('api.1', '2', 'end');
+  await settle();
+  assert.deepEqual([all.got, all.outcome], [['db.1@n1 1', 'api.1@n1 2'], 'reads']);
+
+  read({ stack: { name: 'shop', service_names: ['api', 'blog'] } }, once);
+  assert.deepEqual(nodes.asked, ['api.1 on n1']);
+
+  await store.update(({ services }) =>
+    ['db', 'api'].map((id) => ({ action: 'remove', kind: 'service', object: must(services.get(id), id) })),
+  );
+  await settle();
+  assert.equal(all.outcome, 'ended');
 });

@@ -1,7 +1,7 @@
 /**
- * Merges the log lines of a service's tasks, or of one task, for each reader.
+ * Merges the log lines of a stack, a service or one task, for each reader.
  *
- * Owns: the open log streams of its readers. Watches: the service or task that a reader follows. Never: keeps lines,
+ * Owns: the open log streams of its readers. Watches: the services or the task that a reader follows. Never: keeps lines,
  * sorts lines of different tasks, or reads faster than its reader.
  */
 import { setMaxListeners } from 'node:events';
@@ -16,11 +16,10 @@ import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceL
 import { isAtLeast } from '../../model/task/state.js';
 import type { Task } from '../../proto/types.js';
 import { taskName } from '../../model/task/name.js';
-import type { Commit, Store, StoreView } from '../store/types.js';
+import type { Store } from '../store/types.js';
 import { Quota } from './quota.js';
+import { concerns, servicesOf, tasksOf, type LogSelector } from './selector.js';
 import { away, type TaskLines } from './task-lines.js';
-
-export type LogSelector = { serviceId: string } | { taskId: string };
 
 /** `readers`: clients of the read-only socket, and workers. They cannot use up what administrators need. */
 export type LogClients = 'administrators' | 'readers';
@@ -53,7 +52,7 @@ export class MergedLogs {
 
   /**
    * Sends the lines until `signal` is aborted or no more can come. Without follow, that is after the existing lines.
-   * With follow, it is when the service or the task is gone. Throws LIMIT_REACHED, CANCELLED.
+   * With follow, it is when the services or the task are gone. Throws LIMIT_REACHED, CANCELLED.
    */
   async send(
     selector: LogSelector,
@@ -123,7 +122,7 @@ class Reading {
     signal.addEventListener('abort', () => this.#end(), { once: true });
     const unwatch = this.#source.store.watch((commit) => {
       // `tail` applies to the past: of a task that starts later, the reader gets all lines.
-      if (options.follow && concerns(commit, selector)) this.#look({ ...options, tail: -1 });
+      if (options.follow && concerns(commit, selector, this.#source.store.view)) this.#look({ ...options, tail: -1 });
     });
     this.#look(options);
     try {
@@ -154,11 +153,11 @@ class Reading {
 
   #endIfOver(): void {
     const { selector, options } = this.#wanted;
-    const { services, tasks } = this.#source.store.view;
+    const { view } = this.#source.store;
     const mayGrow =
-      'serviceId' in selector
-        ? services.get(selector.serviceId) !== undefined
-        : tasks.get(selector.taskId) !== undefined && !this.#asked.has(selector.taskId);
+      'taskId' in selector
+        ? view.tasks.get(selector.taskId) !== undefined && !this.#asked.has(selector.taskId)
+        : servicesOf(view, selector).length > 0;
     if (this.#open === 0 && !(options.follow && mayGrow)) this.#end();
   }
 
@@ -259,16 +258,3 @@ class Reading {
 /** A container whose health check has not passed yet runs, but its task is still `starting`. */
 const mayHaveLines = ({ status: { state, container_status: container } }: Task): boolean =>
   isAtLeast(state, 'running') || (state === 'starting' && container !== null);
-
-const tasksOf = (view: StoreView, selector: LogSelector): Task[] =>
-  'serviceId' in selector
-    ? [...view.tasks.byService(selector.serviceId)]
-    : [view.tasks.get(selector.taskId) ?? []].flat();
-
-function concerns({ events, reset }: Commit, selector: LogSelector): boolean {
-  if (reset) return true;
-  return events.some(({ kind, object }) => {
-    if ('taskId' in selector) return object.id === selector.taskId;
-    return object.id === selector.serviceId || (kind === 'task' && object.service_id === selector.serviceId);
-  });
-}

@@ -4548,6 +4548,23 @@ export const schema: object = {
         "options": {
          "type": "LogOptions",
          "id": 2
+        },
+        "stack": {
+         "type": "StackSelector",
+         "id": 3
+        }
+       }
+      },
+      "StackSelector": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "service_names": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
         }
        }
       },

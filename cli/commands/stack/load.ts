@@ -168,3 +168,11 @@ export async function stackServices(app: App, name: string): Promise<Service[]> 
   const rows = await serviceRows(app, listRequest({}, { label: [`${STACK_LABEL}=${name}`] }));
   return rows.map(({ service }) => service);
 }
+
+/** Returns the services of a stack. Throws USAGE if it has none. */
+export async function existingStack(app: App, name: string): Promise<Service[]> {
+  const services = await stackServices(app, name);
+  if (services.length > 0) return services;
+  const similar = await stackSuggestion(app, name);
+  throw swarmError('USAGE', { why: `nothing found in stack: ${name}` }, { suggestion: similar });
+}

@@ -1,7 +1,8 @@
 /**
  * Sorts the lines of several tasks by time. Lines of one task arrive in order, but the order between tasks is random.
  */
-import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 
 /**
  * Memory for lines that wait for older ones. It is enough for logs that people read. Longer logs are sorted only as
@@ -44,3 +45,32 @@ export class MergedLines {
 }
 
 const bytesOf = ({ data }: LogLine): number => data.length + LINE_BYTES;
+
+/** How long after its first part a followed stream still brings lines of the past. No node says where these end. */
+const PAST_MS: Millis = 500;
+
+/** Passes the parts of a followed stream on, and says once when the lines that existed before have probably come. */
+export async function* withEndOfPast<Part>(
+  parts: AsyncIterable<Part>,
+  clock: Clock,
+): AsyncIterable<Part | 'end of past'> {
+  const stream = parts[Symbol.asyncIterator]();
+  let next = await stream.next();
+  let cancel: Cancel | undefined;
+  let late: Promise<'end of past'> | undefined = new Promise((resolve) => {
+    cancel = clock.after(PAST_MS, () => resolve('end of past'));
+  });
+  try {
+    while (!next.done) {
+      yield next.value;
+      const coming = stream.next();
+      if (late && (await Promise.race([late, coming])) === 'end of past') {
+        late = undefined;
+        yield 'end of past';
+      }
+      next = await coming;
+    }
+  } finally {
+    cancel?.();
+  }
+}

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
-import { MergedLines } from './merged-lines.js';
+import { SimClock, sleep } from '../../lib/clock.js';
+import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
+import { MergedLines, withEndOfPast } from './merged-lines.js';
 
 const line = (task_id: string, second: number): LogLine => ({
   ...{ task_id, node_id: 'n1', stream: 'stdout', data: Buffer.from(`${task_id}${second}`) },
@@ -22,4 +23,28 @@ test('when too many lines wait, the oldest ones are returned first', () => {
   assert.equal(texts(merged.take([line('b', 4), line('b', 5), line('a', 1), line('a', 2)])), '');
   assert.equal(texts(merged.take([line('a', 3)])), 'a1 a2 a3');
   assert.equal(texts(merged.rest()), 'b4 b5');
+});
+
+test('the past of a followed stream ends half a second after its first part, also while nothing comes', async () => {
+  const clock = new SimClock();
+  async function* parts(): AsyncIterable<string> {
+    for (const [part, after] of [
+      ['a', 2_000],
+      ['b', 400],
+      ['c', 5_000],
+      ['d', 0],
+    ] as const) {
+      await sleep(clock, after);
+      yield part;
+    }
+  }
+  const got: string[] = [];
+  const reading = (async () => {
+    for await (const part of withEndOfPast(parts(), clock)) got.push(part);
+  })();
+  await clock.advance(3_000);
+  assert.deepEqual(got, ['a', 'b', 'end of past']);
+  await clock.advance(5_000);
+  await reading;
+  assert.deepEqual(got.slice(3), ['c', 'd']);
 });

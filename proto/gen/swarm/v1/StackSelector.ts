@@ -1,0 +1,12 @@
+// Original file: proto/control.proto
+
+
+export interface StackSelectorInput {
+  'name'?: (string);
+  'service_names'?: (string)[];
+}
+
+export interface StackSelector {
+  'name': (string);
+  'service_names': (string)[];
+}
