@@ -1,11 +1,12 @@
 /** Waits until services have converged, and shows their progress. */
 import { Option, type Command } from 'commander';
-import { hasSucceeded, waitForServices, type WaitProgress } from '../../stackfiles/deploy/wait.js';
+import { waitForServices, type WaitProgress } from '../../stackfiles/deploy/wait.js';
 import type { App } from '../app.js';
 import { contextOf } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { PlainDisplay, TerminalDisplay, type Display } from '../progress/display.js';
 import { slotErrors } from '../../model/convergence/converge.js';
+import { hasSucceeded } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
 import { ending, plainLines, serviceLines, summaries, withoutRepetition } from '../progress/view.js';
 import { WAITING_FOR } from '../progress/waiting.js';

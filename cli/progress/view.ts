@@ -18,9 +18,9 @@ export function serviceLines(verdict: Verdict): string[] {
 }
 
 function headLines(verdict: Verdict): string[] {
-  const { active, wanted, outlook } = verdict;
+  const { active, wanted, outlook, isSkipped } = verdict;
   if (!active) return [`overall progress: ${overall(verdict)}`];
-  if (outlook !== undefined) return [`job progress: ${overall(verdict)}`];
+  if (outlook !== undefined || isSkipped) return [`job progress: ${overall(verdict)}`];
   if (wanted === 0) return ['job progress: waiting for tasks'];
   return [`job progress: ${overall(verdict)}`, `active tasks: ${active.now} out of ${active.most} tasks`];
 }
@@ -54,7 +54,8 @@ export function plainLines(name: string, verdict: Verdict): string[] {
 
 const pauseLines = ({ pause }: Verdict): string[] => (pause === undefined ? [] : [pause]);
 
-function overall({ running, wanted, rollingBack, active, outlook }: Verdict): string {
+function overall({ running, wanted, rollingBack, active, outlook, isSkipped }: Verdict): string {
+  if (isSkipped) return 'does not run again';
   if (outlook !== undefined) return 'waits for its schedule';
   if (active) return `${running} out of ${wanted} complete`;
   return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} tasks`;
@@ -83,6 +84,7 @@ export function ending(name: string, verdict: Verdict, written: readonly string[
   switch (verdict.phase) {
     case 'converged':
       if (verdict.outlook !== undefined) return `${name} ${verdict.outlook}`;
+      if (verdict.isSkipped) return `${name} does not run again: this version has run before`;
       return verdict.active ? 'job complete' : `verify: Service ${name} converged`;
     case 'ended':
       return `verify: the tasks of service ${name} have completed`;

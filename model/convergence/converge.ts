@@ -137,7 +137,7 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
  * Returns whether a task runs what the current specification requests. A change that does not concern tasks (labels,
  * replicas, placement) leaves them running, with the version that they were created from.
  */
-function isCurrent(service: Service, task: Task): boolean {
+export function isCurrent(service: Service, task: Task): boolean {
   if (task.spec_version.index === service.spec_version.index) return true;
   const { placement: _, ...made } = meaningOf(task.spec);
   const { placement: __, ...asked } = meaningOf(service.spec.task_template);

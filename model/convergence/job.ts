@@ -9,9 +9,9 @@ import { jobSize } from '../service/mode.js';
 import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type Verdict } from './observed.js';
 
 export function assessJob(seen: Observed, service: Service): Verdict {
-  const { schedule } = service.spec;
-  if (schedule !== '' && service.job_status?.job_iteration?.index !== service.spec_version.index)
-    return assessLater(service, schedule);
+  if (service.spec.schedule !== '' && service.job_status?.job_iteration?.index !== service.spec_version.index)
+    return assessSchedule(service);
+  if (service.run_skipped) return { ...NO_RUN, phase: 'converged', isSkipped: true };
   const tasks = tasksOfRun(seen, service);
   const slots = slotsOf(service, tasks);
   const bySlot = new Map(slots.map((slot) => [slot, tasks.filter((task) => slotOf(task) === slot)]));
@@ -47,11 +47,12 @@ export function assessJob(seen: Observed, service: Service): Verdict {
   return { ...verdict, phase: 'failed', message: `a task failed and will not restart: ${why}` };
 }
 
+const NO_RUN = { running: 0, wanted: 0, active: { now: 0, most: 0 }, rollingBack: false, slots: [], message: '' };
+
 /** For a change that did not run the job. The change is complete when the leader has applied the schedule. */
-function assessLater({ schedule_status: status }: Service, schedule: string): Verdict {
-  const none = { running: 0, wanted: 0, active: { now: 0, most: 0 }, rollingBack: false, slots: [], message: '' };
-  if (status?.schedule !== schedule) return { ...none, phase: 'waiting' };
-  return { ...none, phase: 'converged', outlook: outlookOf(status) };
+export function assessSchedule({ spec, schedule_status: status }: Service): Verdict {
+  if (status?.schedule !== spec.schedule) return { ...NO_RUN, phase: 'waiting' };
+  return { ...NO_RUN, phase: 'converged', outlook: outlookOf(status) };
 }
 
 function tasksOfRun(seen: Observed, service: Service): Task[] {

@@ -11,8 +11,8 @@ export interface Observed {
   tasks: Map<string, Map<string, Task>>;
   nodes: Map<string, Node>;
   synced: boolean;
-  /** Ids of the tasks that were there at the beginning. */
-  first: ReadonlySet<string>;
+  /** The tasks that were there at the beginning, with their states at that time. */
+  first: ReadonlyMap<string, TaskState>;
 }
 
 export interface SlotProgress {
@@ -33,6 +33,8 @@ export interface Verdict {
   active?: { now: number; most: number };
   /** The next step of a job with a schedule, if this change did not run it: "runs next at …". */
   outlook?: string;
+  /** Set for a job that a rollback has brought back without running it. */
+  isSkipped?: true;
   rollingBack: boolean;
   slots: SlotProgress[];
   /**
@@ -49,7 +51,7 @@ export interface Verdict {
 }
 
 export function emptyObserved(): Observed {
-  return { services: new Map(), tasks: new Map(), nodes: new Map(), synced: false, first: new Set() };
+  return { services: new Map(), tasks: new Map(), nodes: new Map(), synced: false, first: new Map() };
 }
 
 /** Applies one event. */
@@ -69,7 +71,8 @@ export function observe(seen: Observed, event: WatchEvent): void {
     else seen.nodes.set(event.node.id, makeNode(event.node));
   } else if (event.synced) {
     seen.synced = true;
-    seen.first = new Set([...seen.tasks.values()].flatMap((tasks) => [...tasks.keys()]));
+    const all = [...seen.tasks.values()].flatMap((tasks) => [...tasks.values()]);
+    seen.first = new Map(all.map(({ id, status }) => [id, status.state]));
   }
 }
 

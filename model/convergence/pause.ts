@@ -15,8 +15,11 @@ export function pauseOf(
 ): string | undefined {
   const config = status?.state === 'rollback_started' ? spec.rollback_config : spec.update_config;
   if (!config || slots.includes(false)) return undefined;
-  const [pause, why] = slots.includes(undefined)
-    ? [config.delay, 'the next tasks follow after a delay of']
-    : [config.monitor, 'all tasks run, and are watched for'];
-  return pause < TOLD_FROM ? undefined : `${why} ${formatDuration(pause)}`;
+  if (!slots.includes(undefined)) return watchPauseOf(config.monitor);
+  return told('the next tasks follow after a delay of', config.delay);
 }
+
+export const watchPauseOf = (time: Nanos): string | undefined => told('all tasks run, and are watched for', time);
+
+const told = (why: string, time: Nanos): string | undefined =>
+  time < TOLD_FROM ? undefined : `${why} ${formatDuration(time)}`;

@@ -2,11 +2,10 @@
  * Waits until services are in the requested state, by the rules in model/convergence. A verdict must hold for a while,
  * because a task may exit as soon as it has started. (Docker waits for the update's monitor time, 5 s.)
  */
-import type { Millis } from '../../lib/clock.js';
-import { failLooping } from '../../model/convergence/blocked.js';
-import { assess } from '../../model/convergence/converge.js';
+import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
+import { failLate, Judge, timeoutText, type Case } from '../../model/convergence/judge.js';
 import { emptyObserved, hasEnded, type Observed, type Verdict } from '../../model/convergence/observed.js';
-import { LEAST_MS, Steadiness } from '../../model/convergence/steadiness.js';
+import { LEAST_MS } from '../../model/convergence/steadiness.js';
 import { nodeName } from '../../model/node/name.js';
 import { engineWarnings } from '../../model/warnings/engine.js';
 import type { Context } from './context.js';
@@ -27,30 +26,31 @@ export interface Waited {
   warnings: string[];
 }
 
-export const hasSucceeded = ({ phase }: Verdict): boolean => phase === 'converged' || phase === 'ended';
+export interface Wait extends Case {
+  /** Services that are not done after this time have failed. 0: no limit. */
+  timeout?: Nanos;
+}
 
-/** Waits until each service has converged or failed. `rollback`: the user has requested one, so it is a success. */
+/** Waits until each service has converged or failed. */
 export async function waitForServices(
   context: Context<'watch'>,
-  { serviceIds, rollback = false }: { serviceIds: readonly string[]; rollback?: boolean },
+  { timeout = 0, ...which }: Wait,
   report?: (progress: WaitProgress) => void,
 ): Promise<Waited> {
-  const steadiness = new Steadiness(context.clock, serviceIds);
+  const ofServices = new Judge(context.clock, which);
   let verdicts: Verdict[] = [];
   let last = emptyObserved();
   const judge = (seen: Observed): Millis | undefined => {
     last = seen;
-    const each = serviceIds.map((id) => assess(seen, id, rollback));
-    verdicts = failLooping(seen, serviceIds, each);
+    const judgement = ofServices.judge(seen);
+    ({ verdicts } = judgement);
     report?.({ type: 'verdicts', verdicts });
-    steadiness.note(seen);
-    if (verdicts.some(({ phase }) => phase === 'waiting')) return undefined;
-    // a job stays complete
-    const runs = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
-    return runs ? steadiness.holdMs : LEAST_MS;
+    return judgement.holdMs;
   };
   const onBreak = (obstacle: Obstacle): void => report?.({ type: 'reconnecting', obstacle });
-  const end = await watchUntil(context, { serviceIds, judge, onBreak });
+  const limit = timeout > 0 && { timeoutMs: nanosToMillis(timeout) };
+  const end = await watchUntil(context, { serviceIds: which.serviceIds, judge, onBreak, ...limit });
+  if (end === 'late') verdicts = failLate(ofServices.judge(last).verdicts, timeoutText(timeout));
   return { interrupted: end === 'interrupted', verdicts, warnings: warningsIn(last) };
 }
 

@@ -1,0 +1,91 @@
+/** Judges services for the length of one wait. Commands use it, and so does the leader when it carries out a deploy. */
+import type { Clock, Millis, Nanos } from '../../lib/clock.js';
+import { formatDuration } from '../../lib/units.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { hasVersion } from '../revision/stack-history.js';
+import { failLooping } from './blocked.js';
+import { assess, slotErrors } from './converge.js';
+import { assessSchedule } from './job.js';
+import type { Observed, Verdict } from './observed.js';
+import { watchPauseOf } from './pause.js';
+import { Probation } from './probation.js';
+import { LEAST_MS, Steadiness } from './steadiness.js';
+
+export interface Case {
+  serviceIds: readonly string[];
+  /** A rollback was requested, so its completion is a success. */
+  rollback?: boolean;
+  /**
+   * For a deploy: the specifications that it wants. A rollback that leads to one of them is a success too. A deploy
+   * starts no job that has a schedule, so the runs of such jobs do not count.
+   */
+  deployed?: readonly ServiceSpec[];
+}
+
+export interface Judgement {
+  /** In the order of `serviceIds`. */
+  verdicts: Verdict[];
+  /** Set if nothing is left to wait for: how long that must hold, because a task may exit as soon as it has started. */
+  holdMs: Millis | undefined;
+}
+
+export const hasSucceeded = ({ phase }: Verdict): boolean => phase === 'converged' || phase === 'ended';
+
+export class Judge {
+  readonly #case: Case;
+  readonly #steadiness: Steadiness;
+  readonly #probation: Probation;
+
+  constructor(clock: Clock, which: Case) {
+    this.#case = which;
+    this.#steadiness = new Steadiness(clock, which.serviceIds);
+    this.#probation = new Probation(clock);
+  }
+
+  /** Must be called with every observed state. */
+  judge(seen: Observed): Judgement {
+    const { serviceIds } = this.#case;
+    this.#steadiness.note(seen);
+    const each = serviceIds.map((id) => this.#assess(seen, id));
+    const verdicts = failLooping(
+      seen,
+      serviceIds,
+      each.map(({ verdict }) => verdict),
+    );
+    if (verdicts.some(({ phase }) => phase === 'waiting')) return { verdicts, holdMs: undefined };
+    // a job stays complete
+    const runs = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
+    const watches = verdicts.some(({ phase }) => phase === 'failed') ? [] : each.map(({ watchMs = 0 }) => watchMs);
+    return { verdicts, holdMs: Math.max(runs ? this.#steadiness.holdMs : LEAST_MS, ...watches) };
+  }
+
+  #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis } {
+    const { rollback = false, deployed } = this.#case;
+    const service = seen.services.get(id);
+    if (service?.spec.schedule && deployed) return { verdict: assessSchedule(service) };
+    const isBack = service?.update_status?.state === 'rollback_completed' && hasVersion(deployed ?? [], service.spec);
+    const verdict = assess(seen, id, rollback || isBack);
+    if (!service) return { verdict };
+    const tasks = [...(seen.tasks.get(id)?.values() ?? [])];
+    this.#probation.note(seen, tasks);
+    const loop = verdict.phase === 'waiting' ? (verdict.loop ?? this.#probation.loopOf(service, tasks)) : undefined;
+    if (loop !== undefined) return { verdict: { ...verdict, loop } };
+    const watch = verdict.phase === 'converged' ? this.#probation.watchOf(service, tasks) : undefined;
+    if (!watch) return { verdict };
+    const pause = watchPauseOf(Math.ceil(watch.totalMs / 1000) * 1e9);
+    return { verdict: pause === undefined ? verdict : { ...verdict, pause }, watchMs: watch.leftMs };
+  }
+}
+
+export const timeoutText = (timeout: Nanos): string => `it is not done after ${formatDuration(timeout)} (--timeout)`;
+
+/** Returns the verdicts when no time is left: a service that waits, or is still watched, has failed. */
+export function failLate(verdicts: readonly Verdict[], why: string): Verdict[] {
+  return verdicts.map((verdict) => {
+    if (verdict.phase !== 'waiting' && !(verdict.phase === 'converged' && verdict.pause)) return verdict;
+    const { running, wanted, active, pause } = verdict;
+    const state =
+      slotErrors(verdict)[0] ?? pause ?? `${running} out of ${wanted} tasks ${active ? 'are complete' : 'run'}`;
+    return { ...verdict, phase: 'failed', message: `${why}: ${state}` };
+  });
+}

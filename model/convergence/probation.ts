@@ -1,0 +1,88 @@
+/**
+ * Follows the tasks that start during a wait, to find a version that runs for a while and then fails. At most moments,
+ * such a version looks well.
+ */
+import { nanosToMillis, parseTime, type Clock, type Millis } from '../../lib/clock.js';
+import { formatDuration } from '../../lib/units.js';
+import type { Service, Task } from '../../proto/types.js';
+import { DEFAULT_MONITOR_NANOS } from '../service/defaults.js';
+import { isAfter, isWanted } from '../task/state.js';
+import { isCurrent } from './converge.js';
+import { slotOf, type Observed } from './observed.js';
+
+/** Failures in one slot after which nobody waits for the next attempt. Those that come late take long to count. */
+const FAILURES = { any: 5, late: 3 };
+const LATE_MS = 10_000;
+/** A task must outlive those that failed in its slot by this time. */
+const MARGIN_MS = 5_000;
+
+export class Probation {
+  readonly #clock: Clock;
+  /** When each task was first seen to run. */
+  readonly #runsSince = new Map<string, Millis>();
+  /** Tasks that ran and then failed, by id. Managers keep only the last few. */
+  readonly #failed = new Map<string, Task>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Must be called with every observed state. */
+  note(seen: Observed, tasks: Iterable<Task>): void {
+    for (const task of tasks) {
+      const { id, status } = task;
+      if (task.running_since === '' || isAfter(seen.first.get(id) ?? 'new', 'starting')) continue;
+      if (status.state === 'failed' && !this.#failed.has(id)) this.#failed.set(id, task);
+      if (status.state === 'running' && !this.#runsSince.has(id)) this.#runsSince.set(id, this.#clock.monotonic());
+    }
+  }
+
+  /** Returns a message if a slot of the service has just failed once more, after too many failures. */
+  loopOf(service: Service, tasks: readonly Task[]): string | undefined {
+    const { max_attempts = 0, window = 0 } = service.spec.task_template.restart_policy ?? {};
+    if (max_attempts > 0 && !window) return undefined; // the user has said how often to try
+    const isUp = (task: Task): boolean =>
+      task.status.state === 'complete' || (isWanted(task) && ['starting', 'running'].includes(task.status.state));
+    const up = new Set(tasks.filter((task) => isUp(task) && isCurrent(service, task)).map(slotOf));
+    for (const [slot, failed] of this.#failuresOf(service)) {
+      const last = failed.at(-1);
+      if (!last || up.has(slot)) continue;
+      const late = failed.filter((task) => lifeOf(task) >= LATE_MS);
+      if (failed.length < FAILURES.any && late.length < FAILURES.late) continue;
+      const after = formatDuration(Math.ceil(lifeOf(last) / 1000) * 1e9);
+      return `a task fails again and again, last ${after} after its start: ${last.status.err || 'failed'}`;
+    }
+    return undefined;
+  }
+
+  /** Returns how long the service's tasks must run in all, and how much of that is left. Undefined: nothing is left. */
+  watchOf(service: Service, tasks: readonly Task[]): { totalMs: Millis; leftMs: Millis } | undefined {
+    const failures = this.#failuresOf(service);
+    const now = this.#clock.monotonic();
+    const watches = tasks.flatMap((task) => {
+      const since = this.#runsSince.get(task.id);
+      if (since === undefined || task.status.state !== 'running' || !isWanted(task)) return [];
+      const lives = (failures.get(slotOf(task)) ?? []).map((failed) => lifeOf(failed) + MARGIN_MS);
+      const totalMs = Math.max(firstMonitorOf(service), ...lives);
+      return since + totalMs > now ? [{ totalMs, leftMs: since + totalMs - now }] : [];
+    });
+    return watches.sort((a, b) => a.leftMs - b.leftMs).at(-1);
+  }
+
+  #failuresOf(service: Service): Map<string, Task[]> {
+    const bySlot = new Map<string, Task[]>();
+    for (const task of this.#failed.values()) {
+      if (task.service_id !== service.id || !isCurrent(service, task)) continue;
+      bySlot.set(slotOf(task), [...(bySlot.get(slotOf(task)) ?? []), task]);
+    }
+    return bySlot;
+  }
+}
+
+const lifeOf = ({ running_since, updated_at }: Task): Millis => parseTime(updated_at) - parseTime(running_since);
+
+/** No update watches the tasks of a new service. So the wait does, if `monitor` asks for more than the usual. */
+function firstMonitorOf({ spec, previous_spec, update_status }: Service): Millis {
+  const monitor = spec.update_config?.monitor ?? 0;
+  return !previous_spec && !update_status && monitor > DEFAULT_MONITOR_NANOS ? nanosToMillis(monitor) : 0;
+}
