@@ -14,6 +14,7 @@ import type { Tunnels } from './tunnels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
+import { FakeProbes } from './testing/probes.js';
 
 async function setUp(t: TestContext) {
   const stateDir = await mkdtemp(join(tmpdir(), 'agent-'));
@@ -27,6 +28,7 @@ async function setUp(t: TestContext) {
     const volumeWork = { check: () => Promise.resolve(), removeLeft: () => Promise.resolve(), ...work };
     const transport = new FakeTransport();
     const agent = new Agent({
+      probes: new FakeProbes().probes,
       nodeId,
       transport,
       managers: () => managers,

@@ -27,6 +27,7 @@ import { Networks } from './network/networks.js';
 import { flushNeighbour } from './neighbour.js';
 import { NetworkTalk } from './network-talk.js';
 import type { AgentOwner } from './owner.js';
+import type { Probes } from './ready/checker.js';
 import { removeAllContainers } from './remove-all.js';
 import { Reporter } from './reporter.js';
 import type { CreateTunnels, Tunnels } from './tunnels.js';
@@ -52,6 +53,8 @@ export interface AgentOptions {
   /** Addresses (host:port) of the known managers. Called before each attempt. */
   managers: () => readonly string[];
   engine: Engine;
+  /** Makes the readiness checks of tasks: `hostProbes(…)`. */
+  probes: Probes;
   /** The agent keeps its record in `<stateDir>/agent`. */
   stateDir: string;
   /** Default: a database on the host's disk. */
@@ -177,6 +180,7 @@ export class Agent {
         engine,
         store,
         preparer,
+        probes: this.#options.probes,
         clock,
         random,
         log,

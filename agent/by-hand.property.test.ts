@@ -9,6 +9,7 @@ import { TASK_LABEL } from '../engine/labels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, testPreparer } from './testing/agent.js';
 import { Worker } from './worker.js';
+import { FakeProbes } from './testing/probes.js';
 
 /**
  * Runs one slot on one node. Its manager replaces each task that has ended, while a user changes the containers at
@@ -39,7 +40,9 @@ async function slotUnderHands(seed: number) {
       remove: (id: string) => void recorded.delete(id),
     };
     const parts = { engine, ...testPreparer(engine), clock, random: new SeededRandom(seed), log: silentLog, state };
-    const next = new Worker({ ...parts, onStatus, onForgotten: () => undefined }, [...recorded.values()]);
+    const next = new Worker({ probes: new FakeProbes().probes, ...parts, onStatus, onForgotten: () => undefined }, [
+      ...recorded.values(),
+    ]);
     worker = next;
     await engine.watchEvents(
       {},

@@ -13,6 +13,7 @@ import { TaskFolder } from './dependencies/folder.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, secretMessage, StatusLog, testPreparer } from './testing/agent.js';
 import { Worker } from './worker.js';
+import { FakeProbes } from './testing/probes.js';
 
 /*
  * Follows secrets from the assignment to the container and to their removal, with an engine in memory and files on a
@@ -46,7 +47,10 @@ async function setUp(t: TestContext) {
       onStatus: statuses.add,
       onForgotten: () => undefined,
     };
-    const worker = new Worker({ engine, ...testPreparer(engine, { path }), state, ...rest }, [...recorded.values()]);
+    const worker = new Worker(
+      { probes: new FakeProbes().probes, engine, ...testPreparer(engine, { path }), state, ...rest },
+      [...recorded.values()],
+    );
     worker.engineUp(await engine.listContainers({}));
     return { worker, statuses };
   };

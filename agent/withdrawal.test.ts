@@ -14,6 +14,7 @@ import { FakeEngine } from './testing/fake-engine.js';
 import type { EngineStop, EngineUnit } from './engine/unit.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
+import { FakeProbes } from './testing/probes.js';
 
 /** A node with a session, and with two running tasks: `web` has an endpoint, and `alone` has none. */
 async function node(t: TestContext, { confirms = true, liveRestore = false } = {}) {
@@ -33,6 +34,7 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
   const transport = new FakeTransport();
   const address = '192.0.2.1';
   const agent = new Agent({
+    probes: new FakeProbes().probes,
     ...{ nodeId: 'n1', transport, engine, stateDir, clock, allowed: [], log: silentLog },
     managers: () => ['m1'],
     ownPort: () => undefined,

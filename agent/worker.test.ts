@@ -12,6 +12,7 @@ import { TASK_LABEL } from '../engine/labels.js';
 import { FakeEngine, type ImageBehaviour } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from './testing/agent.js';
 import { Worker } from './worker.js';
+import { FakeProbes } from './testing/probes.js';
 
 const UNHEALTHY = 'dockerexec: unhealthy container';
 
@@ -28,6 +29,7 @@ function node(images: Record<string, ImageBehaviour> = { app: {} }) {
     const statuses = new StatusLog();
     const worker = new Worker(
       {
+        probes: new FakeProbes().probes,
         engine,
         ...testPreparer(engine),
         clock,

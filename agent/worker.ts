@@ -23,6 +23,7 @@ import { TASK_LABEL } from '../engine/labels.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
+import type { Probes } from './ready/checker.js';
 import type { AgentState } from './state.js';
 import { Gate } from './task/gate.js';
 import { Images } from './task/images.js';
@@ -35,6 +36,7 @@ export interface WorkerOptions {
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
   preparer: Preparer;
+  probes: Probes;
   clock: Clock;
   random: Random;
   log: Log;
@@ -218,7 +220,7 @@ export class Worker {
     });
   }
   #start(entry: Entry): void {
-    const { engine, preparer, clock, random, log, state } = this.#options;
+    const { engine, preparer, probes, clock, random, log, state } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#halted) return;
       entry.status = status;
@@ -229,7 +231,7 @@ export class Worker {
     const backoff = new Backoff({ ...RETRY, random });
     const obstacle = (of: Task): string => this.#obstacle(of);
     const onFreed = (): void => [...this.#runners()].forEach((runner) => runner.freed());
-    const shared = { engine, preparer, images: this.#images, gate: this.#gate, clock, log, obstacle, onFreed };
+    const shared = { engine, preparer, probes, images: this.#images, gate: this.#gate, clock, log, obstacle, onFreed };
     const { task, status, isConfirmed } = entry;
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };

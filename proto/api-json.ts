@@ -60,6 +60,7 @@ const OMITTED_AT_ZERO = new Set([
   'has_left',
   'on_loss',
   'max_pause',
+  'not_ready',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 

@@ -63,6 +63,7 @@ export type { DnsConfig } from './gen/swarm/v1/DnsConfig.js';
 export type { Driver } from './gen/swarm/v1/Driver.js';
 export type { GenericResource } from './gen/swarm/v1/GenericResource.js';
 export type { NamedGenericResource } from './gen/swarm/v1/NamedGenericResource.js';
+export type { ReadyCheck } from './gen/swarm/v1/ReadyCheck.js';
 export type { Relocation } from './gen/swarm/v1/Relocation.js';
 export type { SecretReference } from './gen/swarm/v1/SecretReference.js';
 export type { SecretSpec } from './gen/swarm/v1/SecretSpec.js';

@@ -85,6 +85,7 @@ const durations = new Set(
     'volume.x-backup.max_pause',
     'volume.x-backup.timeout',
     ...['timeout', 'interval', 'start_period', 'start_interval'].map((key) => `healthcheck.${key}`),
+    ...['timeout', 'interval', 'start_period'].map((key) => `x-ready.${key}`),
   ].concat(
     ['update_config', 'rollback_config'].flatMap((key) => [`deploy.${key}.delay`, `deploy.${key}.monitor`]),
     ['deploy.restart_policy.delay', 'deploy.restart_policy.window'],

@@ -19,10 +19,10 @@ import { engineError } from '../engine/docker-errors.js';
 import type { ContainerConfig } from '../engine/engine.js';
 import { accessTo, SECRETS, type Access } from './access.js';
 import { BACKUP_LABEL, type BackupDeps } from './deps.js';
-import { executeToEnd, type Source } from './exec.js';
+import { executeToEnd, type Source } from '../exec/exec.js';
 import { runName } from './locks.js';
 import { isRecentEnough } from './output.js';
-import { unlessAborted } from './waiting.js';
+import { unlessAborted } from '../exec/waiting.js';
 
 /** The volume with restic's cache. It spares downloads, is encrypted, and can be removed at any time. */
 export const CACHE_VOLUME = 'swarm-restic-cache';

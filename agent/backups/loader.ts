@@ -14,10 +14,10 @@ import { Gate } from '../task/gate.js';
 import { Images } from '../task/images.js';
 import { Preparer } from '../task/prepare.js';
 import type { BackupDeps } from './deps.js';
-import { executeToEnd, KILLED, type Source } from './exec.js';
+import { executeToEnd, KILLED, type Source } from '../exec/exec.js';
 import { healthCommand, isolatedTask, loaderConfig } from './loader-config.js';
 import { exitFailure } from './task-commands.js';
-import { inTime, shownTime, unlessAborted } from './waiting.js';
+import { inTime, shownTime, unlessAborted } from '../exec/waiting.js';
 
 export interface Loading {
   loader: Loader;

@@ -4,8 +4,8 @@ import { cut } from '../../lib/cut.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
-import { KILLED } from './exec.js';
-import { shownTime } from './waiting.js';
+import { KILLED } from '../exec/exec.js';
+import { shownTime } from '../exec/waiting.js';
 
 /** A line of `--json`. Zero values may be missing, and other kinds of line may come. */
 export interface ResticLine {

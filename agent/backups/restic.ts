@@ -4,7 +4,7 @@ import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
 import type { ResticContainer } from './container.js';
-import { execute, type Exec, type Source } from './exec.js';
+import { execute, type Exec, type Source } from '../exec/exec.js';
 import { Complaints, parseLine, progressIn, withoutTimes, type ResticLine } from './output.js';
 import type { Snapshot } from './snapshots.js';
 import { Watchdog } from './watchdog.js';

@@ -9,7 +9,7 @@ import { repositoryFolder } from '../../model/volume/repository.js';
 import type { CallContext } from '../server/calls.js';
 import { ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
-import type { Source } from './exec.js';
+import type { Source } from '../exec/exec.js';
 import { loadDump } from './loader.js';
 import { Restic } from './restic.js';
 import { backupsIn, PATHS } from './snapshots.js';

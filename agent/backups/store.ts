@@ -9,7 +9,7 @@ import type { CallContext } from '../server/calls.js';
 import { inUse } from '../volumes/engine.js';
 import { ResticContainer } from './container.js';
 import { BACKUP_LABEL, type BackupDeps } from './deps.js';
-import type { Source } from './exec.js';
+import type { Source } from '../exec/exec.js';
 import type { ResticLine } from './output.js';
 import { Restic, type RunOptions } from './restic.js';
 import { PATHS, tagOptions, UNCONFIRMED } from './snapshots.js';

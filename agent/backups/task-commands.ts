@@ -1,11 +1,10 @@
 /** The commands of users that run in the containers of their tasks: `before`, `after` and `dump`. */
-import { readFile } from 'node:fs/promises';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { ContainerCommand } from '../../model/volume/calls/backup.js';
 import type { BackupDeps } from './deps.js';
-import { execute, executeToEnd, type Exec, type Source } from './exec.js';
-import { inTime, shownTime } from './waiting.js';
+import { execute, executeToEnd, signalCommand, type Exec, type Source } from '../exec/exec.js';
+import { inTime, shownTime } from '../exec/waiting.js';
 
 type Role = 'before' | 'after' | 'dump' | 'load' | 'ready';
 
@@ -45,13 +44,7 @@ export const dumpOf = (deps: BackupDeps, dump: ContainerCommand): Source =>
 
 function inTask(deps: BackupDeps, role: Role, { containerId, command }: ContainerCommand): Exec {
   checkIsTasks(deps, { containerId, command });
-  return { containerId, command, failure: exitFailure(role), interrupt: (pid) => terminate(pid, containerId) };
-}
-
-/**
- * Ends a command with its children, since a dump that nobody reads may keep locks in its database. Does nothing if
- * the engine's processes are not those of this host.
- */
-async function terminate(pid: number, containerId: string): Promise<void> {
-  if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId)) process.kill(-pid, 'SIGTERM');
+  // A dump that nobody reads may keep locks in its database.
+  const interrupt = (pid: number): Promise<void> => signalCommand(pid, containerId, 'SIGTERM');
+  return { containerId, command, failure: exitFailure(role), interrupt };
 }

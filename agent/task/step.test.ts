@@ -3,6 +3,7 @@ import test from 'node:test';
 import { assertForward, isTerminal, TASK_STATE_ORDER } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
+import { READY } from '../ready/readiness.js';
 import { nextRemoval, nextStep, type Observed } from './step.js';
 
 const container = (more: Partial<Container>): Container => ({
@@ -31,6 +32,8 @@ const plain = {
   awaitsManager: false,
   hasFiles: false,
   isWithdrawn: false,
+  isUnready: false,
+  readiness: READY,
   err: '',
   reason: undefined,
   lostAddress: undefined,

@@ -11,6 +11,7 @@ import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import type { TaskReason } from '../../model/reasons.js';
+import type { Verdict } from '../ready/readiness.js';
 
 /** `unknown`: the container may have changed since the last inspection. */
 export type Observed = Container | 'absent' | 'unknown';
@@ -29,6 +30,10 @@ export interface TaskView {
   hasFiles: boolean;
   /** It was reported as withdrawn, so that it gets no new connections. */
   isWithdrawn: boolean;
+  /** It was reported as running, but not ready. */
+  isUnready: boolean;
+  /** What its readiness check says at present. */
+  readiness: Verdict;
   /** The error in its last status. For a withdrawn task, this is the reason. */
   err: string;
   /** The reason code of that status. */
@@ -62,7 +67,15 @@ export type Step =
   /** Removes the files of its secrets and configs. */
   | { do: 'release' }
   /** `unheard`: the task ended with its engine, and did not fail by itself. */
-  | { do: 'report'; state: TaskState; message: string; err: string; reason_code?: TaskReason; unheard?: true }
+  | {
+      do: 'report';
+      state: TaskState;
+      message: string;
+      err: string;
+      reason_code?: TaskReason;
+      unheard?: true;
+      not_ready?: boolean;
+    }
   /** Stops new connections to it, although it has not ended for good. */
   | { do: 'withdraw'; err: string; reason_code?: TaskReason };
 
@@ -127,7 +140,7 @@ function nextOfMissing({ cause, awaitsManager }: TaskView, message: string): Ste
 }
 
 function nextOfStarted(view: TaskView, container: Container): Step {
-  const { state, note, isWithdrawn, err } = view;
+  const { state, isWithdrawn, err } = view;
   // A withdrawn task does not recover, even if its container becomes healthy again.
   const before = isWithdrawn ? err : undefined;
   const fault = faultOf(view, container) ?? before;
@@ -139,8 +152,7 @@ function nextOfStarted(view: TaskView, container: Container): Step {
       return view.obstacle === '' ? { do: 'start' } : { do: 'wait' };
     case 'running':
       if (fault !== undefined) return isWithdrawn ? { do: 'stop', cause: fault } : { do: 'withdraw', err: fault };
-      if (state === 'running' || container.health === 'starting') return { do: 'wait' };
-      return report('running', `started${note}`);
+      return state === 'running' ? nextOfRunning(view) : nextOfStarting(view, container);
     case 'exited':
       if (view.endedWithEngine) return { ...ended(container, cause || STOPPED), unheard: true };
       // Its end is reported only when it is certain. Otherwise a successor would run beside a container that returns.
@@ -151,8 +163,23 @@ function nextOfStarted(view: TaskView, container: Container): Step {
   }
 }
 
-function faultOf({ state, pid, reason, lostAddress }: TaskView, container: Container): string | undefined {
+/** A task runs once it is both healthy and ready. Everybody who waits for a task waits for that state. */
+function nextOfStarting({ readiness: { isReady, why }, note, reason, err }: TaskView, { health }: Container): Step {
+  if (isReady && health !== 'starting') return report('running', `started${note}`);
+  if (why === (reason === 'not_ready' ? err : '')) return { do: 'wait' };
+  return { ...report('starting', 'starting', why), ...(why !== '' && { reason_code: 'not_ready' }) };
+}
+
+/** A task that is no longer ready keeps running, for however long. Only its status changes. */
+function nextOfRunning({ readiness: { isReady, why }, isUnready, note, err }: TaskView): Step {
+  const running = report('running', `started${note}`, why);
+  if (isReady) return isUnready ? running : { do: 'wait' };
+  return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
+}
+
+function faultOf({ state, pid, reason, lostAddress, readiness }: TaskView, container: Container): string | undefined {
   if (container.health === 'unhealthy') return container.complaint ? `${UNHEALTHY}: ${container.complaint}` : UNHEALTHY;
+  if (state === 'starting' && readiness.overdue !== undefined) return readiness.overdue;
   // What the agent prepared for the first start, and what managers know about the container, is not valid after another
   // start.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;

@@ -15,6 +15,7 @@ import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsFiles } from '../dependencies/task-files.js';
 import type { EngineEvent } from '../engine/engine.js';
 import { taskReason } from '../../model/reasons.js';
+import { Checker, type CheckerDeps } from '../ready/checker.js';
 import { containerStatus } from './container-status.js';
 import {
   hasRemovablePolicy,
@@ -32,7 +33,7 @@ import { Hindrance } from './hindrance.js';
 import { nextRemoval, nextStep, type Step, type TaskView } from './step.js';
 import { Wakeup } from './wakeup.js';
 
-export interface TaskDeps extends EffectDeps {
+export interface TaskDeps extends EffectDeps, CheckerDeps {
   backoff: Backoff;
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Name of a container that must end before this task's starts, or "". May change after any runner's `onFreed`. */
@@ -55,7 +56,7 @@ export interface TaskStart {
 }
 
 type Report = Pick<TaskStatus, 'state' | 'message' | 'err'> &
-  Partial<Pick<TaskStatus, 'reason_code' | 'withdrawn' | 'unheard'>>;
+  Partial<Pick<TaskStatus, 'reason_code' | 'withdrawn' | 'unheard' | 'not_ready'>>;
 /** What managers have said about the task since the daemon's start. It only moves forward. */
 type Assignment = 'unconfirmed' | 'confirmed' | 'removed';
 
@@ -64,6 +65,7 @@ export class TaskRunner {
   readonly #wakeup: Wakeup;
   readonly #effects: Effects;
   readonly #hindrance: Hindrance;
+  readonly #checker: Checker;
   readonly #ended: Promise<void>;
   #task: Task;
   #assignment: Assignment;
@@ -80,13 +82,14 @@ export class TaskRunner {
     this.#wakeup = new Wakeup(deps.clock);
     this.#effects = new Effects(deps, this.#forEffects(), this.#wakeup);
     this.#hindrance = new Hindrance(task.id, deps);
+    this.#checker = new Checker(deps, () => this.#wakeup.wake());
     this.#task = task;
     this.#assignment = isConfirmed ? 'confirmed' : 'unconfirmed';
     this.#status = status;
     this.#watch = watchOf(containerId);
     this.#past = { cause: '', note: '', hasFiles: needsFiles(task.spec.container_spec), obstacle: '' };
     this.#isAwaited = isAwaited;
-    this.#ended = this.#run();
+    this.#ended = this.#run().then(() => this.#checker.end());
   }
 
   get task(): Task {
@@ -196,6 +199,7 @@ export class TaskRunner {
       this.#learn({ is: 'between-steps' });
       if (lingered && !this.lingers) this.#deps.onFreed();
       lingered = this.lingers;
+      this.#tendChecks();
       const step =
         this.#assignment === 'removed' ? nextRemoval(this.#watch.observed, this.#past.hasFiles) : this.#next();
       if (step.do === 'done') return;
@@ -213,6 +217,13 @@ export class TaskRunner {
       }
     }
   }
+  /** Readiness is checked from the container's start until the task is about to end. */
+  #tendChecks(): void {
+    const container = lastSeen(this.#watch);
+    const { state, withdrawn } = this.#status;
+    if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#checker.end();
+    else if (container?.state === 'running') this.#checker.begin(this.#task, this.#status, container);
+  }
   #next(): Step {
     const { clock, obstacle, preparer } = this.#deps;
     const monotonic = clock.monotonic();
@@ -228,6 +239,8 @@ export class TaskRunner {
       container: this.#watch.observed,
       awaitsManager: this.#assignment === 'unconfirmed' && (needsFiles(spec) || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
+      isUnready: this.#status.not_ready,
+      readiness: this.#checker.verdict,
       err: this.#status.err,
       reason: taskReason(this.#status),
       lostAddress: container && preparer.lostAddress(this.#task, container),
@@ -265,7 +278,15 @@ export class TaskRunner {
     }
   }
 
-  #report({ state, message, err, reason_code = '', withdrawn = false, unheard = false }: Report): void {
+  #report({
+    state,
+    message,
+    err,
+    reason_code = '',
+    withdrawn = false,
+    unheard = false,
+    not_ready = false,
+  }: Report): void {
     const { clock, preparer } = this.#deps;
     assertForward(this.#status.state, state);
     this.#status = {
@@ -278,6 +299,7 @@ export class TaskRunner {
       ...containerStatus(this.#watch.id, lastSeen(this.#watch)),
       withdrawn,
       unheard,
+      not_ready,
       warning: this.#status.warning,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };

@@ -6,6 +6,7 @@ import { SeededRandom } from '../../lib/random.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { FakeEngine, type ImageBehaviour } from './fake-engine.js';
 import { assignedTask, StatusLog, testPreparer } from './agent.js';
+import { FakeProbes } from './probes.js';
 import { Gate } from '../task/gate.js';
 import { Images } from '../task/images.js';
 import type { TaskNetworks } from '../task/prepare.js';
@@ -19,8 +20,10 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
   const statuses = new StatusLog();
   const backoff = new Backoff({ first: 100, most: 1000, random: new SeededRandom(1) });
   const { preparer } = testPreparer(engine, networks && { networks });
+  const checks = new FakeProbes();
   const deps = {
     engine,
+    probes: checks.probes,
     preparer,
     images: new Images(engine, clock),
     gate: new Gate(4, clock),
@@ -34,7 +37,7 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     const start = { task, status: task.status, containerId: undefined, isConfirmed, isAwaited: false };
     return new TaskRunner({ ...deps, onStatus: statuses.add }, start);
   };
-  return { clock, engine, statuses, run };
+  return { clock, engine, statuses, checks, run };
 }
 
 export const TO_RUNNING = ['accepted', 'preparing', 'ready', 'starting', 'running'];

@@ -6,6 +6,7 @@ import { list, text, type Flag } from './define.js';
 import { endpoint, logDriver, placement, requirements, resources, restart, rollout, type Draft } from './draft.js';
 import { parsePairs } from './pairs.js';
 import { parseBytes, parseCount, parseCpus, parseDuration, parseMemory, parseRatio, parseWord } from './units.js';
+import { readyFlags } from './ready-flags.js';
 
 const resourceFlags: readonly Flag<Draft>[] = [
   ...(['limits', 'reservations'] as const).flatMap((which): Flag<Draft>[] => {
@@ -104,7 +105,7 @@ function rolloutFlags(which: keyof typeof ROLLOUTS): Flag<Draft>[] {
     ),
     text(
       `--${which}-monitor <duration>`,
-      `Duration after each task ${which} to monitor for failure (ns|us|ms|s|m|h) (default 5s)`,
+      `Duration after each task ${which} to monitor for failure (ns|us|ms|s|m|h) (default 5s, and the time that checks need to fail)`,
       (draft, value, flag) => {
         rollout(draft, which).monitor = parseDuration(flag, value);
       },
@@ -151,4 +152,5 @@ export const commonFlags: readonly Flag<Draft>[] = [
   ...rolloutFlags('update'),
   ...rolloutFlags('rollback'),
   ...beyondFlags,
+  ...readyFlags,
 ];

@@ -16,6 +16,8 @@ import { jobSize } from '../../model/service/mode.js';
 import { containerLines, healthLines } from './container-pretty.js';
 import { bytesSize, dashed, humanDuration } from './human.js';
 import { nextSteps } from '../../model/convergence/paused.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { completeCheck } from '../../model/service/ready-check.js';
 import { asLines } from './visible.js';
 import { policyLines } from './volume-policy.js';
 
@@ -48,6 +50,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     `Endpoint Mode:	${spec.endpoint_spec?.mode ?? 'vip'}${spec.sticky ? ', sticky' : ''}`,
     ...portLines(service),
     ...healthLines(spec.task_template.container_spec.healthcheck),
+    ...readyLines(spec),
   ]);
 }
 
@@ -113,6 +116,19 @@ function statusLines(service: Service, status: UpdateStatus, now: Millis): strin
     ...(status.completed_at ? [` Completed:	${ago(status.completed_at)}`] : []),
     ` Message:	${status.message}`,
     ...(steps === undefined ? [] : [` Next:		${steps}`]),
+  ];
+}
+
+function readyLines({ task_template: { ready }, endpoint_spec: endpoint }: ServiceSpec): string[] {
+  if (!ready) return [];
+  const { path, port, command, interval, timeout, retries, start_period } = completeCheck(ready, endpoint?.ports);
+  return [
+    'Ready Check:',
+    ...(path === '' ? [` Command:	${command.map(shellQuote).join(' ')}`] : [` Path:		${path}`, ` Port:		${port}`]),
+    ` Interval:	${formatDuration(interval)}`,
+    ` Timeout:	${formatDuration(timeout)}`,
+    ` Retries:	${retries}`,
+    ` Start Period:	${formatDuration(start_period)}`,
   ];
 }
 

@@ -1,5 +1,6 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
+import { runsUnready } from '../../model/task/readiness.js';
 import { capital, ellipsis, familiarImage, humanDuration, naturalOrder, shortId } from './human.js';
 import type { Column } from './list.js';
 import { portList } from './service.js';
@@ -58,7 +59,7 @@ function image(task: Task, trunc: boolean): string {
 
 function currentState({ status }: Task, now: Millis): string {
   const since = parseTime(status.timestamp);
-  const state = capital(status.state);
+  const state = runsUnready({ status }) ? 'Not ready' : capital(status.state);
   return Number.isNaN(since) ? state : `${state} ${humanDuration(now - since).toLowerCase()} ago`;
 }
 

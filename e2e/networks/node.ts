@@ -20,6 +20,7 @@ import { Gate } from '../../agent/task/gate.js';
 import { Images } from '../../agent/task/images.js';
 import { Preparer } from '../../agent/task/prepare.js';
 import { TaskRunner } from '../../agent/task/task.js';
+import { hostProbes } from '../../agent/ready/probes.js';
 
 /*
  * The networks of one host without a manager. Reads requests as lines of JSON with an id from standard input, and
@@ -70,7 +71,8 @@ const preparer = new Preparer({
   folder,
   networks,
 });
-const shared = { engine, preparer, images: new Images(engine, clock), gate: new Gate(8, clock), clock, log };
+const probes = hostProbes(engine, clock);
+const shared = { engine, preparer, probes, images: new Images(engine, clock), gate: new Gate(8, clock), clock, log };
 
 function run(input: TaskInput): Promise<void> {
   const task = makeTask({ ...input, node_id: nodeId, desired_state: 'running', status: { state: 'assigned' } });

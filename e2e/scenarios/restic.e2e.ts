@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { execute } from '../../agent/backups/exec.js';
+import { execute } from '../../agent/exec/exec.js';
 import { EngineClient } from '../../engine/client.js';
 import { SystemClock } from '../../lib/clock.js';
 import type { BackupSource, Loader, Repository } from '../../model/volume/calls/backup.js';

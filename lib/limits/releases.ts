@@ -4,4 +4,14 @@ export const releases = {
   revisions_kept: 10,
   /** The name of who made a revision. A longer one is cut. */
   author_bytes_max: 100,
+  /** The range for the times of a readiness check. A shorter one means that its unit is wrong. */
+  ready_time_ms_min: 100,
+  ready_time_ms_max: 24 * 3_600_000,
+  /** How long a task that was no longer ready stays out. The time doubles while that happens again and again. */
+  ready_rest_ms_min: 1_000,
+  ready_rest_ms_max: 30_000,
+  /** Least time between two reports of why a task is not ready, and before the first of a new task. */
+  ready_reason_ms: 10_000,
+  /** How much of a failed check's answer or output is shown. */
+  ready_said_bytes_max: 200,
 } as const;

@@ -17,6 +17,7 @@ import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { isLost } from '../orchestrator/task.js';
 import { waitsUntil } from '../orchestrator/wait.js';
 import type { StoreEvent, StoreView } from '../store/types.js';
+import { runsReady } from '../../model/task/readiness.js';
 import type { CpuTimes } from './cpu-use.js';
 import { Recent, replicasFor, type Load } from './decide.js';
 
@@ -179,7 +180,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
 const replicasOf = ({ spec }: Service): number => spec.mode.replicated?.replicas ?? 0;
 
 function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
-  if (!isWanted(task) || task.status.state !== 'running' || isLost(task, view)) return false;
+  if (!isWanted(task) || !runsReady(task) || isLost(task, view)) return false;
   return task.running_since !== '' && waitsUntil(parseTime(task.running_since), START, now) <= now;
 }
 

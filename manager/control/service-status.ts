@@ -3,6 +3,7 @@ import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
 import type { Service } from '../../proto/types.js';
 import { isCompletion, isGlobal, isJob, isOfCurrentRun } from '../orchestrator/jobs.js';
 import type { StoreView } from '../store/types.js';
+import { runsReady } from '../../model/task/readiness.js';
 
 export interface TaskCounts {
   running_tasks: number;
@@ -11,9 +12,9 @@ export interface TaskCounts {
 }
 
 /**
- * Counts tasks as `docker service ls` does: the wanted tasks that run on nodes that are up, and the number of tasks
- * that should run. For a job, only the present run counts. For a replicated job, the second number is that of tasks
- * that may run at once (swarmkit, ListServiceStatuses).
+ * Counts tasks as `docker service ls` does: the wanted tasks that run and are ready on nodes that are up, and the
+ * number of tasks that should run. For a job, only the present run counts. For a replicated job, the second number is
+ * that of tasks that may run at once (swarmkit, ListServiceStatuses).
  */
 export function taskCounts(view: StoreView, service: Service): TaskCounts {
   const counts: TaskCounts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -25,7 +26,7 @@ export function taskCounts(view: StoreView, service: Service): TaskCounts {
     if (isAtLeast(task.desired_state, 'shutdown')) continue;
     const node = view.nodes.get(task.node_id);
     const isHeard = node !== undefined && node.status.state !== 'down' && !task.status.unheard;
-    if (task.status.state === 'running' && isHeard) counts.running_tasks++;
+    if (runsReady(task) && isHeard) counts.running_tasks++;
     // A global service needs no task on a node that is down.
     if (!isTerminal(task.status.state) && node?.status.state !== 'down') counts.desired_tasks++;
   }

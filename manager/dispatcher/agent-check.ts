@@ -154,6 +154,7 @@ const status = fields<TaskStatus>({
     2 * limits.service_ports_max, // one for each address family
   ),
   withdrawn: anything,
+  not_ready: anything,
   unheard: anything,
   final: anything,
 });

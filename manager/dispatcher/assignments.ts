@@ -29,5 +29,13 @@ export function assignmentChanges(event: StoreEvent): AssignmentChange[] {
 
 /** Returns the task without the fields that only managers read. */
 function lasting(task: Task): object {
-  return { ...task, status: null, version: null, updated_at: '', running_since: '', relocation: null };
+  return {
+    ...task,
+    status: null,
+    version: null,
+    updated_at: '',
+    running_since: '',
+    not_ready_since: '',
+    relocation: null,
+  };
 }

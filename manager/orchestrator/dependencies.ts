@@ -14,6 +14,7 @@ import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
 import { isRollingBack, isUpdating } from '../../model/service/update-state.js';
 import { hasAddresses } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
+import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isGlobal, isJob } from './jobs.js';
 import { outageOf } from './outage.js';
 import type { Moment, Plan, Waits } from './plan.js';
@@ -178,7 +179,7 @@ function meets(condition: ServiceDependency['condition'], task: Task, service: S
       return (isUp && isAtLeast(task.status.state, 'starting')) || hasCompleted(task, service, view);
     case 'healthy':
       if (isJob(service) && isCompletion(task, service)) return true;
-      return isUp && task.status.state === 'running' && !isDirty(task, service, view);
+      return isUp && runsReady(task) && !isDirty(task, service, view);
     case 'completed':
       return hasCompleted(task, service, view);
   }

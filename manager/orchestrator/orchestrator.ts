@@ -4,9 +4,9 @@
  * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`;
  *   `update_status` of a service, and its spec during a rollback; `schedule_status` of a job, and its `force_update`
  *   when a run is due; `zone_warning`.
- * - Watches: services; tasks that get their addresses, end, become unwanted or, during an update, start; every task of
- *   a service that another one waits for; nodes whose availability, state, address, labels or description change;
- *   records of volumes.
+ * - Watches: services; tasks that get their addresses, end, become unwanted, stop or begin to serve or, during an
+ *   update, start; every task of a service that another one waits for; nodes whose availability, state, address, labels
+ *   or description change; records of volumes.
  * - Writes: new tasks (`pending`, or `new` while they wait for addresses or for other services), `desired_state`,
  *   `update_status`; in the status of tasks that stay on a node that is down, the mark `unheard` and its reason;
  *   the end of tasks whose node has left the cluster.
@@ -109,6 +109,7 @@ export class Orchestrator extends KeyedLoop {
     if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state) return true;
+    if (task.status.not_ready !== old.status.not_ready || task.status.withdrawn !== old.status.withdrawn) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;
     const isTold = task.status.err !== old.status.err && !isAfter(task.status.state, 'pending');

@@ -2,6 +2,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { taskReason } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
+import { runsReady } from '../../model/task/readiness.js';
 import type { Moment, Plan, Slot } from './plan.js';
 import { lastWithData } from './data-node.js';
 import { fillSlot, slotState, tendSlot } from './slot.js';
@@ -56,7 +57,7 @@ function scaleUp(
  */
 function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[], replicas: number): NumberedSlot[] {
   const isRunning = ({ tasks }: Slot): boolean =>
-    tasks.some((task) => isWanted(task) && task.status.state === 'running' && !isLost(task, plan.view));
+    tasks.some((task) => isWanted(task) && runsReady(task) && !isLost(task, plan.view));
   const copies = new Map<string, number>();
   const ranked = [...working.filter(isRunning), ...working.filter((slot) => !isRunning(slot))].map((slot) => {
     const node = slot.tasks.find(isWanted)?.node_id ?? '';

@@ -7,6 +7,7 @@ import { isRateLimited } from '../../engine/images/registry-refusal.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
+import { runsReady } from '../../model/task/readiness.js';
 import type { Moment } from './plan.js';
 import { crashesUpTo, STEADY_MS } from './restart.js';
 import { endedByItself, hasEnded, isDirty } from './task.js';
@@ -84,7 +85,7 @@ export function trialOf({ view, now }: Moment, service: Service): Millis {
   if (service.update_status?.state === 'rollback_started') return 0;
   const trial = Math.min(rulesOf(service).monitor, TRIAL_MS);
   for (const task of view.tasks.byService(service.id)) {
-    if (task.status.state !== 'running' || !isWanted(task) || isDirty(task, service, view)) continue;
+    if (!runsReady(task) || !isWanted(task) || isDirty(task, service, view)) continue;
     if (waitsUntil(parseTime(task.running_since), trial, now) <= now) return 0;
   }
   return trial;

@@ -15,6 +15,7 @@ import { isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
 import type { StoreView } from '../store/types.js';
+import { runsReady, runsUnready } from '../../model/task/readiness.js';
 import { dataNodeOf } from './data-node.js';
 import type { Plan, Slot } from './plan.js';
 import { versionFor } from './slot-version.js';
@@ -23,10 +24,11 @@ import { endedByItself, isDirty, isRefused, movesInTurn, newTask, takesTasks } f
 import { readRules } from './update-rules.js';
 import { movesWithVolume, sharesCopy } from './volumes.js';
 import { startsAt } from './wait.js';
+import { awaitedUntil } from './unready.js';
 
 /**
  * Begins moves. Call it only when the slots themselves need no changes. `busy` returns how many of the service's turns
- * its update and other starting tasks take. It is called only if there is something to move.
+ * its update, other starting tasks and tasks that are not ready take. It is called only if there is something to move.
  */
 export function relocateService(plan: Plan, service: Service, slots: readonly Slot[], busy: () => number): void {
   const { view, now } = plan;
@@ -34,7 +36,7 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
   const wishes = slots.flatMap((slot) => wishOf(slot, service, view) ?? []);
   if (wishes.length === 0) return;
   plan.isAttentive = true;
-  let free = readRules(service.spec.update_config).parallelism - busy() - slots.filter(isMoving).length;
+  let free = readRules(service.spec, 'update_config').parallelism - busy() - slots.filter(isMoving).length;
   const hasNoPlace = slots.some((slot) => slot.tasks.some((task) => isUnplaceable(task, service, view)));
   for (const { slot, task, cause } of wishes) {
     if (plan.full) return;
@@ -51,7 +53,9 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
       continue;
     }
     // If the slot already has several tasks, continueMove handles them.
-    if (slot.tasks.filter(isWanted).length === 1 && free-- > 0) startMove(plan, own, slot, task, cause);
+    if (slot.tasks.filter(isWanted).length !== 1) continue;
+    // A task that is not ready serves nobody, so its move needs no further turn.
+    if (runsUnready(task) || free-- > 0) startMove(plan, own, slot, task, cause);
   }
 }
 
@@ -81,7 +85,7 @@ export function continueMove(plan: Plan, service: Service, wanted: readonly Task
   }
   plan.isAttentive = true;
   const cause = causeOf(old, service, plan.view);
-  if (next.status.state === 'running') plan.desire(old, 'shutdown');
+  if (runsReady(next)) plan.desire(old, 'shutdown');
   else if (!cause || isDirty(next, service, plan.view)) plan.desire(next, 'shutdown');
   else if (cause.kind === 'drained' && cause.deadline <= plan.now) plan.desire(old, 'shutdown');
   else if (isRefused(next)) {
@@ -146,10 +150,12 @@ function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: C
 }
 
 function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task, cause: Cause): void {
-  const after = startsAt(next, plan.now);
+  const after = runsUnready(next) ? awaitedUntil(next, plan.now) : startsAt(next, plan.now);
   if (cause.kind === 'drained' && cause.deadline !== Infinity) plan.wake(cause.deadline);
   if (after > plan.now) return plan.wake(after);
-  if (isStartFirst(service, old, plan.view)) {
+  if (runsUnready(next))
+    plan.desire(next, 'shutdown'); // the move begins again
+  else if (isStartFirst(service, old, plan.view)) {
     if (next.desired_state === 'ready') plan.desire(next, 'running');
   } else if (isAtLeast(next.status.state, 'ready')) plan.desire(old, 'shutdown');
 }
@@ -170,11 +176,12 @@ function isOpen(nodeId: string, service: Service, view: StoreView): boolean {
 /**
  * Whether the new task starts before the old one stops. The order of the service's updates decides. Without an update
  * configuration, the new task starts first, unless the two could conflict: through a port of the host, or through files
- * that both write. Two tasks never write to the true copy of a volume at once.
+ * that both write. Two tasks never write to the true copy of a volume at once. An old task that is not ready does not
+ * wait for a successor that may never be ready either.
  */
 function isStartFirst(service: Service, old: Task, view: StoreView): boolean {
   const { spec } = service;
-  if (sharesCopy(old, service, view)) return false;
+  if (sharesCopy(old, service, view) || runsUnready(old)) return false;
   if (spec.update_config) return spec.update_config.order === 'start_first';
   const hasHostPorts = spec.endpoint_spec?.ports.some((port) => port.publish_mode === 'host') ?? false;
   return !hasHostPorts && spec.task_template.container_spec.mounts.every((mount) => mount.type === 'tmpfs');

@@ -4,6 +4,7 @@ import { must } from '../../lib/assert.js';
 import type { TaskError } from '../../model/reasons.js';
 import { compareStates, isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
+import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isJob, isOfCurrentRun } from './jobs.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
@@ -217,9 +218,9 @@ function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: T
   return true;
 }
 
-/** Whether the task runs, and its version has shown that it does not end soon after its start. */
+/** Whether the task runs and is ready, and its version has shown that it does not end soon after its start. */
 function hasStoodTrial(plan: Plan, service: Service, { status, running_since: since }: Task): boolean {
-  if (status.state !== 'running') return false;
+  if (!runsReady({ status })) return false;
   const trial = plan.trial(() => trialOf(plan, service));
   const until = since === '' ? plan.now : waitsUntil(parseTime(since), trial, plan.now);
   if (until > plan.now) plan.wake(until);

@@ -13,6 +13,7 @@ import { withRevision } from '../revisions/service-history.js';
 import { portConflict } from '../store/ports.js';
 import type { StoreView } from '../store/types.js';
 import { isFoundByTasks } from '../../model/service/traefik.js';
+import { runsReady, runsUnready } from '../../model/task/readiness.js';
 import { dataAwaitedUntil } from './data-node.js';
 import { versionFor } from './slot-version.js';
 import type { Moment, Plan, Slot } from './plan.js';
@@ -23,6 +24,7 @@ import { endedByItself, isDirty, isLost, isRefused, serves } from './task.js';
 import { rulesOf, type UpdateRules } from './update-rules.js';
 import { sharesCopy } from './volumes.js';
 import { waitsUntil } from './wait.js';
+import { awaitsReadiness, overdueOf } from './unready.js';
 
 /** A service's update: the present one, the last one, or one that would begin at this time. */
 interface Update {
@@ -70,6 +72,8 @@ interface Progress {
    * without a running task. False if `pending`.
    */
   underWay: boolean;
+  /** The task of this update that counts as the slot's failure: it has ended early, or is not ready for too long. */
+  failed: Task | undefined;
 }
 
 /**
@@ -127,7 +131,7 @@ function culpritOf({ rules }: Update, all: readonly Progress[]): Task | undefine
   // Each slot counts as one failure at most. If the ratio allows a failure, the restart policy handles the task's
   // restarts.
   const touched = all.filter((progress) => progress.touched);
-  const failed = touched.flatMap(({ first }) => (first && hasFailed(first, rules) ? [first] : []));
+  const failed = touched.flatMap((progress) => progress.failed ?? []);
   if (failed.length / touched.length <= rules.maxFailureRatio) return undefined;
   return failed.reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
@@ -143,14 +147,15 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
   const isStopping = (task: Task): boolean => !isWanted(task) && task.status.state === 'running' && !isLost(task, view);
   const pending: Slot[] = [];
   for (const { slot, pending: isPending, underWay, settledAt, first, isNew } of all) {
-    if (isNew) continue;
+    const isUnready = !isPending && awaitsReadiness(plan, slot);
+    if (isNew && !isUnready) continue;
     // On another node, the next task would find an empty volume. Meanwhile the slot has no running task, so it holds a
     // turn, and no other slot loses its task too.
     const awaited = dataAwaitedUntil(slot.tasks, service, plan);
     const pause = first && hasFailed(first, rules) ? rules.delay : Math.max(rules.delay, trial);
     const until = awaited ?? (settledAt === undefined ? now : waitsUntil(settledAt, pause, now));
     if (until > now) plan.wake(until);
-    if (underWay || until > now) free--;
+    if (underWay || isUnready || until > now) free--;
     if (slot.tasks.some(isStopping)) room--;
     if (isPending && awaited === undefined) pending.push(slot);
   }
@@ -166,14 +171,14 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
 }
 
 /**
- * Returns the order of a slot in the update: smaller is earlier. First come slots whose task does not run, since their
- * update interrupts nothing. Then come tasks that must leave their node anyway. Tasks without room on any node come
- * last: their successors may find no room either, and would delay the others.
+ * Returns the order of a slot in the update: smaller is earlier. First come slots whose task does not run or is not
+ * ready, since their update interrupts nothing. Then come tasks that must leave their node anyway. Tasks without room
+ * on any node come last: their successors may find no room either, and would delay the others.
  */
 function rank({ tasks }: Slot, service: Service, view: StoreView): number {
   const wanted = tasks.filter(isWanted);
-  if (wanted.some((task) => isLeaving(task, service, view))) return 1;
-  if (wanted.some((task) => task.status.state === 'running' && !isLost(task, view))) return 2;
+  if (wanted.some((task) => runsReady(task) && isLeaving(task, service, view))) return 1;
+  if (wanted.some((task) => runsReady(task) && !isLost(task, view))) return 2;
   return wanted.some(isRefused) ? 3 : 0;
 }
 
@@ -181,10 +186,13 @@ function rank({ tasks }: Slot, service: Service, view: StoreView): number {
 function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Progress[]): void {
   const tried = all.flatMap(({ first }) => first ?? []);
   if (tried.some((task) => settledAt(task) === undefined)) return;
+  // An unhealthy task has failed only when it has ended, which may take its whole grace period.
+  if (tried.some((task) => task.status.withdrawn && serves(task, plan.view))) return;
+  if (all.some(({ slot, first }) => first && awaitsReadiness(plan, slot))) return;
   const times = [parseTime(since), ...all.flatMap((progress) => progress.settledAt ?? [])];
   const until = Math.max(...times.map((at) => waitsUntil(at, rules.monitor, plan.now)));
   if (until > plan.now) return plan.wake(until);
-  const failed = tried.filter((task) => hasFailed(task, rules));
+  const failed = all.filter((progress) => progress.failed);
   const but = failed.length === 0 ? '' : `, but ${failed.length} of ${tried.length} tasks failed`;
   const isRollback = service.update_status?.state === 'rollback_started';
   setStatus(plan, service, {
@@ -197,7 +205,9 @@ function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: r
 
 function pauseOrRollBack(plan: Plan, { service, rules }: Update, culprit: Task): void {
   const { previous_spec: previous } = service;
-  const because = `due to failure or early termination of task ${culprit.id}`;
+  const because = runsUnready(culprit)
+    ? `since task ${culprit.id} is ${culprit.status.err}`
+    : `due to failure or early termination of task ${culprit.id}`;
   const mayRollBack = rules.failureAction === 'rollback';
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
@@ -284,16 +294,20 @@ function progressOf(moment: Moment, update: Update, slot: Slot): Progress {
   // A task that waits for its restart delay, or for room on a node, may wait for long. It took no turn to get there.
   const coming = present.some((task) => settledAt(task) === undefined && task.start_after === '' && !isRefused(task));
   const underWay = !pending && (isMoving(slot) || (first ? settled === undefined : coming));
-  return { slot, pending, touched, isNew, first, settledAt: settled, underWay };
+  const failed = first && (hasFailed(first, rules) ? first : overdueOf(moment, slot));
+  return { slot, pending, touched, isNew, first, settledAt: settled, underWay, failed };
 }
 
 /**
  * Whether tasks of the present spec have failed in the slot, and none has done better since. An update that continues
  * after a pause begins with these slots, and stops no other task before they run.
  */
-function isFailing({ view, now }: Moment, { service, rules }: Update, { tasks }: Slot): boolean {
+function isFailing(moment: Moment, { service, rules }: Update, slot: Slot): boolean {
+  const { view, now } = moment;
+  const { tasks } = slot;
   const state = service.update_status?.state ?? 'none';
   if (state !== 'none' && state !== 'updating') return false;
+  if (overdueOf(moment, slot)) return true;
   const at = tasks.findLastIndex((task) => endedByItself(task) && !isDirty(task, service, view));
   const last = tasks[at];
   if (!last || !hasFailed(last, rules)) return false;
@@ -304,14 +318,15 @@ function isFailing({ view, now }: Moment, { service, rules }: Update, { tasks }:
 }
 
 /**
- * Returns how many slots have a task that is starting. Slots that move, are new, or wait for room on a node do not
- * count.
+ * Returns how many slots have a task that is starting or not ready. Slots that move, are new, or wait for room on a
+ * node do not count.
  */
-export function turnsTaken(moment: Moment, service: Service, slots: readonly Slot[]): number {
-  const update = updateOf(service, moment.now);
+export function turnsTaken(plan: Plan, service: Service, slots: readonly Slot[]): number {
+  const update = updateOf(service, plan.now);
   return slots.filter((slot) => {
-    const { first, underWay } = progressOf(moment, update, slot);
-    return underWay && !hasNeverRun(slot) && !isMoving(slot) && !(first && isRefused(first));
+    const { first, underWay } = progressOf(plan, update, slot);
+    const isStarting = underWay && !hasNeverRun(slot) && !(first && isRefused(first));
+    return !isMoving(slot) && (isStarting || awaitsReadiness(plan, slot));
   }).length;
 }
 
@@ -343,7 +358,7 @@ export function settledAt(task: Task): Millis | undefined {
 }
 
 /** Whether the task ended by itself before it ran, or within the monitoring period after its start. */
-function hasFailed(task: Task, { monitor }: UpdateRules): boolean {
+function hasFailed(task: Task, { failsWithin }: UpdateRules): boolean {
   if (!endedByItself(task)) return false;
-  return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) <= monitor;
+  return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) <= failsWithin;
 }

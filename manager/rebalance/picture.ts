@@ -6,6 +6,7 @@ import type { Service, Task } from '../../proto/types.js';
 import { isDirty } from '../orchestrator/task.js';
 import { NodeInfo, occupies } from '../scheduler/node-info.js';
 import type { StoreView } from '../store/types.js';
+import { runsReady } from '../../model/task/readiness.js';
 
 /**
  * The nodes and the room that their tasks will take when all requested moves are complete. But the room that a task
@@ -35,7 +36,7 @@ export class Picture {
    */
   movable(service: Service): Map<string, Task[]> {
     const movable = [...this.#view.tasks.byService(service.id)].filter((task) => {
-      if (!isWanted(task) || task.status.state !== 'running' || this.#leaving.has(task.id)) return false;
+      if (!isWanted(task) || !runsReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isOpen(task.node_id) || isDirty(task, service, this.#view)) return false;
       return localVolumes(task.spec).length === 0; // otherwise their data would stay behind
     });

@@ -183,7 +183,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       case 'service':
         return write(tables.services, withSpecVersion(change, index, tables.services.get(change.object.id)), index);
       case 'task':
-        return write(tables.tasks, withRunningSince({ ...change, object: completed(change, tables) }), index);
+        return write(tables.tasks, withTaskTimes({ ...change, object: completed(change, tables) }), index);
       case 'secret':
         return write(tables.secrets, change, index);
       case 'config':
@@ -265,12 +265,15 @@ function withNodeSpecVersion<C extends { action: StoreChange['action']; object: 
 }
 
 /**
- * The store sets `running_since`: the start time of a task by the managers' clock, whatever the agent's clock shows.
+ * The store sets `running_since` and `not_ready_since`: times by the managers' clock, whatever the agent's clock shows.
  */
-function withRunningSince<C extends { action: StoreChange['action']; object: Task }>(change: C): C {
+function withTaskTimes<C extends { action: StoreChange['action']; object: Task }>(change: C): C {
   const { object } = change;
-  if (change.action === 'remove' || object.running_since !== '' || object.status.state !== 'running') return change;
-  return { ...change, object: { ...object, running_since: object.updated_at } };
+  if (change.action === 'remove') return change;
+  const running_since = object.running_since || (object.status.state === 'running' ? object.updated_at : '');
+  const not_ready_since = object.status.not_ready ? object.not_ready_since || object.updated_at : '';
+  if (running_since === object.running_since && not_ready_since === object.not_ready_since) return change;
+  return { ...change, object: { ...object, running_since, not_ready_since } };
 }
 
 /**

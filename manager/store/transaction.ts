@@ -356,6 +356,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     follows: task.follows,
     expected_volumes: task.expected_volumes,
     excused: task.excused,
+    not_ready_since: task.not_ready_since,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset
   } satisfies Record<Exclude<keyof Task, Origin | 'version'>, unknown>;
 }

@@ -6,9 +6,10 @@
 import { sameMessage } from '../../proto/objects.js';
 import { meaningOf } from '../task/meaning.js';
 import { compareStates, isTerminal, isWanted } from '../task/state.js';
-import type { PortConfig, Service, Task } from '../../proto/types.js';
+import type { PortConfig, Service, Task, TaskState } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
 import { isJob } from '../service/mode.js';
+import { apparentState, runsReady } from '../task/readiness.js';
 import { nextSteps } from './paused.js';
 import { assessJob } from './job.js';
 import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type Verdict } from './observed.js';
@@ -39,7 +40,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
     rollingBack: update.rollingBack,
     slots: slots.map((slot) => ({
       name: replicas === undefined ? slot : `${slot}/${replicas}`,
-      state: bySlot.get(slot)?.best.status.state ?? 'new',
+      state: stateOf(bySlot.get(slot)),
       err: awaited.get(slot) ?? bySlot.get(slot)?.err ?? '',
     })),
     message: update.message,
@@ -91,6 +92,8 @@ interface Slot {
   loop: string | undefined;
 }
 
+const stateOf = (slot: Slot | undefined): TaskState => (slot ? apparentState(slot.best) : 'new');
+
 const NO_ROOM_FOR_BOTH = 'the old task stops first: there is no place for both';
 const isStoppedFirst = ({ status }: Task): boolean =>
   taskReason(status) === 'stopped_first' && !isTerminal(status.state);
@@ -105,7 +108,7 @@ function latestBySlot(service: Service, tasks: readonly Task[]): Map<string, Slo
   for (const task of current) {
     const before = slots.get(slotOf(task));
     const best = !before || isWanted(task) || !isWanted(before.best) ? task : before.best;
-    const running = isWanted(best) && best.status.state === 'running';
+    const running = isWanted(best) && runsReady(best);
     const err = task.status.err || (before?.err ?? '') || waitsFor(best);
     slots.set(slotOf(task), { best, running, err: running ? '' : err, loop: undefined });
   }

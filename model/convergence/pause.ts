@@ -1,6 +1,7 @@
 import type { Nanos } from '../../lib/clock.js';
 import type { Service } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
+import { monitorOf } from '../service/monitor.js';
 
 /** A shorter pause ends before a user wonders why nothing happens. */
 const TOLD_FROM: Nanos = 10e9;
@@ -14,9 +15,9 @@ export function pauseOf(
   slots: readonly (boolean | undefined)[],
 ): string | undefined {
   const config = status?.state === 'rollback_started' ? spec.rollback_config : spec.update_config;
-  if (!config || slots.includes(false)) return undefined;
-  if (!slots.includes(undefined)) return watchPauseOf(config.monitor);
-  return told('the next tasks follow after a delay of', config.delay);
+  if (slots.includes(false)) return undefined;
+  if (!slots.includes(undefined)) return watchPauseOf(monitorOf(config, spec.task_template).waits);
+  return told('the next tasks follow after a delay of', config?.delay ?? 0);
 }
 
 export const watchPauseOf = (time: Nanos): string | undefined => told('all tasks run, and are watched for', time);

@@ -69,6 +69,7 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
  * Options that Docker's services lack. Docker's clients drop them from what they read, and do not mean to change them.
  */
 const OWN_OF_SERVICE = ['depends_on', 'rebalance', 'schedule', 'auto_update', 'autoscale', 'sticky'] as const;
+const OWN_OF_TASK = ['ready'] as const;
 const OWN_OF_CONTAINER = [
   'privileged',
   'devices',
@@ -101,7 +102,7 @@ export function withOwnFields(asked: ServiceSpecInput, stored: ServiceSpec): Ser
       },
     }),
     task_template: {
-      ...asked.task_template,
+      ...kept(asked.task_template ?? {}, stored.task_template, OWN_OF_TASK),
       container_spec: kept(container, stored.task_template.container_spec, OWN_OF_CONTAINER),
     },
   };

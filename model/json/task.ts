@@ -1,5 +1,6 @@
 import { dockerJson } from './docker-json.js';
 import type { Network, Task, TaskSpec } from '../../proto/types.js';
+import { apparentState } from '../task/readiness.js';
 
 /** Clients look for a container in a rejected task, even though it never had one. */
 const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
@@ -7,7 +8,8 @@ const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
 /** A task as the Docker API shows it. */
 export function taskJson(task: Task, networks: readonly Network[]): object {
   const { id, version, created_at, updated_at, service_id, node_id, status, desired_state, job_iteration } = task;
-  const { timestamp, state, message, err, container_status, port_status: ports } = status;
+  const state = apparentState(task);
+  const { timestamp, message, err, container_status, port_status: ports } = status;
   const { networks_attachments = [] } = withAttachments(task, networks) as { networks_attachments?: object[] };
   // Docker counts the slots of a job from 0. The docker command waits forever for a job whose slots begin at 1.
   const slot = job_iteration && task.slot > 0 ? task.slot - 1 : task.slot;

@@ -1,27 +1,22 @@
-/** Warns about health checks that fail only after an update has stopped watching. */
-import type { HealthConfig, ServiceSpec } from '../../proto/types.js';
+/** Warns about checks that fail only after an update has stopped watching. */
+import type { ServiceSpec } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
-
-// Docker reference: "docker service update", --update-monitor; "Dockerfile", HEALTHCHECK.
-const MONITOR_DEFAULT = 5e9;
-const INTERVAL_DEFAULT = 30e9;
-const RETRIES_DEFAULT = 3;
+import { healthRounds, monitorOf, timeToFail } from '../service/monitor.js';
+import { completeCheck } from '../service/ready-check.js';
 
 /**
- * A task counts as running after the first success of its health check. If it becomes unhealthy after the update's
- * monitoring period, nothing is rolled back. Only services that ask for rollbacks get this warning. A longer default
- * period would delay each update by minutes, given the usual health checks of images.
+ * Only services that ask for rollbacks get this warning. The default covers their checks, unless these are very slow.
  */
-export function monitorWarning({ name, update_config, task_template }: ServiceSpec): string[] {
-  const check = task_template.container_spec.healthcheck;
-  if (!check || check.test[0] === 'NONE' || update_config?.failure_action !== 'rollback') return [];
-  const monitor = update_config.monitor || MONITOR_DEFAULT;
-  const needed = timeToFail(check);
-  if (monitor >= needed) return [];
-  return [
-    `${name}: its health check takes ${formatDuration(needed)} to fail, but updates watch a new task only for ${formatDuration(monitor)}: if it becomes unhealthy later, nothing is rolled back. Use a longer update monitor`,
+export function monitorWarning({ name, update_config, task_template: task }: ServiceSpec): string[] {
+  if (update_config?.failure_action !== 'rollback') return [];
+  const { waits } = monitorOf(update_config, task);
+  const checks = [
+    { kind: 'health', rounds: healthRounds(task), becomes: 'becomes unhealthy' },
+    { kind: 'readiness', rounds: task.ready && completeCheck(task.ready), becomes: 'stops being ready' },
   ];
+  return checks.flatMap(({ kind, rounds, becomes }) =>
+    rounds && timeToFail(rounds) > waits
+      ? `${name}: its ${kind} check takes ${formatDuration(timeToFail(rounds))} to fail, but updates watch a new task only for ${formatDuration(waits)}: if it ${becomes} later, nothing is rolled back. Use a longer update monitor`
+      : [],
+  );
 }
-
-const timeToFail = ({ interval, retries }: HealthConfig): number =>
-  (interval || INTERVAL_DEFAULT) * (retries || RETRIES_DEFAULT);

@@ -6,6 +6,7 @@
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
+import { hostProbes } from '../../agent/ready/probes.js';
 import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
 import { diskSpace } from '../../lib/disk.js';
@@ -57,6 +58,7 @@ export class AgentHost implements Part, AgentOwner {
       ownPort: () => (manager.current ? parseAddr(file.state.listenAddr).port : undefined),
       dataPath: () => dataPath(file.state, interfaces()),
       engine: options.engine,
+      probes: hostProbes(options.engine, options.clock),
       stateDir: options.stateDir,
       tasksDir: options.tasksDir,
       dockerApi: options.dockerSocket,

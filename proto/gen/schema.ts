@@ -192,6 +192,43 @@ export const schema: object = {
          "rule": "repeated",
          "type": "NetworkAttachmentConfig",
          "id": 7
+        },
+        "ready": {
+         "type": "ReadyCheck",
+         "id": 8
+        }
+       }
+      },
+      "ReadyCheck": {
+       "fields": {
+        "path": {
+         "type": "string",
+         "id": 1
+        },
+        "port": {
+         "type": "uint64",
+         "id": 2
+        },
+        "command": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "interval": {
+         "type": "int64",
+         "id": 4
+        },
+        "timeout": {
+         "type": "int64",
+         "id": 5
+        },
+        "retries": {
+         "type": "uint64",
+         "id": 6
+        },
+        "start_period": {
+         "type": "int64",
+         "id": 7
         }
        }
       },
@@ -632,6 +669,10 @@ export const schema: object = {
          "type": "bool",
          "id": 28
         },
+        "not_ready_since": {
+         "type": "string",
+         "id": 31
+        },
         "networks": {
          "rule": "repeated",
          "type": "NetworkAttachment",
@@ -749,6 +790,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 12
+        },
+        "not_ready": {
+         "type": "bool",
+         "id": 13
         }
        }
       },

@@ -6,6 +6,7 @@ import { FakeEngine, type ImageBehaviour } from '../../agent/testing/fake-engine
 import { FakeHost } from '../../agent/testing/network.js';
 import type { Transport } from '../../agent/transport.js';
 import { SeededRandom } from '../../lib/random.js';
+import { FakeProbes } from '../../agent/testing/probes.js';
 import type { Surroundings } from './surroundings.js';
 
 export interface MachineOptions {
@@ -68,6 +69,7 @@ export class Machine {
     const { clock, dice, log } = this.#around;
     const { id, addr, managers, transport } = this.#options;
     const agent = new Agent({
+      probes: new FakeProbes().probes,
       nodeId: id,
       transport,
       managers: () => managers,

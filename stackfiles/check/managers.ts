@@ -6,7 +6,9 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { capabilitySuggestion, isCapability } from '../../model/service/capabilities.js';
 import { checkContainerTemplate } from '../../model/template/template.js';
-import { networkKeysOf, networkName } from '../convert/networks.js';
+import { readyProblem } from '../../model/service/ready-check.js';
+import { meshlessNetwork, networkKeysOf, networkName } from '../convert/networks.js';
+import { convertReady } from '../convert/ready.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -23,6 +25,7 @@ export function checkForManagers(project: Project, stack: string, problem: Probl
     checkOnlyNetwork(project, service, path, problem);
     checkCapabilities(service, path, problem);
     checkMemory(service, path, problem);
+    checkReady(project, service, path, problem);
     checkTemplates(project, service, path, problem);
   }
   const used = new Set(Object.values(services).flatMap(networkKeysOf));
@@ -86,6 +89,18 @@ function checkMemory(service: ServiceConfig, path: string, problem: Problem): vo
   };
   for (const [key, bytes = 0] of Object.entries(amounts))
     if (lacksUnit(bytes)) problem('VALUE', `${path}.${key}`, `: ${bytes} bytes are too little: write for example 64M`);
+}
+
+function checkReady(project: Project, service: ServiceConfig, path: string, problem: Problem): void {
+  if (!service['x-ready']) return;
+  const meshless = meshlessNetwork(service, project);
+  const published = (service.ports ?? []).filter(({ mode }) => meshless === undefined || mode === 'host');
+  const why = readyProblem(convertReady(service['x-ready']), {
+    ports: published.map(({ protocol = 'tcp', target = 0 }) => ({ protocol, target_port: target })),
+    isJob: service.deploy?.mode?.endsWith('-job') ?? false,
+    hasNetwork: meshless !== 'none',
+  });
+  if (why !== undefined) problem('VALUE', `${path}.x-ready`, `: ${why}`);
 }
 
 /** Checks the templates of a service. Many programs have their own templates, which look the same. */

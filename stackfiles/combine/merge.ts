@@ -161,6 +161,23 @@ const mergeHealthcheck: Rule = (base, override, path) => {
   return mergeMaps({ ...base, entries }, override, path);
 };
 
+/** A path and a command replace each other. The short form is a path, and keeps the other settings. */
+const mergeReady: Rule = (base, override, path) => {
+  if (isEmptyScalar(override)) return base;
+  const [earlier, later] = [base, override].map(withPathKey);
+  if (earlier?.kind !== 'map' || later?.kind !== 'map') return override;
+  const entries = new Map(earlier.entries);
+  if (later.entries.has('command')) for (const key of ['command', 'path', 'port']) entries.delete(key);
+  if (later.entries.has('path')) entries.delete('command');
+  return mergeMaps({ ...earlier, entries }, later, path);
+};
+
+function withPathKey(node: StackNode): StackNode {
+  if (node.kind !== 'scalar' || !node.value) return node;
+  const { at, origin, path } = node;
+  return { kind: 'map', at, origin, path, entries: new Map([['path', { key: 'path', keyAt: at, value: node }]]) };
+}
+
 /** Another method has no use for the commands of a dump. */
 const mergeBackup: Rule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;
@@ -351,5 +368,6 @@ const rules: ReadonlyMap<string, Rule> = new Map([
     tmpfs: matched(keyOf('target', (text) => cleanTarget(text.split(':')[0] ?? ''))),
     ulimits: keyed(/(?!)/),
     volumes: matched(mountPlace, (item) => mountTarget(item) ?? ''),
+    'x-ready': mergeReady,
   }).map(([key, rule]): [string, Rule] => [`${servicePath}.${key}`, rule]),
 ]);

@@ -15,6 +15,7 @@ import { convertAttachments, convertNetworks, meshlessNetwork, type ServiceNames
 import { convertConfigs, convertSecrets } from './objects.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { Project } from '../project.js';
+import { convertReady } from './ready.js';
 import { servicesThatRunOnce } from './runs-once.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -103,6 +104,7 @@ function convertTask(service: ServiceConfig, deploy: Deploy, project: Project, s
   return {
     container_spec: convertContainer(service, project, stack),
     resources: convertResources(service),
+    ready: service['x-ready'] ? convertReady(service['x-ready']) : null,
     restart_policy: convertRestart(service.restart, deploy.restart_policy),
     placement: {
       constraints,

@@ -56,5 +56,5 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
   };
 }
 
-const wordsOf = (command: string | string[] = []): string[] =>
+export const wordsOf = (command: string | string[] = []): string[] =>
   typeof command === 'string' ? ['sh', '-c', command] : command;

@@ -20,6 +20,7 @@ import {
   textOrTexts,
   withEmpty,
   withZero,
+  wrong,
 } from './read.js';
 import type { Reader } from './read.js';
 import type { StackNode } from '../yaml/parse.js';
@@ -37,6 +38,19 @@ export const command: Reader<string[]> = accepting(either(text.form, listOf(text
   const split = shellWords(line);
   return 'error' in split ? invalid(node, context, split.error) : split.words;
 });
+
+/** A line for the shell, or the words of a command. */
+export const shellCommand: Reader<string | string[]> = accepting(
+  either(scalar('text'), listOf(textOrNumber.form)),
+  (node, context) => {
+    if (node.kind === 'map') return wrong(node, context, 'text or a list');
+    const read = node.kind === 'list' ? list(textOrNumber)(node, context) : text(node, context);
+    const program = typeof read === 'string' ? read : read?.[0];
+    if (program?.trim() === '') return invalid(node, context, 'the command is empty');
+    if (typeof read === 'string' || (program !== 'CMD' && program !== 'CMD-SHELL')) return read;
+    return invalid(node, context, `leave out "${program}": a list runs as it is, and text runs in a shell`);
+  },
+);
 
 export const healthTest: Reader<string[]> = withEmpty(
   accepting(command.form, (node, context) => {

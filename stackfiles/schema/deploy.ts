@@ -16,6 +16,7 @@ import {
   required,
   text,
   textOrNumber,
+  unsupported,
   whole,
   withZero,
 } from './read.js';
@@ -102,7 +103,10 @@ const updateConfig = withZero(
       oneOf('pause', 'continue', 'rollback'),
       'What happens if too many new tasks fail. Default: `pause`, but `rollback` for updates with `x-auto-update`. In `rollback_config`, `rollback` means `pause`.',
     ),
-    monitor: field(duration, 'How long after its start the failure of a task counts. Default: 5s.'),
+    monitor: field(
+      duration,
+      'How long after its start the failure of a task counts. Default: 5s, and the time that its checks need to fail.',
+    ),
     max_failure_ratio: field(ratio, 'The share of tasks that may fail without consequences. Default: 0.'),
     order: field(
       oneOf('stop-first', 'start-first'),
@@ -247,6 +251,7 @@ const deployKeys = record({
     'When to ask the registry whether the tag has a new image, and update the service to it.',
   ),
   'x-autoscale': field(autoscale, 'Lets the number of tasks follow their use of CPU, instead of `replicas`.'),
+  'x-ready': unsupported('write it beside "deploy", like "healthcheck"'),
   'x-rebalance': field(
     oneOf('off', 'on-join'),
     'With `on-join`, tasks are spread again when a node joins or returns. Default: `off`.',

@@ -29,6 +29,7 @@ import {
 import { mount, tmpfs } from './mounts.js';
 import { networkMode, serviceNetworks } from './networks.js';
 import { grant } from './objects.js';
+import { ready } from './ready.js';
 import { plainValue } from '../yaml/parse.js';
 import { ports } from './ports.js';
 import { anything, scalar, withFields, words } from './form.js';
@@ -240,6 +241,7 @@ const serviceFields = {
   runtime: field(text, 'The container runtime, by the name that the engine has for it.'),
   scale: field(withZero(whole), 'The same as `deploy.replicas`.'),
   storage_opt: field(mapOf(textOrNumber), 'Options of the storage driver for the container, such as `size`.'),
+  'x-ready': field(ready, 'How to tell whether a task may get connections. One that is not ready is not replaced.'),
 
   blkio_config: tuning,
   cpu_count: inResources,

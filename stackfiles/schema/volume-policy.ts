@@ -1,5 +1,6 @@
 /** The keys `x-on-loss` and `x-backup` of a volume. */
 import { METHODS } from '../../model/volume/policy.js';
+import { shellCommand } from './container.js';
 import { duration, schedule } from './deploy.js';
 import { either, listOf, scalar, words } from './form.js';
 import {
@@ -7,7 +8,6 @@ import {
   entry,
   field,
   invalid,
-  list,
   missing,
   oneOf,
   record,
@@ -21,19 +21,6 @@ import type { Reader } from './read.js';
 
 export const ON_LOSS = ['wait', 'restore', 'empty'] as const;
 export const onLoss = oneOf(...ON_LOSS);
-
-/** A line for the shell, or the words of a command. */
-const command: Reader<string | string[]> = accepting(
-  either(scalar('text'), listOf(textOrNumber.form)),
-  (node, context) => {
-    if (node.kind === 'map') return wrong(node, context, 'text or a list');
-    const read = node.kind === 'list' ? list(textOrNumber)(node, context) : text(node, context);
-    const program = typeof read === 'string' ? read : read?.[0];
-    if (program?.trim() === '') return invalid(node, context, 'the command is empty');
-    if (typeof read === 'string' || (program !== 'CMD' && program !== 'CMD-SHELL')) return read;
-    return invalid(node, context, `leave out "${program}": a list runs as it is, and text runs in a shell`);
-  },
-);
 
 const COUNT_MAX = 1_000_000;
 const count: Reader<number> = accepting(whole.form, (node, context) => {
@@ -75,11 +62,14 @@ const backupKeys = record({
     'Whether the tasks stop for a short second pass, the output of `dump` is stored, or the files are read while they change. It must be given.',
   ),
   service: field(text, 'The service in whose task the commands run. Needed if several services mount the volume.'),
-  dump: field(command, 'For the method `dump`: prints the data. Text runs in `sh -c`, and a list runs as it is.'),
-  load: field(command, 'For the method `dump`: reads what `dump` has printed, in a container with an empty volume.'),
-  ready: field(command, 'Ends with 0 when that container can take `load`. Default: the health check.'),
-  before: field(command, 'Runs before each backup. If it fails, so does the backup.'),
-  after: field(command, 'Runs after each backup, also after one that has failed.'),
+  dump: field(shellCommand, 'For the method `dump`: prints the data. Text runs in `sh -c`, and a list runs as it is.'),
+  load: field(
+    shellCommand,
+    'For the method `dump`: reads what `dump` has printed, in a container with an empty volume.',
+  ),
+  ready: field(shellCommand, 'Ends with 0 when that container can take `load`. Default: the health check.'),
+  before: field(shellCommand, 'Runs before each backup. If it fails, so does the backup.'),
+  after: field(shellCommand, 'Runs after each backup, also after one that has failed.'),
   max_pause: field(duration, 'For the method `stop`: the longest time for which the tasks are stopped. Default: 2m.'),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
 });

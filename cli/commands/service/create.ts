@@ -7,6 +7,7 @@ import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { settleFailureAction } from '../../flags/auto-update.js';
+import { checkReadyFlags } from '../../flags/ready-flags.js';
 import { settleCapabilities } from '../../flags/capabilities.js';
 import { checkHealthFlags } from '../../flags/container-flags.js';
 import { addFlags, applyFlags, collect, isGiven } from '../../flags/define.js';
@@ -57,6 +58,7 @@ Examples:
     app.action<Options>(async (operands, options) => {
       const [image = '', ...args] = operands;
       checkHealthFlags((flag) => isGiven(command, flag));
+      checkReadyFlags((flag) => isGiven(command, flag));
       const draft = startDraft(emptySpec(image, args, options, app.io), app.io);
       applyFlags(command, createFlags, draft);
       settleCapabilities(draft);

@@ -8,6 +8,7 @@ import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { settleFailureAction } from '../../flags/auto-update.js';
+import { checkReadyFlags } from '../../flags/ready-flags.js';
 import { settleCapabilities } from '../../flags/capabilities.js';
 import { checkHealthFlags } from '../../flags/container-flags.js';
 import { addFlags, applyFlags, bool, isGiven, text, withoutDefaults, type Flag } from '../../flags/define.js';
@@ -90,6 +91,7 @@ Examples:
 
 async function update(app: App, command: Command, ref: string, options: Options): Promise<ExitCode> {
   checkHealthFlags((flag) => isGiven(command, flag));
+  checkReadyFlags((flag) => isGiven(command, flag));
   const service = await getService(app, ref);
   const draft = startDraft(makeServiceSpec(service.spec), app.io, service.endpoint?.ports);
   applyFlags(command, updateFlags, draft);

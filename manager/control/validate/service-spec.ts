@@ -12,6 +12,7 @@ import { checkLabels } from './labels.js';
 import { checkMode } from './mode.js';
 import { checkPlacement } from './placement.js';
 import { isServiceName, knownWord, problem } from './problem.js';
+import { checkReady } from './ready.js';
 import { checkReferences } from './references.js';
 import { checkRequirements } from './resources.js';
 import { checkRestartPolicy, checkUpdateConfig } from './restart-and-update.js';
@@ -43,6 +44,7 @@ export function validateSelf(spec: ServiceSpec): void {
   checkUpdateConfig('rollback', spec.rollback_config);
   checkEndpoint(spec);
   checkAttachments(spec);
+  checkReady(spec);
   checkDependencies(spec);
   checkVolumePolicies(spec);
   knownWord('rebalance', spec.rebalance);

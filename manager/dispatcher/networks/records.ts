@@ -15,6 +15,7 @@ import { isUsable } from '../../../model/network/needs.js';
 import { dataPathPortOf } from '../../reserved-ports.js';
 import type { StoreView } from '../../store/types.js';
 import { isAssigned } from '../assignments.js';
+import { runsReady } from '../../../model/task/readiness.js';
 import { lastingNames } from './lasting-names.js';
 
 /**
@@ -61,9 +62,9 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   });
 }
 
-/** Whether the task can get new connections, by its last known status: it runs, is healthy and is wanted. */
+/** Whether the task can get new connections, by its last known status: it runs, is healthy, ready and wanted. */
 export const isWilling = ({ status, desired_state }: Task): boolean =>
-  status.state === 'running' && !status.withdrawn && desired_state === 'running';
+  runsReady({ status }) && !status.withdrawn && desired_state === 'running';
 
 /**
  * Whether all nodes send new connections to the task. Its node must be up, and must have reported the task since it was

@@ -89,6 +89,7 @@ export interface TaskInput {
   'follows'?: (string);
   'expected_volumes'?: (string)[];
   'excused'?: (boolean);
+  'not_ready_since'?: (string);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -121,4 +122,5 @@ export interface Task {
   'follows': (string);
   'expected_volumes': (string)[];
   'excused': (boolean);
+  'not_ready_since': (string);
 }

@@ -6,6 +6,7 @@ import type { RestartPolicyInput as _swarm_v1_RestartPolicyInput, RestartPolicy 
 import type { PlacementInput as _swarm_v1_PlacementInput, Placement as _swarm_v1_Placement } from '../../swarm/v1/Placement.js';
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from '../../swarm/v1/Driver.js';
 import type { NetworkAttachmentConfigInput as _swarm_v1_NetworkAttachmentConfigInput, NetworkAttachmentConfig as _swarm_v1_NetworkAttachmentConfig } from '../../swarm/v1/NetworkAttachmentConfig.js';
+import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from '../../swarm/v1/ReadyCheck.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface TaskSpecInput {
@@ -16,6 +17,7 @@ export interface TaskSpecInput {
   'force_update'?: (number | string | Long);
   'log_driver'?: (_swarm_v1_DriverInput | null);
   'networks'?: (_swarm_v1_NetworkAttachmentConfigInput)[];
+  'ready'?: (_swarm_v1_ReadyCheckInput | null);
 }
 
 export interface TaskSpec {
@@ -26,4 +28,5 @@ export interface TaskSpec {
   'force_update': (number);
   'log_driver': (_swarm_v1_Driver | null);
   'networks': (_swarm_v1_NetworkAttachmentConfig)[];
+  'ready': (_swarm_v1_ReadyCheck | null);
 }

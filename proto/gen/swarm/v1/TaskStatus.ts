@@ -17,6 +17,7 @@ export interface TaskStatusInput {
   'warning'?: (string);
   'reason_code'?: (string);
   'awaited_services'?: (string)[];
+  'not_ready'?: (boolean);
 }
 
 export interface TaskStatus {
@@ -32,4 +33,5 @@ export interface TaskStatus {
   'warning': (string);
   'reason_code': (string);
   'awaited_services': (string)[];
+  'not_ready': (boolean);
 }

@@ -1,18 +1,22 @@
 /** Runs a command in a running container, as a source of bytes. One such source can be the input of another. */
+import { readFile } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { sleep } from '../../lib/clock.js';
+import type { EngineClient } from '../../engine/client.js';
+import { sleep, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { engineError } from '../engine/docker-errors.js';
-import type { BackupDeps } from './deps.js';
 import { ExecOutput } from './exec-output.js';
 import { unlessAborted } from './waiting.js';
 
 /** Begins when it is read. Ends with the signal's reason when that is aborted. */
 export type Source = (signal: AbortSignal) => AsyncIterable<Buffer>;
 
-export type ExecDeps = Pick<BackupDeps, 'client' | 'clock'>;
+export interface ExecDeps {
+  client: EngineClient;
+  clock: Clock;
+}
 
 export interface Exec {
   containerId: string;
@@ -22,7 +26,7 @@ export interface Exec {
   /** Gets each line of the command's standard error. */
   onError?: (line: string) => void;
   /** Ends the command, which the engine cannot do. `pid`: on the engine's host; 0 if the command has ended. */
-  interrupt?: (pid: number) => Promise<void>;
+  interrupt?: (pid: number, isRunning: () => Promise<boolean>) => Promise<void>;
   /** Returns the error for an exit code other than 0, or undefined to accept it. `said`: the end of its errors. */
   failure: (code: number, said: string) => Error | undefined;
 }
@@ -67,7 +71,7 @@ export async function* execute(deps: ExecDeps, exec: Exec, callers: AbortSignal)
     over.abort(swarmError('CANCELLED', { why: 'its reader has ended' }));
     // The engine would tell the command that its input is complete, so the connection stays until it has ended.
     if (code === undefined)
-      await Promise.allSettled([state().then(({ Running, Pid }) => exec.interrupt?.(Running ? Pid : 0))]);
+      await Promise.allSettled([state().then(({ Running, Pid }) => exec.interrupt?.(Running ? Pid : 0, isRunning))]);
     connection.destroy();
     await feeding;
   }
@@ -86,6 +90,11 @@ export async function executeToEnd(deps: ExecDeps, exec: Exec, signal: AbortSign
   const failure: Exec['failure'] = (code, said) => exec.failure(code, said || output.last);
   for await (const data of execute(deps, { ...exec, failure }, signal)) output.add(data);
   return output.last;
+}
+
+/** Signals a command and its children. Does nothing if the engine's processes are not those of this host. */
+export async function signalCommand(pid: number, containerId: string, signal: NodeJS.Signals): Promise<void> {
+  if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId)) process.kill(-pid, signal);
 }
 
 async function start({ client }: ExecDeps, { containerId, command, input }: Exec, signal: AbortSignal) {

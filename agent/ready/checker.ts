@@ -1,0 +1,89 @@
+/**
+ * Repeats the readiness check of one running container, one check at a time.
+ *
+ * Owns: the verdict (readiness.ts). Never: reports or stops anything. The task's runner does, by task/step.ts.
+ */
+import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
+import { completeCheck } from '../../model/service/ready-check.js';
+import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
+import type { Container } from '../engine/engine.js';
+import { inTime } from '../exec/waiting.js';
+import { pause } from '../pause.js';
+import { answered, readinessOf, READY, type Answer, type Readiness, type Verdict } from './readiness.js';
+
+/** What is checked. */
+export interface Target {
+  /** With all its settings. */
+  check: ReadyCheck;
+  containerId: string;
+  /** Where this host reaches the container. */
+  addresses: readonly string[];
+}
+
+/**
+ * Makes one check. It fails as soon as the signal is aborted, since its time is up. Resolves to undefined if the check
+ * says nothing about the task, because the engine is away. Never rejects.
+ */
+export type Probe = (signal: AbortSignal) => Promise<Answer | undefined>;
+export type Probes = (target: Target) => Probe;
+
+export interface CheckerDeps {
+  probes: Probes;
+  clock: Clock;
+}
+
+/** An update waits for each task's first success, so a long interval must not delay that. */
+const STARTING_INTERVAL: Millis = 1_000;
+
+export class Checker {
+  readonly #deps: CheckerDeps;
+  readonly #onChange: () => void;
+  readonly #stop = new AbortController();
+  #readiness: Readiness | undefined;
+  #running = Promise.resolve();
+
+  constructor(deps: CheckerDeps, onChange: () => void) {
+    this.#deps = deps;
+    this.#onChange = onChange;
+  }
+
+  get verdict(): Verdict {
+    return this.#readiness ?? READY;
+  }
+  /** Begins to check a running container, if its task has a check. Later calls do nothing. */
+  begin({ spec, ports }: Task, status: TaskStatus, container: Container): void {
+    if (!spec.ready || this.#readiness) return;
+    const isOfHost = spec.networks.some(({ target }) => target === 'host');
+    const addresses = isOfHost ? ['127.0.0.1'] : container.addresses;
+    this.#readiness = readinessOf(status, this.#deps.clock.monotonic());
+    const target = { check: completeCheck(spec.ready, ports), containerId: container.id, addresses };
+    this.#running = this.#run(target, this.#readiness, status.state !== 'running');
+  }
+  /** Ends the checks for good, and keeps the verdict. Resolves when no check is under way. */
+  end(): Promise<void> {
+    this.#stop.abort();
+    return this.#running;
+  }
+
+  async #run(target: Target, first: Readiness, isStarting: boolean): Promise<void> {
+    const { probes, clock } = this.#deps;
+    const { signal } = this.#stop;
+    const { check } = target;
+    const probe = probes(target);
+    const limit = { ms: nanosToMillis(check.timeout), late: () => new Error('the check is late'), signal };
+    const interval = nanosToMillis(check.interval);
+    for (let before = first; !signal.aborted;) {
+      const answer = await inTime(clock, limit, probe);
+      if (signal.aborted) return;
+      const after = answer ? answered(before, answer, check, clock.monotonic()) : before;
+      this.#readiness = after;
+      if (differ(before, after)) this.#onChange();
+      before = after;
+      isStarting &&= !after.isReady;
+      await pause(clock, isStarting ? Math.min(interval, STARTING_INTERVAL) : interval, signal);
+    }
+  }
+}
+
+const differ = (a: Verdict, b: Verdict): boolean =>
+  a.isReady !== b.isReady || a.why !== b.why || (a.overdue === undefined) !== (b.overdue === undefined);

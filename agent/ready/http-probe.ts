@@ -1,0 +1,54 @@
+/** Asks a task for a path. The request comes from this host, so the image needs no program for it. */
+import { get, type IncomingMessage } from 'node:http';
+import { cut } from '../../lib/cut.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { formatDuration } from '../../lib/units.js';
+import type { Probe, Target } from './checker.js';
+import type { Answer } from './readiness.js';
+
+export const httpProbe =
+  ({ check: { path, port, timeout }, addresses }: Target): Probe =>
+  async (signal) => {
+    const asked = `GET ${path} on port ${port}`;
+    let said = 'the task has no address';
+    // A program may listen on only one of its addresses, such as that of its host name.
+    for (const host of addresses) {
+      try {
+        return await judge(await request({ host, port, path, signal }), asked);
+      } catch (error) {
+        if (signal.aborted) return { how: `${asked} got no answer within ${formatDuration(timeout)}`, said: '' };
+        said = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? 'connection refused' : messageOf(error);
+      }
+    }
+    return { how: `${asked} failed: ${said}`, said: '' };
+  };
+
+function request(to: { host: string; port: number; path: string; signal: AbortSignal }): Promise<IncomingMessage> {
+  // Frameworks that refuse unknown host names usually know this one. A new connection shows that the task accepts any.
+  const headers = { Host: `localhost:${to.port}`, 'User-Agent': 'swarm-ready' };
+  return new Promise((resolve, reject) => get({ ...to, headers, agent: false }, resolve).on('error', reject));
+}
+
+/** Enough for the usual answer, so that the task seldom sees its client go away. */
+const BODY_BYTES_MAX = 16 * 1024;
+
+async function judge(response: IncomingMessage, asked: string): Promise<Answer> {
+  const { statusCode: status = 0, headers } = response;
+  const body = await beginningOf(response);
+  if (status >= 200 && status < 300) return 'passed';
+  const how = `${asked} answered ${status}`;
+  if (status >= 300 && status < 400) return { how, said: 'redirects are not followed' };
+  const isPage = headers['content-type']?.includes('html') ?? body.trimStart().startsWith('<');
+  return { how, said: isPage ? '' : cut(body.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
+}
+
+/** Reads until the body ends or is long enough, and closes the connection. */
+async function beginningOf(response: IncomingMessage): Promise<string> {
+  let body = Buffer.alloc(0);
+  for await (const chunk of response) {
+    body = Buffer.concat([body, chunk as Buffer]);
+    if (body.length >= BODY_BYTES_MAX) break;
+  }
+  return body.toString();
+}

@@ -1,0 +1,17 @@
+import type { Probes, Target } from '../ready/checker.js';
+import type { Answer } from '../ready/readiness.js';
+
+/** Readiness checks that answer what a test says. `hangs`: no answer comes. Undefined: the engine is away. */
+export class FakeProbes {
+  answer: (target: Target) => Answer | 'hangs' | undefined = () => 'passed';
+  /** One for each check so far. */
+  readonly asked: Target[] = [];
+
+  readonly probes: Probes = (target) => async (signal) => {
+    this.asked.push(target);
+    const answer = this.answer(target);
+    if (answer !== 'hangs') return answer;
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    return { how: 'no answer', said: '' };
+  };
+}

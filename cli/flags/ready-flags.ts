@@ -1,0 +1,65 @@
+/** The flags of the readiness check. On update, each one changes only its own setting. */
+import { swarmError } from '../../lib/errors.js';
+import { formatDuration } from '../../lib/units.js';
+import { READY_DEFAULTS } from '../../model/service/ready-check.js';
+import { makeReadyCheck } from '../../proto/blank.js';
+import type { ReadyCheck } from '../../proto/types.js';
+import { BEYOND } from './beyond-flags.js';
+import { bool, grouped, text, type Flag } from './define.js';
+import type { Draft } from './draft.js';
+import { parseCount, parseDuration } from './units.js';
+
+const check = ({ spec }: Draft): ReadyCheck => (spec.task_template.ready ??= makeReadyCheck());
+
+const time = (key: 'interval' | 'timeout' | 'start_period', says: string): Flag<Draft> =>
+  text(
+    `--ready-${key.replace('_', '-')} <duration>`,
+    `${says} (ms|s|m|h) (default ${formatDuration(READY_DEFAULTS[key])})`,
+    (draft, value, flag) => {
+      check(draft)[key] = parseDuration(flag, value);
+    },
+  );
+
+const command = text<Draft>(
+  '--ready-cmd <string>',
+  'Command that ends with 0 while a task may get connections',
+  (draft, value) => {
+    Object.assign(check(draft), { command: value.trim() === '' ? [] : ['sh', '-c', value], path: '', port: 0 });
+  },
+);
+const path = text<Draft>(
+  '--ready-path <path>',
+  'HTTP path that answers with 2xx while a task may get connections, such as /healthz',
+  (draft, value) => {
+    Object.assign(check(draft), { path: value.trim(), command: [] });
+  },
+);
+const settings: readonly Flag<Draft>[] = [
+  command,
+  time('interval', 'Time between readiness checks'),
+  path,
+  text('--ready-port <port>', 'Port for --ready-path (default the only target port)', (draft, value, flag) => {
+    check(draft).port = parseCount(flag, value);
+  }),
+  text(
+    '--ready-retries <int>',
+    `Consecutive failures after which a task is not ready (default ${READY_DEFAULTS.retries})`,
+    (draft, value, flag) => {
+      check(draft).retries = parseCount(flag, value);
+    },
+  ),
+  time('start_period', 'Time within which a new task must become ready'),
+  time('timeout', 'Maximum time for one readiness check'),
+];
+const none = bool<Draft>('--no-ready', 'Remove the readiness check', (draft) => {
+  draft.spec.task_template.ready = null;
+});
+
+export const readyFlags: readonly Flag<Draft>[] = grouped(BEYOND, [...settings, none]);
+
+/** Throws USAGE for flags that would undo each other. */
+export function checkReadyFlags(isGiven: (flag: Flag<Draft>) => boolean): void {
+  if (isGiven(none) && settings.some(isGiven))
+    throw swarmError('USAGE', { why: '--no-ready conflicts with --ready-* options' });
+  if (isGiven(command) && isGiven(path)) throw swarmError('USAGE', { why: '--ready-cmd conflicts with --ready-path' });
+}

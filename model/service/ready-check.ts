@@ -1,0 +1,71 @@
+/** The check that tells whether a task may get connections (`x-ready`): its defaults, and what makes it valid. Pure. */
+import type { Nanos } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { formatDuration } from '../../lib/units.js';
+import type { PortConfig, ReadyCheck } from '../../proto/types.js';
+
+export const READY_DEFAULTS = { interval: 2e9, timeout: 5e9, retries: 3, start_period: 300e9 } as const;
+
+type Port = Pick<PortConfig, 'protocol' | 'target_port'>;
+
+/** Returns the check with a value for each setting. `ports`: those of its service or task. */
+export function completeCheck(check: ReadyCheck, ports: readonly Port[] = []): ReadyCheck {
+  return {
+    ...check,
+    port: check.path === '' ? 0 : check.port || (targetsOf(ports)[0] ?? 0),
+    interval: check.interval || READY_DEFAULTS.interval,
+    timeout: check.timeout || READY_DEFAULTS.timeout,
+    retries: check.retries || READY_DEFAULTS.retries,
+    start_period: check.start_period || READY_DEFAULTS.start_period,
+  };
+}
+
+const targetsOf = (ports: readonly Port[]): number[] => [
+  ...new Set(ports.flatMap(({ protocol, target_port }) => (protocol === 'tcp' ? [target_port] : []))),
+];
+
+/** What a check needs to know about its service. */
+export interface CheckedService {
+  ports: readonly Port[];
+  isJob: boolean;
+  /** False in the network `none`. */
+  hasNetwork: boolean;
+}
+
+/** Returns why the service cannot have this check, in words that fit both a stack file and flags. */
+export function readyProblem(check: ReadyCheck, service: CheckedService): string | undefined {
+  if (service.isJob) return 'a job has no readiness check: its tasks run until they complete';
+  const hasCommand = check.command.length > 0;
+  if (hasCommand === (check.path !== '')) return `give a path or a command${hasCommand ? ', not both' : ''}`;
+  return (hasCommand ? commandProblem(check) : pathProblem(check, service)) ?? timeProblem(check);
+}
+
+function commandProblem({ command: [program = ''], port }: ReadyCheck): string | undefined {
+  if (program.trim() === '') return 'the command is empty';
+  if (program === 'CMD' || program === 'CMD-SHELL') return `the command is a list of its words: leave out "${program}"`;
+  return port === 0 ? undefined : 'a command has no port: remove it, or give a path';
+}
+
+const PORT_MAX = 65_535;
+
+function pathProblem({ path, port }: ReadyCheck, { ports, hasNetwork }: CheckedService): string | undefined {
+  if (!path.startsWith('/'))
+    return `"${path}" is not a path such as /healthz. A port or a command is a setting of its own`;
+  if (/[^!-~]|#/.test(path))
+    return `the path "${path}" has a character that a URL must encode, such as %20 for a space`;
+  if (!hasNetwork) return 'no request reaches a task in the network "none": give a command';
+  if (port > PORT_MAX) return `${port} is not a port from 1 to ${PORT_MAX}`;
+  const targets = targetsOf(ports);
+  if (port !== 0 || targets.length === 1) return undefined;
+  const has = targets.length === 0 ? 'publishes no TCP port' : `has the target ports ${targets.join(', ')}`;
+  return `give the port on which the task answers ${path}, since the service ${has}`;
+}
+
+function timeProblem({ interval, timeout, start_period }: ReadyCheck): string | undefined {
+  const [least, most]: [Nanos, Nanos] = [limits.ready_time_ms_min * 1e6, limits.ready_time_ms_max * 1e6];
+  for (const [name, time] of Object.entries({ interval, timeout, 'start period': start_period })) {
+    if (time !== 0 && (time < least || time > most))
+      return `the ${name} must be from ${formatDuration(least)} to ${formatDuration(most)}, not ${formatDuration(time)}`;
+  }
+  return undefined;
+}
