@@ -6,6 +6,7 @@ import type { Visit as AuditEvent } from '../proto/gen/swarm/v1/Visit.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import type { Config, Network, Node, Secret, Service } from '../proto/types.js';
 import type { ClusterReads } from '../model/cluster-api.js';
+import { dockerUpdateState } from '../model/service/canary.js';
 
 export interface ApiEvent {
   Type: string;
@@ -240,10 +241,11 @@ function named(type: string, object: Secret | Config | Network | Service): Known
 
 function ofService(service: Service): Known {
   const { mode, task_template: template } = service.spec;
+  const state = dockerUpdateState(service);
   const changing = {
     image: template.container_spec.image,
     ...(mode.replicated && { replicas: String(mode.replicated.replicas) }),
-    ...(service.update_status && { [UPDATE_STATE]: service.update_status.state }),
+    ...(state && { [UPDATE_STATE]: state }),
   };
   return { ...named('service', service), changing };
 }

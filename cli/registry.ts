@@ -97,6 +97,7 @@ const serviceVerbs: readonly Verb[] = [
   ),
   verb('logs', 'Fetch the logs of a service or task', () => import('./commands/service/logs.js')),
   verb('ls', 'List services', () => import('./commands/service/ls.js'), 'list'),
+  verb('promote', 'Let an update that holds for its canaries go on', () => import('./commands/service/promote.js')),
   verb('ps', 'List the tasks of one or more services', () => import('./commands/service/ps.js')),
   verb(
     'rebalance',
@@ -119,6 +120,7 @@ const stackVerbs: readonly Verb[] = [
   verb('logs', 'Fetch the logs of all services in the stack', () => import('./commands/stack/logs.js')),
   verb('ls', 'List stacks', () => import('./commands/stack/ls.js'), 'list'),
   verb('plan', 'Show what a deploy would change', () => import('./commands/stack/plan.js')),
+  verb('promote', 'Promote the canaries of all services in the stack', () => import('./commands/stack/promote.js')),
   verb('ps', 'List the tasks in the stack', () => import('./commands/stack/ps.js')),
   verb('rm', 'Remove one or more stacks', () => import('./commands/stack/rm.js'), 'remove', 'down'),
   verb('services', 'List the services in the stack', () => import('./commands/stack/services.js')),

@@ -30,6 +30,7 @@ import type { MatchSecretRequest } from '../proto/gen/swarm/v1/MatchSecretReques
 import type { MatchSecretResponse } from '../proto/gen/swarm/v1/MatchSecretResponse.js';
 import type { PreviewRequest } from '../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../proto/gen/swarm/v1/PreviewResponse.js';
+import type { PromoteRequest } from '../proto/gen/swarm/v1/PromoteRequest.js';
 import type { RebalanceRequest } from '../proto/gen/swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponse } from '../proto/gen/swarm/v1/RebalanceResponse.js';
 import type { RemoveConfigRequest } from '../proto/gen/swarm/v1/RemoveConfigRequest.js';
@@ -162,6 +163,7 @@ export interface ClusterApi {
   getService: Method<GetRequest, Service>;
   updateService: Method<UpdateServiceRequest, Service>;
   removeService: Method<RemoveServiceRequest, object>;
+  promote: Method<PromoteRequest, object>;
 
   listStackRevisions: Method<ListStackRevisionsRequest, { revisions: StackRevision[] }>;
 

@@ -54,6 +54,7 @@ const OMITTED_AT_ZERO = new Set([
   'reapplied',
   'stopped',
   'sticky',
+  'canary',
   'networks_beside',
   'former_manager',
   'undated',

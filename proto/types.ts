@@ -89,6 +89,8 @@ export type { TaskStatus } from './gen/swarm/v1/TaskStatus.js';
 export type { Privileges } from './gen/swarm/v1/Privileges.js';
 export type { Ulimit } from './gen/swarm/v1/Ulimit.js';
 export type { FileTarget } from './gen/swarm/v1/FileTarget.js';
+export type { Canary } from './gen/swarm/v1/Canary.js';
+export type { CanaryStatus } from './gen/swarm/v1/CanaryStatus.js';
 export type { UpdateConfig } from './gen/swarm/v1/UpdateConfig.js';
 export type { UpdateStatus } from './gen/swarm/v1/UpdateStatus.js';
 export type { BackupChoice } from './gen/swarm/v1/BackupChoice.js';

@@ -9,6 +9,7 @@ import { collect } from '../flags/define.js';
 import { parseFilters } from '../flags/pairs.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { autoUpdateProblems } from '../render/auto-update.js';
+import { canaryLines } from '../../model/convergence/canaries.js';
 import { pausedLines } from '../../model/convergence/paused.js';
 import { nodeName } from '../../model/node/name.js';
 import { asLines } from '../render/visible.js';
@@ -52,7 +53,8 @@ export function listRequest({ filter }: ListOptions, more: Record<string, string
 
 /** Prints paused and missed updates on stderr, but not for scripts, which request a format or only ids. */
 export function noteProblems({ io }: App, services: readonly Service[], { format, quiet }: ListOptions): void {
-  if (format === undefined && !quiet) io.err(asLines([...pausedLines(services), ...autoUpdateProblems(services)]));
+  if (format === undefined && !quiet)
+    io.err(asLines([...pausedLines(services), ...canaryLines(services), ...autoUpdateProblems(services)]));
 }
 
 export const listFormat = ({ format, quiet }: ListOptions) => ({ format: format ?? '', quiet: quiet === true });

@@ -5,6 +5,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { makePrivileges } from '../../proto/blank.js';
 import { parseAutoscale } from './autoscale.js';
+import { parseCanary } from './canary.js';
 import { bool, grouped, list, text, type Flag } from './define.js';
 import { parseDevice, parseDeviceRule, parseGpus } from './device.js';
 import { container, type Draft } from './draft.js';
@@ -42,6 +43,13 @@ const flags: readonly Flag<Draft>[] = [
     'Choose the number of replicas by their CPU use, such as "min=2,max=10,cpu=70"',
     (draft, value, flag) => {
       draft.spec.autoscale = value === '' ? null : parseAutoscale(flag, value);
+    },
+  ),
+  text(
+    '--canary <settings>',
+    'Try each new version beside the old one first, such as "tasks=1,promote=5m" or "tasks=all,traffic=0,promote=manual"',
+    (draft, value, flag) => {
+      draft.spec.canary = value === '' ? null : parseCanary(flag, value);
     },
   ),
   text('--cgroup-parent <string>', 'Optional parent cgroup for the container', (draft, value) => {

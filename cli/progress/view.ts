@@ -54,9 +54,10 @@ export function plainLines(name: string, verdict: Verdict): string[] {
 
 const pauseLines = ({ pause }: Verdict): string[] => (pause === undefined ? [] : [pause]);
 
-function overall({ running, wanted, rollingBack, active, outlook, isSkipped }: Verdict): string {
+function overall({ running, wanted, rollingBack, active, outlook, isSkipped, ofCanaries }: Verdict): string {
   if (isSkipped) return 'does not run again';
   if (outlook !== undefined) return 'waits for its schedule';
+  if (ofCanaries) return `${running} out of ${wanted} canaries`;
   if (active) return `${running} out of ${wanted} complete`;
   return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} tasks`;
 }
@@ -88,6 +89,8 @@ export function ending(name: string, verdict: Verdict, written: readonly string[
       return verdict.active ? 'job complete' : `verify: Service ${name} converged`;
     case 'ended':
       return `verify: the tasks of service ${name} have completed`;
+    case 'held':
+      return `${name}: ${verdict.message}`;
     case 'removed':
       return `Service ${name} was removed`;
     case 'failed':

@@ -20,6 +20,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { completeCheck } from '../../model/service/ready-check.js';
 import { asLines } from './visible.js';
 import { policyLines } from './volume-policy.js';
+import { isOnTrial } from '../../model/service/canary.js';
 
 /** Returns a service for people: the output of `service inspect --pretty`. `networks`: names by id. */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
@@ -33,6 +34,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...scheduleLines(service),
     ...autoscaleLines(service),
     ...autoUpdateLines(service),
+    ...canaryLines(spec),
     ...(service.zone_warning === '' ? [] : [`Warning:	${service.zone_warning}`]),
     ...(service.update_status && service.update_status.state !== 'none'
       ? statusLines(service, service.update_status, now)
@@ -94,6 +96,17 @@ function autoscaleLines({ spec: { autoscale }, autoscale_status: last }: Service
   ];
 }
 
+function canaryLines({ canary }: ServiceSpec): string[] {
+  if (!canary) return [];
+  const { tasks, traffic, promote_after: after } = canary;
+  return [
+    'Canary:',
+    ` Tasks:		${tasks || 'all'}`,
+    ` Traffic:	${traffic === undefined ? 'as one task among the others' : `${traffic}%`}`,
+    ` Promote:	${after === 0 ? 'manual' : `after ${formatDuration(after)}`}`,
+  ];
+}
+
 function autoUpdateLines({ spec: { auto_update: schedule }, auto_update_status: status }: Service): string[] {
   if (schedule === '') return [];
   const next = status?.schedule === schedule ? nextTime(schedule, parseTime(status.settled)) : Infinity;
@@ -115,6 +128,7 @@ function statusLines(service: Service, status: UpdateStatus, now: Millis): strin
     ...(status.started_at ? [` Started:	${ago(status.started_at)}`] : []),
     ...(status.completed_at ? [` Completed:	${ago(status.completed_at)}`] : []),
     ` Message:	${status.message}`,
+    ...(status.canary && isOnTrial(service) ? [` Since:		${ago(status.canary.since)}`] : []),
     ...(steps === undefined ? [] : [` Next:		${steps}`]),
   ];
 }

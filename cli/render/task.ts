@@ -9,7 +9,7 @@ const ERROR_WIDTH = 30;
 
 export interface TaskRow {
   task: Task;
-  /** "web.2", with " \_ " before it when a newer task has the same slot. */
+  /** "web.2" or "web.2 (canary)", with " \_ " before it when a newer task has the same slot. */
   name: string;
   node: string;
 }
@@ -28,7 +28,11 @@ export function taskRows(tasks: readonly Task[], names: TaskNames): TaskRow[] {
   const rows = tasks.map((task) => {
     const service = names.resolve ? task.service_name || task.service_id : task.service_id;
     const place = task.slot > 0 ? String(task.slot) : task.node_id;
-    return { task, name: `${service}.${place}`, node: names.nodes.get(task.node_id) ?? task.node_id };
+    return {
+      task,
+      name: `${service}.${place}${task.canary ? ' (canary)' : ''}`,
+      node: names.nodes.get(task.node_id) ?? task.node_id,
+    };
   });
   rows.sort((a, b) => naturalOrder(a.name, b.name) || newestFirst(a.task, b.task));
   return rows.map((row, i) => (row.name === rows[i - 1]?.name ? { ...row, name: ` \\_ ${row.name}` } : row));

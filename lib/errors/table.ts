@@ -11,6 +11,7 @@ import { moves } from './moves.js';
 import { network } from './network.js';
 import { node } from './node.js';
 import { raft } from './raft.js';
+import { releases } from './releases.js';
 import { restic } from './restic.js';
 import type { Row } from './row.js';
 import { sessions } from './sessions.js';
@@ -21,6 +22,7 @@ export const errorTable = {
   ...general,
   ...raft,
   ...control,
+  ...releases,
   ...members,
   ...ca,
   ...sessions,

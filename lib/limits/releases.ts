@@ -14,4 +14,6 @@ export const releases = {
   ready_reason_ms: 10_000,
   /** How much of a failed check's answer or output is shown. */
   ready_said_bytes_max: 200,
+  /** How long a canary may take to start, as in Nomad. Then it counts as failed. */
+  canary_start_ms: 600_000,
 } as const;

@@ -51,6 +51,7 @@ test('a service gets what it needs once the service that might have taken its po
       undated: false,
       reason_code: '',
       awaited_services: [],
+      canary: null,
     },
   });
   const { allocator, portsOf } = await started(store, clock);
@@ -85,6 +86,7 @@ test('a service whose write is refused does not block others', async () => {
     undated: false,
     reason_code: '',
     awaited_services: [],
+    canary: null,
   };
   await store.update((view) => [
     { action: 'update', kind: 'service', object: { ...must(view.services.get('web'), 'web'), update_status: status } },

@@ -20,6 +20,7 @@ import type { StoreEvent, StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
 import type { CpuTimes } from './cpu-use.js';
 import { Recent, replicasFor, type Load } from './decide.js';
+import { isOnStandby } from '../orchestrator/canary-traffic.js';
 
 const LOOK_EVERY: Millis = 15_000;
 /** Nodes that have not answered within this time are omitted, so that the others' results are not delayed. */
@@ -181,6 +182,7 @@ const replicasOf = ({ spec }: Service): number => spec.mode.replicated?.replicas
 
 function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
   if (!isWanted(task) || !runsReady(task) || isLost(task, view)) return false;
+  if (isOnStandby(task, view)) return false; // it is idle, whatever the load is
   return task.running_since !== '' && waitsUntil(parseTime(task.running_since), START, now) <= now;
 }
 

@@ -121,6 +121,7 @@ export function clusterApi(options: Options): ClusterApi {
     getService: read('GetService', ({ ref }) => services.get(ref)),
     updateService: method('UpdateService', (request, { author }) => services.update(request, author)),
     removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
+    promote: method('Promote', (request) => emptyAnswer(services.promote(request))),
 
     listStackRevisions: method('ListStackRevisions', (request) => ({ revisions: stacks.revisions(request) })),
 

@@ -23,6 +23,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     GetService: unary(api.getService),
     UpdateService: unary(api.updateService),
     RemoveService: unary(api.removeService),
+    Promote: unary(api.promote),
     ListStackRevisions: unary(api.listStackRevisions),
     ListTasks: wholeList('ListTasks', api.listTasks),
     StreamTasks: slicedList('ListTasks', api.listTasks),

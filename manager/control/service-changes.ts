@@ -6,6 +6,7 @@ import { rfc3339 } from '../../lib/clock.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { sameMessage } from '../../proto/objects.js';
 import { beyondLimits, possibleReplicas } from '../../model/service/replica-limits.js';
+import { awaitsPromotion } from '../../model/service/canary.js';
 import { isJob, modeOf } from '../../model/service/mode.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../proto/types.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
@@ -36,7 +37,8 @@ export function returnTo(
   stored: Service,
   spec: ServiceSpec,
 ): Change & Pick<Service, 'auto_update_status'> {
-  const previous_spec = recordOf(moment, stored) === 'failed' ? null : stored.spec;
+  // A second rollback must not put aborted canaries into all slots.
+  const previous_spec = recordOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
   const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', 'manually requested rollback');
   return { spec, previous_spec, update_status, auto_update_status: statusWithLeftImage(stored, spec) };
@@ -117,6 +119,7 @@ const ASIDE = [
   'auto_update',
   'autoscale',
   'sticky',
+  'canary',
   'volumes',
 ] as const;
 
@@ -164,6 +167,7 @@ export const begun = ({ now }: Moment, state: UpdateStatus['state'], message: st
   message,
   reason_code: 'in_progress',
   awaited_services: [],
+  canary: null,
   started_at: rfc3339(now),
   completed_at: '',
   undated: true,

@@ -14,7 +14,7 @@ export interface TaskCounts {
 /**
  * Counts tasks as `docker service ls` does: the wanted tasks that run and are ready on nodes that are up, and the
  * number of tasks that should run. For a job, only the present run counts. For a replicated job, the second number is
- * that of tasks that may run at once (swarmkit, ListServiceStatuses).
+ * that of tasks that may run at once (swarmkit, ListServiceStatuses). Canaries are no replicas yet.
  */
 export function taskCounts(view: StoreView, service: Service): TaskCounts {
   const counts: TaskCounts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -23,7 +23,7 @@ export function taskCounts(view: StoreView, service: Service): TaskCounts {
       if (!isOfCurrentRun(task, service)) continue;
       if (isCompletion(task, service)) counts.completed_tasks++;
     }
-    if (isAtLeast(task.desired_state, 'shutdown')) continue;
+    if (task.canary || isAtLeast(task.desired_state, 'shutdown')) continue;
     const node = view.nodes.get(task.node_id);
     const isHeard = node !== undefined && node.status.state !== 'down' && !task.status.unheard;
     if (runsReady(task) && isHeard) counts.running_tasks++;

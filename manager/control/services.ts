@@ -4,12 +4,14 @@ import { mapLazily } from '../../lib/listing.js';
 import type { Random } from '../../lib/random.js';
 import type { CreateServiceRequestInput } from '../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
+import type { PromoteRequest } from '../../proto/gen/swarm/v1/PromoteRequest.js';
 import type { RemoveServiceRequest } from '../../proto/gen/swarm/v1/RemoveServiceRequest.js';
 import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeService } from '../../proto/objects.js';
 import type { Service } from '../../proto/types.js';
 import type { Store, StoreChange } from '../store/types.js';
 import { filterServices } from './filters.js';
+import { promotion } from './promotion.js';
 import { withCredentials } from './registry-auth.js';
 import { shownService } from './redact.js';
 import { resolveService } from '../resolve.js';
@@ -60,6 +62,10 @@ export class ServiceApi {
       return changes.length > 0 ? changes : reapplied(stored, request);
     });
     return this.get(id);
+  }
+
+  async promote({ promotions }: PromoteRequest): Promise<void> {
+    await this.#store.update((view) => promotions.map((asked) => promotion({ view, now: this.#clock.now() }, asked)));
   }
 
   async remove(request: RemoveServiceRequest): Promise<void> {

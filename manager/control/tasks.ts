@@ -92,9 +92,10 @@ function urgency(task: Task): number {
   return endedByItself(task) && (task.job_iteration === null || state !== 'complete') ? 2 : 0;
 }
 
+/** With a canary in each slot, the docker command would otherwise report success before the promotion. */
 function isUpToDate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
-  return service !== undefined && !isDirty(task, service, view);
+  return service !== undefined && !task.canary && !isDirty(task, service, view);
 }
 
 /**

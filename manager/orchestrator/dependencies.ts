@@ -18,7 +18,7 @@ import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isGlobal, isJob } from './jobs.js';
 import { outageOf } from './outage.js';
 import type { Moment, Plan, Waits } from './plan.js';
-import { tasksOfSlot } from './reap.js';
+import { sideOf, tasksOfSlot } from './reap.js';
 import { givenUpAt, slotState } from './slot.js';
 import { versionFor } from './slot-version.js';
 import { hasEnded, isAlive, isDirty, isLost, takesTasks } from './task.js';
@@ -52,7 +52,12 @@ export function admit(plan: Plan, service: Service): void {
     const isOutdated = isDirty(task, service, view);
     const hasWaited = taskReason(task.status) === 'awaits_dependencies';
     // Its version may never have met its dependencies. The next decision replaces it.
-    if (isOutdated && hasWaited && isDirty(task, versionFor(tasksOfSlot(view, task), service, view), view)) continue;
+    if (
+      isOutdated &&
+      hasWaited &&
+      isDirty(task, versionFor(sideOf(task, tasksOfSlot(view, task)), service, view), view)
+    )
+      continue;
     const waits =
       (isOutdated ? undefined : plan.waits) ?? (hasWaited ? plan.outage(() => outageOf(service, view)) : undefined);
     if (!waits) {
@@ -179,7 +184,7 @@ function meets(condition: ServiceDependency['condition'], task: Task, service: S
       return (isUp && isAtLeast(task.status.state, 'starting')) || hasCompleted(task, service, view);
     case 'healthy':
       if (isJob(service) && isCompletion(task, service)) return true;
-      return isUp && runsReady(task) && !isDirty(task, service, view);
+      return isUp && runsReady(task) && !task.canary && !isDirty(task, service, view);
     case 'completed':
       return hasCompleted(task, service, view);
   }

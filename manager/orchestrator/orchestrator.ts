@@ -110,6 +110,7 @@ export class Orchestrator extends KeyedLoop {
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state) return true;
     if (task.status.not_ready !== old.status.not_ready || task.status.withdrawn !== old.status.withdrawn) return true;
+    if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;
     const isTold = task.status.err !== old.status.err && !isAfter(task.status.state, 'pending');

@@ -17,8 +17,8 @@ export interface Context extends Moment {
 
 /** Place of one running task: a replica's number, or one node of a global service. */
 export interface Slot {
-  place: { slot: number } | { node_id: string };
-  /** Every stored task of the slot, oldest first. */
+  place: { slot: number; canary?: boolean } | { node_id: string };
+  /** Its stored tasks, oldest first. The canaries of a slot count as a slot of their own (canary.ts). */
   tasks: readonly Task[];
 }
 
@@ -148,6 +148,10 @@ export class Plan implements Context {
   /** Lets a task that found no place start in the place of `old`, after `old` has ended. */
   follow(task: Task, old: Task): void {
     this.#update(task, { follows: old.id });
+  }
+  /** Makes an ordinary task of a canary. */
+  adopt(task: Task): void {
+    this.#update(task, { canary: false });
   }
   /** Lets a job's task count for a later run. */
   moveToRun(task: Task, iteration: number): void {

@@ -1,4 +1,5 @@
 /** Decides which task objects are not needed any more. */
+import { keepsStable } from '../../model/service/canary.js';
 import { isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
@@ -32,12 +33,26 @@ export function reap(view: StoreView, ref: SlotRef): Task[] {
   const surplus = rest.length - historyLimit(view);
   if (surplus <= 0) return dead;
   const service = view.services.get(ref.service_id);
-  const evidence = new Set(service ? [...attemptsOf(rest, service), ...evidenceOf(tasks, service, view)] : []);
+  const evidence = new Set(service ? neededBy(service, tasks, rest, view) : []);
   const isNeeded = (task: Task): boolean => isProof(task, view) || evidence.has(task);
   // The newest task shows whether the slot has finished its work, so it stays, whatever the limit is.
   const history = rest.slice(0, -1).filter((task) => !isWanted(task) && isOver(task) && !isNeeded(task));
   return [...dead, ...history.slice(0, surplus)];
 }
+
+/** Returns what later decisions need. They look at the canaries of a slot apart from its other tasks. */
+function neededBy(service: Service, tasks: readonly Task[], rest: readonly Task[], view: StoreView): Task[] {
+  return [rest.findLast((task) => !task.canary), rest.findLast((task) => task.canary && keepsStable(service))].flatMap(
+    (newest) =>
+      newest
+        ? [newest, ...attemptsOf(sideOf(newest, rest), service), ...evidenceOf(sideOf(newest, tasks), service, view)]
+        : [],
+  );
+}
+
+/** Returns the canaries among the tasks of a slot, if `task` is one. Otherwise returns the others. */
+export const sideOf = (task: Task, tasks: readonly Task[]): Task[] =>
+  tasks.filter(({ canary }) => canary === task.canary);
 
 /**
  * Whether the task does not belong to the history: its slot was removed, or its node was, and the container with it.

@@ -28,9 +28,10 @@ export interface NumberedSlot extends Slot {
   place: { slot: number };
 }
 
-/** Returns the slots that have tasks, by number. */
+/** Returns the slots that have tasks, by number. Canaries are left out. */
 export function slotsOf({ view }: Moment, service: Service): NumberedSlot[] {
-  const groups = groupBy(view.tasks.byService(service.id), (task) => task.slot);
+  const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary);
+  const groups = groupBy(tasks, (task) => task.slot);
   return [...groups].map(([slot, tasks]) => ({ place: { slot }, tasks })).sort((a, b) => a.place.slot - b.place.slot);
 }
 
@@ -78,7 +79,9 @@ const compare = (a: number, b: number): number => (a === b ? 0 : a < b ? -1 : 1)
  * up again. Two kinds of task are never kept. One that ended by itself would mean that its slot has finished. One that
  * was stopped first would mean that its successor is about to start.
  */
-function vacate(plan: Plan, service: Service, { tasks }: Slot): void {
+function vacate(plan: Plan, service: Service, { place, tasks }: NumberedSlot): void {
+  const canaries = [...plan.view.tasks.bySlot(service.id, place.slot)].filter((task) => task.canary);
+  removeAll(plan, canaries);
   const last = lastWithData(tasks, service);
   const tells = (task: Task): boolean => !endedByItself(task) && taskReason(task.status) !== 'stopped_first';
   const kept = last && last.desired_state !== 'remove' && tells(last) ? last : undefined;

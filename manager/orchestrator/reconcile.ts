@@ -5,12 +5,15 @@
  * - dependencies.ts: whether new tasks may start
  * - slot-version.ts: which version a slot runs meanwhile
  * - relocate.ts: moves to other nodes
+ * - canary.ts: a new version beside the stable one
  * - update.ts: rolling updates
  */
 import { rfc3339 } from '../../lib/clock.js';
+import { isOnTrial } from '../../model/service/canary.js';
 import { isPutOff, isUpdatePaused } from '../../model/service/update-state.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
+import { beginCanaries, settleCanaries, tryCanaries } from './canary.js';
 import { admit, hasBeenPastNew, waitsForDependents, waitsOf } from './dependencies.js';
 import { isGlobal, isJob } from './jobs.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
@@ -58,13 +61,16 @@ function reconcileJob(plan: Plan, job: Service): void {
 function reconcileService(plan: Plan, service: Service): void {
   if (dateUpdate(plan, service) || forgetPreviousSpec(plan, service)) return;
   if (waitsForDependents(plan, service)) return;
-  if (plan.waits && putOffUpdate(plan, service, plan.waits)) return;
+  const hasCanaries = isOnTrial(service);
+  if (plan.waits && !hasCanaries && putOffUpdate(plan, service, plan.waits)) return;
+  if ((!plan.waits && beginCanaries(plan, service)) || settleCanaries(plan, service)) return;
   const slots = isGlobal(service)
     ? reconcileGlobal(plan, service)
     : reconcileReplicated(plan, service, service.spec.mode.replicated?.replicas ?? 1);
   // Moves and the rolling update need slots that are in order. If the slots have changes, the next decision continues
   // here.
   if (plan.changes.length > 0) return;
+  if (hasCanaries) return tryCanaries(plan, service, slots);
   relocateService(plan, service, slots, () => turnsTaken(plan, service, slots));
   if (plan.changes.length > 0 || plan.waits) return;
   const wasPutOff = isPutOff(service);
@@ -92,6 +98,7 @@ function putOffUpdate(plan: Plan, service: Service, waits: Waits): boolean {
     message,
     reason_code: 'awaits_dependencies',
     awaited_services: waits.services,
+    canary: null,
   };
   plan.updateService({ ...service, update_status });
   return true;

@@ -31,7 +31,8 @@ export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
   const didWell = service.update_status?.state === 'updating' ? isSteady : didItsWork;
   let record: TrackRecord = 'untried';
   for (const task of view.tasks.byService(service.id)) {
-    if (isDirty(task, service, view)) continue;
+    // A canary that runs well proves nothing before its promotion. One that fails pauses the update.
+    if (task.canary || isDirty(task, service, view)) continue;
     if (task.ran_well || didWell(task, now)) return 'well';
     // The crashed tasks themselves may already be deleted.
     if (endedByItself(task) || task.crashes > 0) record = 'failed';

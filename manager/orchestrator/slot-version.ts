@@ -1,11 +1,12 @@
 /**
- * Decides which version of a service a slot runs. Usually that is the present one. But while an update is paused, or
- * waits for other services, the earlier version continues: its lost tasks are replaced, and it can be moved and scaled.
- * Pure.
+ * Decides which version of a service a slot runs. Usually that is the present one. But while an update is paused,
+ * waits for other services or tries canaries, the earlier version continues: its lost tasks are replaced, and it can be
+ * moved and scaled. Pure.
  */
 import { portsOf } from '../../model/network/needs.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isSameTask, withLoginOf } from '../../model/revision/version.js';
+import { keepsStable } from '../../model/service/canary.js';
 import { isPutOff } from '../../model/service/update-state.js';
 import { isAfter } from '../../model/task/state.js';
 import type { EndpointSpec, Service, Task } from '../../proto/types.js';
@@ -21,12 +22,13 @@ type Source = Pick<Task, 'spec' | 'spec_version' | 'ports'>;
  * earlier version was removed, it is the present one.
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
-  if (service.update_status?.state === 'paused') {
+  if (tasks.at(-1)?.canary) return service;
+  if (service.update_status?.state === 'paused' && !keepsStable(service)) {
     // A version that has failed is not tried beside the one that serves, nor in new slots.
     const last = lastToServe(tasks, view);
     return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
   }
-  if (!isPutOff(service)) return service;
+  if (!isPutOff(service) && !keepsStable(service)) return service;
   const serving = tasks.findLast((task) => serves(task, view));
   return serving ? versionOf(serving, service, view) : (stableVersion(service, view) ?? service);
 }
@@ -51,7 +53,8 @@ export function stableVersion(service: Service, view: StoreView): Service | unde
 const stable = new WeakMap<Service, { index: number; version: Service | undefined }>();
 
 function stableSource(service: Service, view: StoreView): Source | undefined {
-  const isEarlier = (task: Task): boolean => isAfter(task.status.state, 'new') && isDirty(task, service, view);
+  const isEarlier = (task: Task): boolean =>
+    !task.canary && isAfter(task.status.state, 'new') && isDirty(task, service, view);
   const tasks = [...view.tasks.byService(service.id)].filter(isEarlier);
   const good = lastGood(view.serviceRevisions.byService(service.id).slice(0, -1));
   if (!good) return lastToServe(tasks, view);

@@ -202,7 +202,7 @@ const isHostPort = (port: PortConfig): boolean => !isMeshPort(port);
 export function newTask(
   { newId, now }: Context,
   service: Service,
-  place: { slot?: number; node_id?: string },
+  place: { slot?: number; node_id?: string; canary?: boolean },
   wanted: Partial<Pick<Task, 'crashes' | 'ran_well' | 'data_node_id' | 'follows'>> & {
     desired_state: 'ready' | 'running';
     start_after?: string;

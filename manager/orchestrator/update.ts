@@ -120,7 +120,7 @@ export function updateService(plan: Plan, service: Service, slots: readonly Slot
     });
   }
   const culprit = isActive ? culpritOf(update, all) : undefined;
-  if (culprit) pauseOrRollBack(plan, update, culprit);
+  if (culprit) pauseOrRollBack(plan, service, failureOf(culprit));
   else if (isPending) startSlots(plan, update, all);
   else if (isActive) completeWhenQuiet(plan, update, all);
 }
@@ -203,12 +203,22 @@ function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: r
   });
 }
 
-function pauseOrRollBack(plan: Plan, { service, rules }: Update, culprit: Task): void {
-  const { previous_spec: previous } = service;
-  const because = runsUnready(culprit)
+/** Why an update cannot go on. `because` continues a sentence such as "update paused". */
+export interface Failure {
+  culprit: Task;
+  because: string;
+}
+
+export const failureOf = (culprit: Task): Failure => ({
+  culprit,
+  because: runsUnready(culprit)
     ? `since task ${culprit.id} is ${culprit.status.err}`
-    : `due to failure or early termination of task ${culprit.id}`;
-  const mayRollBack = rules.failureAction === 'rollback';
+    : `due to failure or early termination of task ${culprit.id}`,
+});
+
+export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because }: Failure): void {
+  const { previous_spec: previous } = service;
+  const mayRollBack = rulesOf(service).failureAction === 'rollback';
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
     // `rollback`.
@@ -243,7 +253,7 @@ function pauseOrRollBack(plan: Plan, { service, rules }: Update, culprit: Task):
 /** A message changes only together with its code. */
 type StatusChange = Partial<Omit<UpdateStatus, keyof UpdateMessage>> & (UpdateMessage | { message?: never });
 
-function setStatus(plan: Plan, service: Service, change: StatusChange): void {
+export function setStatus(plan: Plan, service: Service, change: StatusChange): void {
   plan.updateService(withStatus(service, change));
 }
 
@@ -256,6 +266,7 @@ function withStatus(service: Service, change: StatusChange): Service {
     undated: false,
     reason_code: '',
     awaited_services: [],
+    canary: null,
   };
   return { ...service, update_status: { ...old, ...change } };
 }

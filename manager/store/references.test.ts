@@ -94,6 +94,7 @@ test('what a rollback needs is kept during an update; a loop is never refused fo
     undated: false,
     reason_code: '',
     awaited_services: [],
+    canary: null,
   });
   const updated = web({ spec: uses(), previous_spec: uses('s1'), update_status: state('updating') });
   const { store, removeSecret } = await withSecret(create(updated));

@@ -21,7 +21,8 @@ export function findContainer(view: StoreView, ref: string): TaskContainer | und
   if (service && found.length > 1) return undefined;
   // Tasks in a slot share their name. A node that is down may have last reported one of them as running.
   const running = found.filter(isRunning);
-  const task = running.findLast(isWanted) ?? running.at(-1) ?? found.at(-1);
+  const staying = running.filter(isWanted);
+  const task = staying.findLast(({ canary }) => !canary) ?? staying.at(-1) ?? running.at(-1) ?? found.at(-1);
   return task && containerOf(view, task);
 }
 

@@ -27,6 +27,7 @@ function look(
           undated: false,
           reason_code: '',
           awaited_services: [],
+          canary: null,
         }
       : null;
     observe(seen, {

@@ -1,6 +1,6 @@
 /**
- * Finds services that wait for others (depends_on) without success: they have failed, and nothing will start them by
- * itself.
+ * Finds services that wait for others (depends_on) without success: those have failed or wait for a promotion, and
+ * nothing will start them by itself.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isWanted } from '../task/state.js';
@@ -9,31 +9,41 @@ import { STACK_LABEL } from '../labels.js';
 import { awaitedServices } from '../reasons.js';
 import { hasRun, type Observed, type Verdict } from './observed.js';
 
+const BLOCKS = { failed: 'which has failed', held: 'which waits for a promotion' } as const;
+
 /**
- * Returns the verdicts on `serviceIds`, in their order. Services that wait for a failed one, directly or through
- * others, are failed too.
+ * Returns the verdicts on `serviceIds`, in their order. Services that wait for one in this phase, directly or through
+ * others, get the phase too.
  */
-function failBlocked(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
+function passOn(
+  phase: keyof typeof BLOCKS,
+  seen: Observed,
+  serviceIds: readonly string[],
+  verdicts: readonly Verdict[],
+): Verdict[] {
   const judged = [...verdicts];
-  const failed = new Set<string>();
+  const blocking = new Set<string>();
   const note = (id: string | undefined): void => {
     const name = seen.services.get(id ?? '')?.spec.name;
-    if (name !== undefined) failed.add(name);
+    if (name !== undefined) blocking.add(name);
   };
-  judged.forEach(({ phase }, i) => phase === 'failed' && note(serviceIds[i]));
-  for (let before = -1; before < failed.size;) {
-    before = failed.size;
+  judged.forEach((verdict, i) => verdict.phase === phase && note(serviceIds[i]));
+  for (let before = -1; before < blocking.size;) {
+    before = blocking.size;
     judged.forEach((verdict, i) => {
       const service = seen.services.get(serviceIds[i] ?? '');
       if (verdict.phase !== 'waiting' || !service) return;
-      const cause = waitedFor(seen, service).find((name) => failed.has(name));
+      const cause = waitedFor(seen, service).find((name) => blocking.has(name));
       if (cause === undefined) return;
-      judged[i] = { ...verdict, phase: 'failed', message: `it waits for service ${cause}, which has failed` };
+      judged[i] = { ...verdict, phase, message: `it waits for service ${cause}, ${BLOCKS[phase]}` };
       note(service.id);
     });
   }
   return judged;
 }
+
+const failBlocked = (seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] =>
+  passOn('held', seen, serviceIds, passOn('failed', seen, serviceIds, verdicts));
 
 /**
  * A service whose tasks fail repeatedly has failed once there is nothing else to wait for. As long as another service

@@ -8,8 +8,10 @@ import { meaningOf } from '../task/meaning.js';
 import { compareStates, isTerminal, isWanted } from '../task/state.js';
 import type { PortConfig, Service, Task, TaskState } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
+import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { apparentState, runsReady } from '../task/readiness.js';
+import { assessCanaries } from './canaries.js';
 import { nextSteps } from './paused.js';
 import { assessJob } from './job.js';
 import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type Verdict } from './observed.js';
@@ -23,6 +25,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
   if (isJob(service.spec)) return assessJob(seen, service);
   const all = [...(seen.tasks.get(serviceId)?.values() ?? [])];
   const reachable = all.filter((task) => !isLost(seen, task));
+  if (isOnTrial(service)) return assessCanaries(service, reachable, seen.synced);
   const awaited = awaitedVolumes(all);
   const slots = wantedSlots(service, reachable);
   const bySlot = latestBySlot(service, reachable);
@@ -104,7 +107,9 @@ const isStoppedFirst = ({ status }: Task): boolean =>
  */
 function latestBySlot(service: Service, tasks: readonly Task[]): Map<string, Slot> {
   const slots = new Map<string, Slot>();
-  const current = tasks.filter((task) => isCurrent(service, task)).sort((a, b) => compare(a.created_at, b.created_at));
+  const current = tasks
+    .filter((task) => !task.canary && isCurrent(service, task))
+    .sort((a, b) => compare(a.created_at, b.created_at));
   for (const task of current) {
     const before = slots.get(slotOf(task));
     const best = !before || isWanted(task) || !isWanted(before.best) ? task : before.best;

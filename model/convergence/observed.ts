@@ -24,8 +24,11 @@ export interface SlotProgress {
 }
 
 export interface Verdict {
-  /** `ended`: tasks that do not run have ended successfully and will not restart, so nothing more will happen. */
-  phase: 'waiting' | 'converged' | 'ended' | 'failed' | 'removed';
+  /**
+   * - `ended`: tasks that do not run have ended successfully and will not restart, so nothing more will happen.
+   * - `held`: all is well, and nothing happens until a user promotes canaries. It is neither success nor failure.
+   */
+  phase: 'waiting' | 'converged' | 'ended' | 'held' | 'failed' | 'removed';
   /** Running tasks. For a job, completed ones. */
   running: number;
   wanted: number;
@@ -35,6 +38,8 @@ export interface Verdict {
   outlook?: string;
   /** Set for a job that a rollback has brought back without running it. */
   isSkipped?: true;
+  /** The tasks that are counted are canaries. */
+  ofCanaries?: true;
   rollingBack: boolean;
   slots: SlotProgress[];
   /**

@@ -25,6 +25,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the history of services and stacks', level: 3, marks: ['Change.service_revision', 'Change.stack_revision'] },
   { name: 'stopped services', level: 3, marks: ['Service.stopped'] },
   { name: 'x-ready', level: 3, marks: ['TaskSpec.ready'] },
+  { name: 'x-canary', level: 3, marks: ['ServiceSpec.canary'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -1,3 +1,4 @@
+import { dockerUpdateState } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import type { ListedService } from '../cluster-api.js';
@@ -18,14 +19,14 @@ interface How {
 /** A service as the Docker API shows it. */
 export function serviceJson(service: Service, { api, insertDefaults = false }: How): Json {
   const shown: Service = insertDefaults ? withDefaults(service) : service;
-  const { spec, previous_spec: _, spec_version: _v, reapplied, endpoint, ...rest } = shown;
+  const { spec, previous_spec: _, spec_version: _v, reapplied, endpoint, update_status: status, ...rest } = shown;
   // Update tools compare the two specifications to see whether there was anything new.
   const previous = reapplied ? service.spec : service.previous_spec;
   // Clients parse each address. An empty one, which Docker shows for the host's network, stops Prometheus.
   const virtual_ips = endpoint?.virtual_ips.filter(({ addr }) => addr !== '') ?? [];
   const isToRun = isJob(spec) && !service.job_status;
   return {
-    ...(dockerJson(rest) as Json),
+    ...(dockerJson({ ...rest, update_status: status && { ...status, state: dockerUpdateState(service) } }) as Json),
     // Jobs that wait for their schedule also need a status: the docker command crashes without it.
     ...(isToRun && { JobStatus: { JobIteration: { Index: 0 }, LastExecution: '0001-01-01T00:00:00Z' } }),
     Spec: specJson(spec, api),

@@ -3,6 +3,7 @@
  * `warningsAbout`, so they give one verdict. A new warning is one function, and one line in `RULES`.
  */
 import type { ServiceSpec } from '../../proto/types.js';
+import { firstVersionWarnings } from './canary.js';
 import { dependencyWarnings } from './dependencies.js';
 import { encryptionWarnings } from './encryption.js';
 import { hostPortWarning } from './host-ports.js';
@@ -22,6 +23,7 @@ type ServiceRule = (spec: ServiceSpec, proposal: Proposal, access: RuleAccess) =
 const RULES = {
   settings: eachService([hostPortWarning, monitorWarning, placementWarnings, dependencyWarnings, policyWarnings]),
   staying: eachUpdate(stayingWarnings),
+  canary: firstVersionWarnings,
   encryption: encryptionWarnings,
   ports: publishWarnings,
   scaling: eachUpdate(scaledVolumeWarnings),

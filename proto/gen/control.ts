@@ -22,6 +22,8 @@ import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as 
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from './swarm/v1/BackupTargetResponse.js';
 import type { BackupTargetSpecInput as _swarm_v1_BackupTargetSpecInput, BackupTargetSpec as _swarm_v1_BackupTargetSpec } from './swarm/v1/BackupTargetSpec.js';
 import type { BindOptionsInput as _swarm_v1_BindOptionsInput, BindOptions as _swarm_v1_BindOptions } from './swarm/v1/BindOptions.js';
+import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from './swarm/v1/Canary.js';
+import type { CanaryStatusInput as _swarm_v1_CanaryStatusInput, CanaryStatus as _swarm_v1_CanaryStatus } from './swarm/v1/CanaryStatus.js';
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from './swarm/v1/CheckBackupTargetRequest.js';
 import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Cluster } from './swarm/v1/Cluster.js';
 import type { ClusterSpecInput as _swarm_v1_ClusterSpecInput, ClusterSpec as _swarm_v1_ClusterSpec } from './swarm/v1/ClusterSpec.js';
@@ -137,6 +139,9 @@ import type { PortListenerInput as _swarm_v1_PortListenerInput, PortListener as 
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from './swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from './swarm/v1/PreviewResponse.js';
 import type { PrivilegesInput as _swarm_v1_PrivilegesInput, Privileges as _swarm_v1_Privileges } from './swarm/v1/Privileges.js';
+import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from './swarm/v1/PromoteRequest.js';
+import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from './swarm/v1/PromoteResponse.js';
+import type { PromotionInput as _swarm_v1_PromotionInput, Promotion as _swarm_v1_Promotion } from './swarm/v1/Promotion.js';
 import type { PublishLogsResponseInput as _swarm_v1_PublishLogsResponseInput, PublishLogsResponse as _swarm_v1_PublishLogsResponse } from './swarm/v1/PublishLogsResponse.js';
 import type { PublishedPortInput as _swarm_v1_PublishedPortInput, PublishedPort as _swarm_v1_PublishedPort } from './swarm/v1/PublishedPort.js';
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
@@ -258,6 +263,8 @@ export interface ProtoGrpcType {
       BackupTargetResponse: MessageTypeDefinition<_swarm_v1_BackupTargetResponseInput, _swarm_v1_BackupTargetResponse>
       BackupTargetSpec: MessageTypeDefinition<_swarm_v1_BackupTargetSpecInput, _swarm_v1_BackupTargetSpec>
       BindOptions: MessageTypeDefinition<_swarm_v1_BindOptionsInput, _swarm_v1_BindOptions>
+      Canary: MessageTypeDefinition<_swarm_v1_CanaryInput, _swarm_v1_Canary>
+      CanaryStatus: MessageTypeDefinition<_swarm_v1_CanaryStatusInput, _swarm_v1_CanaryStatus>
       CheckBackupTargetRequest: MessageTypeDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_CheckBackupTargetRequest>
       Cluster: MessageTypeDefinition<_swarm_v1_ClusterInput, _swarm_v1_Cluster>
       ClusterSpec: MessageTypeDefinition<_swarm_v1_ClusterSpecInput, _swarm_v1_ClusterSpec>
@@ -373,6 +380,9 @@ export interface ProtoGrpcType {
       PreviewRequest: MessageTypeDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewRequest>
       PreviewResponse: MessageTypeDefinition<_swarm_v1_PreviewResponseInput, _swarm_v1_PreviewResponse>
       Privileges: MessageTypeDefinition<_swarm_v1_PrivilegesInput, _swarm_v1_Privileges>
+      PromoteRequest: MessageTypeDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteRequest>
+      PromoteResponse: MessageTypeDefinition<_swarm_v1_PromoteResponseInput, _swarm_v1_PromoteResponse>
+      Promotion: MessageTypeDefinition<_swarm_v1_PromotionInput, _swarm_v1_Promotion>
       PublishLogsResponse: MessageTypeDefinition<_swarm_v1_PublishLogsResponseInput, _swarm_v1_PublishLogsResponse>
       PublishedPort: MessageTypeDefinition<_swarm_v1_PublishedPortInput, _swarm_v1_PublishedPort>
       PullOptions: MessageTypeDefinition<_swarm_v1_PullOptionsInput, _swarm_v1_PullOptions>

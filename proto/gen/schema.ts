@@ -69,6 +69,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "VolumePolicy",
          "id": 16
+        },
+        "canary": {
+         "type": "Canary",
+         "id": 17
         }
        }
       },
@@ -672,6 +676,10 @@ export const schema: object = {
         "not_ready_since": {
          "type": "string",
          "id": 31
+        },
+        "canary": {
+         "type": "bool",
+         "id": 29
         },
         "networks": {
          "rule": "repeated",
@@ -2297,6 +2305,32 @@ export const schema: object = {
         }
        }
       },
+      "Canary": {
+       "oneofs": {
+        "_traffic": {
+         "oneof": [
+          "traffic"
+         ]
+        }
+       },
+       "fields": {
+        "tasks": {
+         "type": "uint64",
+         "id": 1
+        },
+        "traffic": {
+         "type": "uint32",
+         "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "promote_after": {
+         "type": "int64",
+         "id": 3
+        }
+       }
+      },
       "ScheduleStatus": {
        "fields": {
         "schedule": {
@@ -2399,6 +2433,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 7
+        },
+        "canary": {
+         "type": "CanaryStatus",
+         "id": 8
         }
        },
        "nested": {
@@ -2411,6 +2449,28 @@ export const schema: object = {
           "rollback_started": 4,
           "rollback_paused": 5,
           "rollback_completed": 6
+         }
+        }
+       }
+      },
+      "CanaryStatus": {
+       "fields": {
+        "phase": {
+         "type": "Phase",
+         "id": 1
+        },
+        "since": {
+         "type": "string",
+         "id": 2
+        }
+       },
+       "nested": {
+        "Phase": {
+         "values": {
+          "starting": 0,
+          "holding": 1,
+          "switched": 2,
+          "promoted": 3
          }
         }
        }
@@ -3087,6 +3147,47 @@ export const schema: object = {
         }
        }
       },
+      "PromoteRequest": {
+       "fields": {
+        "promotions": {
+         "rule": "repeated",
+         "type": "Promotion",
+         "id": 1
+        }
+       }
+      },
+      "Promotion": {
+       "oneofs": {
+        "meant": {
+         "oneof": [
+          "version",
+          "revision",
+          "stack_revision"
+         ]
+        }
+       },
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "uint64",
+         "id": 2
+        },
+        "revision": {
+         "type": "uint64",
+         "id": 3
+        },
+        "stack_revision": {
+         "type": "uint64",
+         "id": 4
+        }
+       }
+      },
+      "PromoteResponse": {
+       "fields": {}
+      },
       "ServiceRevision": {
        "fields": {
         "id": {
@@ -3527,6 +3628,10 @@ export const schema: object = {
         "RemoveService": {
          "requestType": "RemoveServiceRequest",
          "responseType": "RemoveServiceResponse"
+        },
+        "Promote": {
+         "requestType": "PromoteRequest",
+         "responseType": "PromoteResponse"
         },
         "ListStackRevisions": {
          "requestType": "ListStackRevisionsRequest",

@@ -56,6 +56,7 @@ const table: Record<string, Record<string, Row>> = {
     GetService: reads(READERS),
     UpdateService: updates(USERS),
     RemoveService: removes(USERS),
+    Promote: acts(USERS),
     ListStackRevisions: reads(USERS),
     ListTasks: reads(READERS),
     StreamTasks: reads(READERS),

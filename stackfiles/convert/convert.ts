@@ -1,5 +1,6 @@
 /** Converts a project to specifications for the cluster, as docker/cli's cli/compose/convert does. */
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
+import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import type { ResourceRequirementsInput } from '../../proto/gen/swarm/v1/ResourceRequirements.js';
 import type { ResourcesInput } from '../../proto/gen/swarm/v1/Resources.js';
@@ -66,10 +67,21 @@ function convertService(
     depends_on: convertDependencies(service.depends_on, stack),
     ...(deploy['x-rebalance'] === 'on-join' && { rebalance: 'rebalance_on_join' }),
     autoscale: convertAutoscale(deploy['x-autoscale']),
+    canary: convertCanary(deploy['x-canary']),
     schedule: deploy['x-schedule'] ?? '',
     auto_update: deploy['x-auto-update'] ?? '',
     sticky: deploy['x-sticky'] ?? false,
     volumes: convertVolumePolicies(names.key, project, stack),
+  };
+}
+
+function convertCanary(wanted: Deploy['x-canary']): CanaryInput | null {
+  if (!wanted) return null;
+  const { tasks = 1, traffic, promote = 'manual' } = wanted;
+  return {
+    tasks: tasks === 'all' ? 0 : tasks,
+    ...(traffic !== undefined && { traffic }),
+    promote_after: promote === 'manual' ? 0 : promote,
   };
 }
 

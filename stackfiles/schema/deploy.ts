@@ -195,6 +195,33 @@ const autoscale: Reader<{ min: number; max: number; cpu: number }> = accepting(a
   return missing(node, context, ['max', 'cpu'], '"max" and "cpu" must be given, as in {max: 10, cpu: 70%}');
 });
 
+/** Returns a reader for a value above 0, or for a word that stands in its place. */
+function aboveZeroOr<const Word extends string>(word: Word, reader: Reader<number>, expected: string) {
+  return accepting<number | Word>(either(reader.form, words(word)), (node, context) => {
+    const written = node.kind === 'scalar' ? String(node.value) : '';
+    if (written.toLowerCase() === word) return word;
+    const refusal = `"${written}" is neither "${word}" nor ${expected}`;
+    if (/^[a-z]+$/i.test(written)) return invalid(node, context, refusal);
+    const value = reader(node, context);
+    return value === 0 ? invalid(node, context, refusal) : value;
+  });
+}
+
+const canary = record({
+  tasks: field(
+    aboveZeroOr('all', whole, 'a number from 1 up'),
+    'How many tasks of a new version start beside the old ones. With `all`, the promotion switches all connections at once. Default: 1.',
+  ),
+  traffic: field(
+    withZero(percentage),
+    'With 0, canaries get no connections before their promotion. Default: each counts as one task among the others.',
+  ),
+  promote: field(
+    aboveZeroOr('manual', duration, 'a duration such as 5m'),
+    'How long the canaries must stay healthy until the update goes on. Default: `manual`, which waits for `swarm stack promote`.',
+  ),
+});
+
 const limits = record({
   cpus: field(cpus, 'How many CPUs a task may use, such as 0.5.'),
   memory: field(bytes, 'How much memory a task may use.'),
@@ -252,6 +279,7 @@ const deployKeys = record({
   ),
   'x-autoscale': field(autoscale, 'Lets the number of tasks follow their use of CPU, instead of `replicas`.'),
   'x-ready': unsupported('write it beside "deploy", like "healthcheck"'),
+  'x-canary': field(canary, 'Tries each new version beside the old one, and holds the update until it is promoted.'),
   'x-rebalance': field(
     oneOf('off', 'on-join'),
     'With `on-join`, tasks are spread again when a node joins or returns. Default: `off`.',

@@ -269,6 +269,7 @@ const serviceFields = {
   volumes_from: inVolumes,
   'x-auto-update': inDeploy,
   'x-autoscale': inDeploy,
+  'x-canary': inDeploy,
   'x-rebalance': inDeploy,
   'x-schedule': inDeploy,
   'x-sticky': inDeploy,

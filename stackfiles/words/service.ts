@@ -11,7 +11,7 @@ import type { ServiceDependency } from '../../proto/gen/swarm/v1/ServiceDependen
 import type { ServiceMode } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import type { UpdateConfig } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { VolumePolicy } from '../../proto/gen/swarm/v1/VolumePolicy.js';
-import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
+import type { Canary, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { container, driver } from './container.js';
 import {
   always,
@@ -132,6 +132,12 @@ const policy = message<VolumePolicy>({
 });
 
 /** All but the name and the template of the tasks. */
+const canary = message<Canary>({
+  tasks: at('tasks', (tasks) => always(tasks || 'all')),
+  traffic: at('traffic', (share) => said(`${share}%`)),
+  promote_after: at('promote', (after) => (after === 0 ? said('manual') : duration(after))),
+});
+
 export const service = message<ServiceSpec>({
   name: hidden,
   task_template: hidden,
@@ -154,6 +160,7 @@ export const service = message<ServiceSpec>({
   schedule: at('deploy.x-schedule'),
   auto_update: at('deploy.x-auto-update'),
   autoscale: at('deploy.x-autoscale', message({ min: at('min', always), cpu_percent: at('cpu', percent) })),
+  canary: at('deploy.x-canary', canary),
   sticky: at('deploy.x-sticky'),
   volumes: at(
     'volumes',

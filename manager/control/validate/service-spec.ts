@@ -4,6 +4,7 @@ import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.j
 import { codec } from '../../../proto/messages.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { checkAutoUpdate } from './auto-update.js';
+import { checkCanary } from './canary.js';
 import { checkContainer } from './container.js';
 import { checkAttachments } from './attachments.js';
 import { checkDependencies } from './dependencies.js';
@@ -40,6 +41,7 @@ export function validateSelf(spec: ServiceSpec): void {
   checkRestartPolicy(task.restart_policy);
   checkMode(spec);
   checkAutoUpdate(spec);
+  checkCanary(spec);
   checkUpdateConfig('update', spec.update_config);
   checkUpdateConfig('rollback', spec.rollback_config);
   checkEndpoint(spec);

@@ -5,8 +5,9 @@
  */
 import { sameMessage } from '../../../proto/objects.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
-import type { NodeDescription } from '../../../proto/types.js';
+import type { NodeDescription, Task } from '../../../proto/types.js';
 import { isEncrypted } from '../../../model/network/needs.js';
+import { changesStandby } from '../../orchestrator/canary-traffic.js';
 import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
 import {
   endpointsOf,
@@ -107,6 +108,8 @@ export class NetworkProjection {
         this.#notePlace(event, changes);
         return this.#noteAliases(event, changes);
       case 'service':
+        if (event.action === 'update' && changesStandby(event.old, event.object))
+          this.#putTasks(this.#view.tasks.byService(event.object.id), changes);
         return this.#put(`service ${event.object.id}`, isGone ? [] : serviceRecords(event.object, this.#view), changes);
       case 'node':
         return this.#noteNode(event, changes);
@@ -156,8 +159,11 @@ export class NetworkProjection {
     // Whether its tasks serve depends only on its state, and their lasting names on its description.
     const isDown = node.status.state === 'down';
     if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description))
-      for (const task of this.#view.tasks.byNode(node.id))
-        if (task.networks.length > 0) this.#put(`task ${task.id}`, endpointsOf(task, this.#view), changes);
+      this.#putTasks(this.#view.tasks.byNode(node.id), changes);
+  }
+  #putTasks(tasks: Iterable<Task>, changes: Changes): void {
+    for (const task of tasks)
+      if (task.networks.length > 0) this.#put(`task ${task.id}`, endpointsOf(task, this.#view), changes);
   }
 
   #rebuild(changes: Changes): void {
@@ -179,8 +185,7 @@ export class NetworkProjection {
     }
     for (const service of view.services.values())
       this.#put(`service ${service.id}`, serviceRecords(service, view), changes);
-    for (const task of view.tasks.values())
-      if (task.networks.length > 0) this.#put(`task ${task.id}`, endpointsOf(task, view), changes);
+    this.#putTasks(view.tasks.values(), changes);
   }
 
   /** Replaces the records of an object. */

@@ -12,6 +12,7 @@ import { isTerminal } from '../../../model/task/state.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../proto/types.js';
 import { attachedOf } from '../../attached.js';
 import { isUsable } from '../../../model/network/needs.js';
+import { isOnStandby } from '../../orchestrator/canary-traffic.js';
 import { dataPathPortOf } from '../../reserved-ports.js';
 import type { StoreView } from '../../store/types.js';
 import { isAssigned } from '../assignments.js';
@@ -40,7 +41,7 @@ export const keyOf = ({ kind, value }: ProjectedRecord): string => (kind === 'pe
 export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
   const serving = isServing(task, view);
-  const servesHere = isWilling(task);
+  const servesHere = isWilling(task) && !isOnStandby(task, view);
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
     const plain = addresses.map(withoutPrefix);
@@ -72,7 +73,13 @@ export const isWilling = ({ status, desired_state }: Task): boolean =>
  */
 export function isServing(task: Task, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
-  return isWilling(task) && !task.status.unheard && node !== undefined && node.status.state !== 'down';
+  return (
+    isWilling(task) &&
+    !task.status.unheard &&
+    node !== undefined &&
+    node.status.state !== 'down' &&
+    !isOnStandby(task, view)
+  );
 }
 
 /** Returns the service's names and virtual addresses, and the ports that it publishes through the mesh. */

@@ -46,6 +46,8 @@ import type { NodeInput as _swarm_v1_NodeInput, Node as _swarm_v1_Node } from '.
 import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from '../../swarm/v1/NoteVolumeCopyResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from '../../swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from '../../swarm/v1/PreviewResponse.js';
+import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from '../../swarm/v1/PromoteRequest.js';
+import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from '../../swarm/v1/PromoteResponse.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from '../../swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from '../../swarm/v1/RebalanceResponse.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from '../../swarm/v1/RemoveBackupTargetResponse.js';
@@ -408,6 +410,15 @@ export interface ControlClient extends grpc.Client {
   preview(argument: _swarm_v1_PreviewRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   preview(argument: _swarm_v1_PreviewRequestInput, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   
+  Promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  Promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  Promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  Promote(argument: _swarm_v1_PromoteRequestInput, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  promote(argument: _swarm_v1_PromoteRequestInput, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
+  
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
@@ -685,6 +696,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   Preview: grpc.handleUnaryCall<_swarm_v1_PreviewRequest, _swarm_v1_PreviewResponseInput>;
   
+  Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
+  
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
   
   RemoveBackupTarget: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponseInput>;
@@ -776,6 +789,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   MoveVolume: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_Volume>
   NoteVolumeCopy: MethodDefinition<_swarm_v1_VolumeOnNodeInput, _swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponse>
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
+  Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
   RemoveBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponse>
   RemoveConfig: MethodDefinition<_swarm_v1_RemoveConfigRequestInput, _swarm_v1_RemoveConfigResponseInput, _swarm_v1_RemoveConfigRequest, _swarm_v1_RemoveConfigResponse>

@@ -8,6 +8,7 @@ import type { ServiceDependencyInput as _swarm_v1_ServiceDependencyInput, Servic
 import type { RebalanceInput as _swarm_v1_RebalanceInput, Rebalance as _swarm_v1_Rebalance } from '../../swarm/v1/Rebalance.js';
 import type { AutoscaleInput as _swarm_v1_AutoscaleInput, Autoscale as _swarm_v1_Autoscale } from '../../swarm/v1/Autoscale.js';
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from '../../swarm/v1/VolumePolicy.js';
+import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from '../../swarm/v1/Canary.js';
 
 export interface ServiceSpecInput {
   'name'?: (string);
@@ -25,6 +26,7 @@ export interface ServiceSpecInput {
   'autoscale'?: (_swarm_v1_AutoscaleInput | null);
   'sticky'?: (boolean);
   'volumes'?: (_swarm_v1_VolumePolicyInput)[];
+  'canary'?: (_swarm_v1_CanaryInput | null);
 }
 
 export interface ServiceSpec {
@@ -43,4 +45,5 @@ export interface ServiceSpec {
   'autoscale': (_swarm_v1_Autoscale | null);
   'sticky': (boolean);
   'volumes': (_swarm_v1_VolumePolicy)[];
+  'canary': (_swarm_v1_Canary | null);
 }

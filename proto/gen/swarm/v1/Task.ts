@@ -89,6 +89,7 @@ export interface TaskInput {
   'follows'?: (string);
   'expected_volumes'?: (string)[];
   'excused'?: (boolean);
+  'canary'?: (boolean);
   'not_ready_since'?: (string);
   '_stop_grace_period'?: "stop_grace_period";
 }
@@ -122,5 +123,6 @@ export interface Task {
   'follows': (string);
   'expected_volumes': (string)[];
   'excused': (boolean);
+  'canary': (boolean);
   'not_ready_since': (string);
 }

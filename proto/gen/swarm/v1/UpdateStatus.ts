@@ -1,5 +1,6 @@
 // Original file: proto/service.proto
 
+import type { CanaryStatusInput as _swarm_v1_CanaryStatusInput, CanaryStatus as _swarm_v1_CanaryStatus } from '../../swarm/v1/CanaryStatus.js';
 
 // Original file: proto/service.proto
 
@@ -39,6 +40,7 @@ export interface UpdateStatusInput {
   'undated'?: (boolean);
   'reason_code'?: (string);
   'awaited_services'?: (string)[];
+  'canary'?: (_swarm_v1_CanaryStatusInput | null);
 }
 
 export interface UpdateStatus {
@@ -49,4 +51,5 @@ export interface UpdateStatus {
   'undated': (boolean);
   'reason_code': (string);
   'awaited_services': (string)[];
+  'canary': (_swarm_v1_CanaryStatus | null);
 }

@@ -1,0 +1,42 @@
+import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
+import type { Service } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { parseCount } from '../../flags/units.js';
+import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { getService, type AddCommand } from '../shared.js';
+
+type Meant = Pick<Promotion, 'revision' | 'stack_revision'>;
+
+/** Promotes the canaries of all services, or of none. Without `meant`, it means the versions that were read. */
+export async function promote(app: App, services: readonly Service[], meant: Meant | undefined): Promise<void> {
+  const promotions = services.map(({ id, version }) => ({ ref: id, ...(meant ?? { version: version.index }) }));
+  const shownBy = `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`;
+  await unary(app.control, 'Promote', { promotions }, { shownBy });
+}
+
+export const addCommand: AddCommand = (command, app) => {
+  command.argument('<service>', 'name, id or the beginning of an id');
+  command.option('--revision <number>', 'Promote only if the canaries run this revision of the service');
+  addWaitOptions(command);
+  command.addHelpText(
+    'after',
+    `
+Lets an update that holds for its canaries go on, and waits until it is complete.
+To abort it instead, use "swarm service rollback".
+
+Examples:
+  swarm service promote web
+  swarm service promote --revision 7 web`,
+  );
+  command.action(
+    app.action<WaitFlags & { revision?: string }>(async ([ref = ''], flags) => {
+      const meant = flags.revision === undefined ? undefined : { revision: parseCount('--revision', flags.revision) };
+      const service = await getService(app, ref);
+      await promote(app, [service], meant);
+      app.io.out(`${ref}\n`);
+      const { id, spec } = service;
+      return converge(app, { services: [{ id, name: spec.name }], hint: `swarm service ps ${spec.name}` }, flags);
+    }),
+  );
+};

@@ -1,0 +1,40 @@
+import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { awaitsPromotion } from '../../../model/service/canary.js';
+import { isUpdating } from '../../../model/service/update-state.js';
+import { parseCount } from '../../flags/units.js';
+import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { promote } from '../service/promote.js';
+import type { AddCommand } from '../shared.js';
+import { checkStackName, existingStack } from './load.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command.argument('<stack>');
+  command.option('--revision <number>', 'Promote only if the canaries run this revision of the stack');
+  addWaitOptions(command);
+  command.addHelpText(
+    'after',
+    `
+Promotes the canaries of all services of the stack at once, and waits for the rest of the deploy.
+If the canaries of one service do not serve, it promotes none.
+
+Examples:
+  swarm stack promote shop
+  swarm stack promote --revision 12 shop`,
+  );
+  command.action(
+    app.action<WaitFlags & { revision?: string }>(async ([operand = ''], flags) => {
+      const { revision } = flags;
+      const meant = revision === undefined ? undefined : { stack_revision: parseCount('--revision', revision) };
+      const stack = checkStackName(operand);
+      const all = await existingStack(app, stack);
+      const held = all.filter(awaitsPromotion);
+      if (held.length === 0) throw swarmError('NO_CANARIES', { what: `stack ${stack}` });
+      await promote(app, held, meant);
+      for (const { spec } of held) app.io.out(`Promoting service ${spec.name}\n`);
+      // Services that waited for these go on now. The others are no part of the deploy any more.
+      const services = all.filter(isUpdating).map(({ id, spec }) => ({ id, name: spec.name }));
+      return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, flags);
+    }),
+  );
+};

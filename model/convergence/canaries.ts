@@ -1,0 +1,47 @@
+/** Judges a service whose canaries are not promoted yet. */
+import { groupBy } from '../../lib/group-by.js';
+import type { Service, Task } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import { isHeldForUser, isOnTrial, isUp } from '../service/canary.js';
+import { apparentState } from '../task/readiness.js';
+import { isWanted } from '../task/state.js';
+import { waitsFor, type SlotProgress, type Verdict } from './observed.js';
+
+/** `tasks`: those of the service on nodes that are up. */
+export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): Verdict {
+  const replicas = service.spec.mode.replicated?.replicas ?? 0;
+  const wanted = Math.min(service.spec.canary?.tasks || replicas, replicas);
+  const canaries = latestOf(tasks.filter((task) => task.canary));
+  const stable = latestOf(tasks.filter((task) => !task.canary));
+  const running = canaries.filter(isUp).length;
+  const slots = canaries.map((task): SlotProgress => ({
+    name: `${task.slot}/${replicas}`,
+    state: apparentState(task),
+    err: task.status.err || waitsFor(task),
+  }));
+  const verdict = { running, wanted, slots, ofCanaries: true, rollingBack: false } as const;
+  // The command may have scaled the service. It does not wait for old tasks that fail: the canaries may be the cure.
+  const isStarting = (task: Task): boolean => !isUp(task) && task.crashes === 0 && task.status.err === '';
+  const isScaled = isSynced && stable.length === replicas && !stable.some(isStarting);
+  const isHeld = replicas === 0 || (isHeldForUser(service) && running >= canaries.length && running > 0);
+  if (isScaled && isHeld) return { ...verdict, phase: 'held', message: waysOn(service) };
+  const message = service.update_status?.message ?? '';
+  const isTimed = service.update_status?.canary?.phase !== 'starting' && !isHeldForUser(service);
+  return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }) };
+}
+
+/** Returns the task of each slot that is nearest to serving, by the number of the slot. */
+function latestOf(tasks: readonly Task[]): Task[] {
+  const slots = [...groupBy(tasks.filter(isWanted), (task) => task.slot).values()];
+  return slots.flatMap((slot) => slot.find(isUp) ?? slot.slice(-1)).sort((a, b) => a.slot - b.slot);
+}
+
+function waysOn({ spec: { name, labels } }: Service): string {
+  const stack = labels[STACK_LABEL];
+  const promote = stack === undefined ? `service promote ${name}` : `stack promote ${stack}`;
+  return `its new version waits for a promotion. Use "swarm ${promote}" to go on, or "swarm service rollback ${name}" to abort`;
+}
+
+/** Returns a line for each service whose canaries run beside its stable tasks. */
+export const canaryLines = (services: readonly Service[]): string[] =>
+  services.filter(isOnTrial).map(({ spec, update_status: status }) => `${spec.name}: ${status?.message}.`);

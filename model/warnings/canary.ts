@@ -1,0 +1,7 @@
+import type { Proposal } from './proposal.js';
+
+export function firstVersionWarnings({ services }: Proposal): string[] {
+  return services
+    .filter(({ spec, before }) => spec.canary && !before)
+    .map(({ spec }) => `service ${spec.name} is new, so it starts without canaries. Its next version will have them`);
+}
