@@ -51,6 +51,7 @@ function clusterClient(control: ControlClient): Pick<ClusterApi, DeployMethod> {
     createService: (request) => unary(control, 'CreateService', request).then(storedService),
     updateService: (request) => unary(control, 'UpdateService', request).then(storedService),
     removeService: (request) => unary(control, 'RemoveService', request),
+    getRevisionNeeds: (request) => unary(control, 'GetRevisionNeeds', request),
     listStackRevisions: async (request) => ({
       revisions: (await unary(control, 'ListStackRevisions', request)).revisions.map(makeStackRevision),
     }),

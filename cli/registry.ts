@@ -117,12 +117,15 @@ const stackVerbs: readonly Verb[] = [
     () => import('./commands/stack/config.js'),
   ),
   verb('deploy', 'Deploy a new stack or update an existing stack', () => import('./commands/stack/deploy.js'), 'up'),
+  verb('diff', 'Compare two revisions of a stack', () => import('./commands/stack/diff.js')),
+  verb('history', 'List the revisions of a stack', () => import('./commands/stack/history.js')),
   verb('logs', 'Fetch the logs of all services in the stack', () => import('./commands/stack/logs.js')),
   verb('ls', 'List stacks', () => import('./commands/stack/ls.js'), 'list'),
   verb('plan', 'Show what a deploy would change', () => import('./commands/stack/plan.js')),
   verb('promote', 'Promote the canaries of all services in the stack', () => import('./commands/stack/promote.js')),
   verb('ps', 'List the tasks in the stack', () => import('./commands/stack/ps.js')),
   verb('rm', 'Remove one or more stacks', () => import('./commands/stack/rm.js'), 'remove', 'down'),
+  verb('rollback', 'Return a stack to an earlier revision', () => import('./commands/stack/rollback.js')),
   verb('services', 'List the services in the stack', () => import('./commands/stack/services.js')),
 ];
 

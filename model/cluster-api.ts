@@ -31,6 +31,7 @@ import type { MatchSecretResponse } from '../proto/gen/swarm/v1/MatchSecretRespo
 import type { PreviewRequest } from '../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../proto/gen/swarm/v1/PreviewResponse.js';
 import type { PromoteRequest } from '../proto/gen/swarm/v1/PromoteRequest.js';
+import type { RevisionNeeds } from '../proto/gen/swarm/v1/RevisionNeeds.js';
 import type { RebalanceRequest } from '../proto/gen/swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponse } from '../proto/gen/swarm/v1/RebalanceResponse.js';
 import type { RemoveConfigRequest } from '../proto/gen/swarm/v1/RemoveConfigRequest.js';
@@ -164,6 +165,7 @@ export interface ClusterApi {
   updateService: Method<UpdateServiceRequest, Service>;
   removeService: Method<RemoveServiceRequest, object>;
   promote: Method<PromoteRequest, object>;
+  getRevisionNeeds: Method<object, RevisionNeeds>;
 
   listStackRevisions: Method<ListStackRevisionsRequest, { revisions: StackRevision[] }>;
 

@@ -23,7 +23,7 @@ export interface Place {
 }
 
 /** `name`: the node's name, if the request is for the whole node. */
-type Spot = Pick<Place, 'id' | 'nodeId'> & { node?: string; name?: string };
+export type Spot = Pick<Place, 'id' | 'nodeId'> & { node?: string; name?: string };
 
 export class NodeEngine {
   /** Address where this host's daemon serves the Docker API. */
@@ -105,6 +105,8 @@ export class NodeEngine {
     return { ...options, headers: { ...this.#headers, ...options.headers } };
   }
 }
+
+export const isAbsent = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
 
 const isRefusal = (error: unknown, code: ErrorCode): error is EngineFailure =>
   error instanceof EngineFailure && refusalReason(error) === code;

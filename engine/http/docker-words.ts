@@ -30,7 +30,7 @@ const shared: Readonly<Record<string, string>> = {
   'service scale': '',
   'service update': `${ofServices} depends-on-add depends-on-rm`,
   'stack config': 'env-file profile',
-  'stack deploy': 'dry-run env-file format profile',
+  'stack deploy': 'dry-run env-file format profile verbose',
   'stack ls': '',
   'stack ps': '',
   'stack rm': '',

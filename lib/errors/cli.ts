@@ -7,6 +7,20 @@ export const cli = {
   STACK_FILE_INVALID: row('{problems}', 'INVALID_ARGUMENT'),
   SECRET_NOT_FOUND: row('secret not found: {name}', 'NOT_FOUND'),
   CONFIG_NOT_FOUND: row('config not found: {name}', 'NOT_FOUND'),
+  NO_HISTORY: row('stack {stack} has no history: {why}', 'FAILED_PRECONDITION'),
+  STACK_REVISION_NOT_FOUND: row('stack {stack} has no revision {number}. These are kept: {kept}', 'NOT_FOUND'),
+  NO_EARLIER_REVISION: row(
+    'stack {stack} has no earlier revision that succeeded: see "swarm stack history {stack}"',
+    'FAILED_PRECONDITION',
+  ),
+  REVISION_EMPTY: row(
+    'stack {stack} had no services in revision {number}: to remove it, run "swarm stack rm {stack}"',
+    'FAILED_PRECONDITION',
+  ),
+  REVISION_UNRESTORABLE: row(
+    'stack {stack} cannot return to revision {number}, and nothing was changed. Choose another revision, or deploy the files of this one:{reasons}',
+    'FAILED_PRECONDITION',
+  ),
   STACK_NAME_TAKEN: row(
     '{kind} {name} belongs to stack {owner}: choose another name, or use it with "external: true"',
     'ALREADY_EXISTS',

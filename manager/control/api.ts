@@ -28,6 +28,7 @@ import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
 import { StackApi } from './stacks.js';
 import { TaskApi } from './tasks.js';
+import { revisionNeeds } from '../revisions/needs.js';
 import { nodeQuestions, updateNode, type LeaderOptions } from './through-leader.js';
 import { findContainer, findNode, listContainers, whyVolumeClosed } from '../tunnels/containers.js';
 import type { CallNode } from '../volumes/node-calls.js';
@@ -122,6 +123,7 @@ export function clusterApi(options: Options): ClusterApi {
     updateService: method('UpdateService', (request, { author }) => services.update(request, author)),
     removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
     promote: method('Promote', (request) => emptyAnswer(services.promote(request))),
+    getRevisionNeeds: method('GetRevisionNeeds', () => revisionNeeds(store.view)),
 
     listStackRevisions: method('ListStackRevisions', (request) => ({ revisions: stacks.revisions(request) })),
 

@@ -24,6 +24,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     UpdateService: unary(api.updateService),
     RemoveService: unary(api.removeService),
     Promote: unary(api.promote),
+    GetRevisionNeeds: unary(api.getRevisionNeeds),
     ListStackRevisions: unary(api.listStackRevisions),
     ListTasks: wholeList('ListTasks', api.listTasks),
     StreamTasks: slicedList('ListTasks', api.listTasks),

@@ -63,7 +63,7 @@ export function previewOf(view: StoreView, request: PreviewRequest, now: Millis)
     made.push(service);
   }
   for (const spec of specs) checkDependencyCycle(spec, (name) => wanted.get(name) ?? view.services.byName(name)?.spec);
-  return preview(view, { specs, remove_services: request.remove_services }, now);
+  return preview(view, { ...request, specs }, now);
 }
 
 /** Adds the service's name to a refusal, because a stack has many services. */

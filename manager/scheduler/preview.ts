@@ -8,7 +8,7 @@ import { volumeNamesOf } from '../../model/volume/names.js';
 import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, sameMessage } from '../../proto/objects.js';
-import { isNewRun } from '../../model/service/mode.js';
+import { isNewRun, isOneOffJob } from '../../model/service/mode.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { hasEnded } from '../orchestrator/task.js';
 import { sharesCopy, startsBesideOld } from '../orchestrator/volumes.js';
@@ -26,6 +26,8 @@ export interface PreviewWish {
   specs: readonly ServiceSpec[];
   /** Names of services. Missing ones are ignored. */
   remove_services: readonly string[];
+  /** Jobs get their specifications, but do not run. */
+  skips_jobs?: boolean | undefined;
 }
 
 /**
@@ -33,7 +35,11 @@ export interface PreviewWish {
  * start-first update, both need room for a short time.) Changes nothing, and depends only on the arguments. Returns one
  * entry for each spec, and then one for each removed service.
  */
-export function preview(view: StoreView, { specs, remove_services }: PreviewWish, now: Millis): PreviewResponse {
+export function preview(
+  view: StoreView,
+  { specs, remove_services, skips_jobs }: PreviewWish,
+  now: Millis,
+): PreviewResponse {
   const clock: Pick<Clock, 'now'> = { now: () => now };
   const draft = new Draft(view);
   const state = new ClusterState(draft, clock);
@@ -41,7 +47,10 @@ export function preview(view: StoreView, { specs, remove_services }: PreviewWish
   for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);
   const wishes = specs.map((spec, at): Change => {
     const service = wishedService(view, spec, at);
-    return { service, succession: successionOf(service, view, now) };
+    return {
+      service,
+      succession: skips_jobs && isOneOffJob(spec) ? removalOf(service, view) : successionOf(service, view, now),
+    };
   });
   const inTheWay = new Map(wishes.map((wish) => [wish.service, tasksInTheWay(state, wish)]));
   const removals = remove_services.flatMap((name) => {

@@ -15,6 +15,9 @@ export function isJob({ mode }: Pick<ServiceSpec, 'mode'>): boolean {
   return Boolean(mode.replicated_job ?? mode.global_job);
 }
 
+/** Whether the service is a job that runs after each change, and not by a schedule. */
+export const isOneOffJob = (spec: ServiceSpec): boolean => isJob(spec) && spec.schedule === '';
+
 /**
  * Returns how many tasks of a replicated job should run at once, and how many slots (1 to `completions`) must complete.
  */

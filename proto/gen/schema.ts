@@ -3188,6 +3188,63 @@ export const schema: object = {
       "PromoteResponse": {
        "fields": {}
       },
+      "GetRevisionNeedsRequest": {
+       "fields": {}
+      },
+      "RevisionNeeds": {
+       "fields": {
+        "payloads": {
+         "rule": "repeated",
+         "type": "Payload",
+         "id": 1
+        },
+        "images": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       },
+       "nested": {
+        "Payload": {
+         "fields": {
+          "id": {
+           "type": "string",
+           "id": 1
+          },
+          "revisions": {
+           "rule": "repeated",
+           "type": "Revisions",
+           "id": 2
+          }
+         }
+        },
+        "Revisions": {
+         "fields": {
+          "kind": {
+           "type": "Kind",
+           "id": 1
+          },
+          "name": {
+           "type": "string",
+           "id": 2
+          },
+          "numbers": {
+           "rule": "repeated",
+           "type": "uint64",
+           "id": 3
+          }
+         },
+         "nested": {
+          "Kind": {
+           "values": {
+            "stack": 0,
+            "service": 1
+           }
+          }
+         }
+        }
+       }
+      },
       "ServiceRevision": {
        "fields": {
         "id": {
@@ -3632,6 +3689,10 @@ export const schema: object = {
         "Promote": {
          "requestType": "PromoteRequest",
          "responseType": "PromoteResponse"
+        },
+        "GetRevisionNeeds": {
+         "requestType": "GetRevisionNeedsRequest",
+         "responseType": "RevisionNeeds"
         },
         "ListStackRevisions": {
          "requestType": "ListStackRevisionsRequest",
@@ -4156,6 +4217,13 @@ export const schema: object = {
        }
       },
       "PreviewRequest": {
+       "oneofs": {
+        "_skips_jobs": {
+         "oneof": [
+          "skips_jobs"
+         ]
+        }
+       },
        "fields": {
         "specs": {
          "rule": "repeated",
@@ -4171,6 +4239,13 @@ export const schema: object = {
          "rule": "repeated",
          "type": "NetworkSpec",
          "id": 3
+        },
+        "skips_jobs": {
+         "type": "bool",
+         "id": 4,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },

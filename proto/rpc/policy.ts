@@ -57,6 +57,7 @@ const table: Record<string, Record<string, Row>> = {
     UpdateService: updates(USERS),
     RemoveService: removes(USERS),
     Promote: acts(USERS),
+    GetRevisionNeeds: reads(USERS),
     ListStackRevisions: reads(USERS),
     ListTasks: reads(READERS),
     StreamTasks: reads(READERS),

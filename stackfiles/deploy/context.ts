@@ -9,7 +9,7 @@ import type { ObjectKind, Step } from '../plan/operations.js';
 export type DeployMethod =
   | RuleMethod
   | `list${'Networks' | 'Secrets' | 'Configs' | 'StackRevisions'}`
-  | `get${'Service' | 'Config'}`
+  | `get${'Service' | 'Config' | 'RevisionNeeds'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | 'createNetwork'
   | 'matchSecret'

@@ -10,7 +10,7 @@ import { plan } from '../plan/plan.js';
 import type { ResolvedImages } from '../plan/services.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { Context, Report } from './context.js';
-import { readHistory, type History } from './history.js';
+import { readHistory, readRevisionNeeds, type History } from './history.js';
 
 /**
  * Returns the credentials for an image's registry, as PullOptions of a service contain them, or "" if there are none.
@@ -38,25 +38,31 @@ export interface Planned {
 }
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
-  const { cluster, call } = context;
   const { stack, wanted, prune, credentials } = request;
   const history = await readHistory(context, stack);
+  const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
+  const configs = await withData(context, listedConfigs, request);
+  const hasPayloads = secrets.length + configs.length > 0;
+  const [sameSecrets, tasks, ofRevisions, images] = await Promise.all([
+    matchSecrets(context, secretsToMatch(wanted, stack, secrets)),
+    hasPayloads ? liveTasks(context, stack, services) : [],
+    hasPayloads && history.unavailable === undefined ? payloadsOfRevisions(context) : undefined,
+    resolveImages(context, request, services, report),
+  ]);
+  const input = { stack, wanted, services, networks, secrets, configs, sameSecrets, tasks, ofRevisions, images, prune };
+  return { plan: plan(input), services, history, credentials };
+}
+
+/** Reads all that services refer to, and the services. Configs come without their data. */
+export async function readObjects({ cluster, call }: Context) {
   const all = { filters: {} };
-  const [listed, networks, secrets, listedConfigs] = await Promise.all([
+  const [listed, networks, secrets, configs] = await Promise.all([
     cluster.listServices(all, call).then(({ services }) => collect(services)),
     cluster.listNetworks(all, call).then(({ networks }) => collect(networks)),
     cluster.listSecrets(all, call).then(({ secrets }) => collect(secrets)),
     cluster.listConfigs(all, call).then(({ configs }) => collect(configs)),
   ]);
-  const services = listed.map(({ service }) => service);
-  const configs = await withData(context, listedConfigs, request);
-  const [sameSecrets, tasks, images] = await Promise.all([
-    matchSecrets(context, secretsToMatch(wanted, stack, secrets)),
-    secrets.length + configs.length > 0 ? liveTasks(context, stack, services) : [],
-    resolveImages(context, request, services, report),
-  ]);
-  const input = { stack, wanted, services, networks, secrets, configs, sameSecrets, tasks, images, prune };
-  return { plan: plan(input), services, history, credentials };
+  return { services: listed.map(({ service }) => service), networks, secrets, configs };
 }
 
 /** Adds the data of the configs that the plan compares. Lists do not contain it. */
@@ -69,6 +75,9 @@ function withData({ cluster, call }: Context, listed: Config[], { stack, wanted 
     }),
   );
 }
+
+const payloadsOfRevisions = async (context: Context): Promise<string[]> =>
+  (await readRevisionNeeds(context)).payloads.map(({ id }) => id);
 
 async function matchSecrets(
   { cluster, call }: Context,

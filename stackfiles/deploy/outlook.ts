@@ -20,7 +20,8 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const networks = plan.operations.flatMap((one) =>
     one.kind === 'network' && one.action === 'create' ? [one.spec] : [],
   );
-  const forecast = await forecastOf({ specs, remove_services: removed, networks }, access);
+  const skips_jobs = plan.restores !== undefined;
+  const forecast = await forecastOf({ specs, remove_services: removed, networks, skips_jobs }, access);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
   const warnings = await warningsAbout({ services, removed, networks, forecast }, access);
   const places = new Map(forecast.restarted.map((task) => [task.id, placeOf(task, forecast)]));

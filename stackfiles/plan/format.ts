@@ -2,6 +2,8 @@
  * Plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not show
  * them.
  */
+import { isOneOffJob } from '../../model/service/mode.js';
+import type { ServiceDiff } from './compare.js';
 import { describeDifference, type Difference } from '../words/differences.js';
 import { stepOf, type Action, type Operation, type Plan, type Step } from './operations.js';
 
@@ -36,14 +38,15 @@ export interface Detail {
 }
 
 /** Renders the whole plan for people: its operations in order, with every setting that changes. */
-export function renderPlan({ stack, operations }: Plan, { services, warnings }: Outlook, detail: Detail = {}): string {
+export function renderPlan(plan: Plan, { services, warnings }: Outlook, detail: Detail = {}): string {
+  const { stack, operations, restores } = plan;
   const counts = Object.entries(DONE).flatMap(([action, words]) => {
     const count = operations.filter((operation) => operation.action === action).length;
     return count > 0 ? [`${count} ${words}`] : [];
   });
   return asLines([
-    `Stack ${stack}: ${counts.join(', ') || 'nothing to do'}`,
-    ...operations.flatMap((operation) => describe(operation, services.get(operation.name), detail)),
+    `Stack ${stack}${restores === undefined ? '' : `, back to revision ${restores}`}: ${counts.join(', ') || 'nothing to do'}`,
+    ...operations.flatMap((operation) => describe(operation, detail, effectLines(operation, plan, services))),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ]);
 }
@@ -52,20 +55,26 @@ export function renderPlan({ stack, operations }: Plan, { services, warnings }: 
 const asLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 
-function describe(operation: Operation, outlook: ServiceOutlook | undefined, detail: Detail): string[] {
-  const { action, kind, name, changes } = operation;
-  const why = 'why' in operation && operation.why !== '' ? ` (${operation.why})` : '';
-  const effects = operation.kind === 'service' && outlook ? effectsOf(outlook) : [];
-  const isOfPolicies = action === 'update' && changes.every(({ field }) => field.startsWith('Volumes'));
-  if (kind === 'service' && isOfPolicies && effects.length === 0) effects.push('restarts no task');
-  const lines = [...settingLines(operation, detail), ...effects];
-  return [`${SIGNS[action]} ${kind} ${name}${why}`, ...lines.map((line) => `    ${line}`)];
+type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences'> & { why?: string };
+
+function describe(entry: Entry, detail: Detail, effects: readonly string[] = []): string[] {
+  const { action, kind, name, why } = entry;
+  const lines = [...settingLines(entry, detail), ...effects];
+  return [`${SIGNS[action]} ${kind} ${name}${why ? ` (${why})` : ''}`, ...lines.map((line) => `    ${line}`)];
 }
 
-function settingLines(
-  { action, kind, differences }: Pick<Step, 'action' | 'kind' | 'differences'>,
-  { verbose }: Detail,
-): string[] {
+function effectLines(operation: Operation, { restores }: Plan, outlooks: Outlook['services']): string[] {
+  if (operation.kind !== 'service') return [];
+  const { action, name, spec, changes } = operation;
+  const outlook = outlooks.get(name);
+  const effects = outlook ? effectsOf(outlook) : [];
+  if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
+    return [...effects, 'the job is not run again'];
+  const isOfPolicies = action === 'update' && changes.every(({ field }) => field.startsWith('Volumes'));
+  return isOfPolicies && effects.length === 0 ? ['restarts no task'] : effects;
+}
+
+function settingLines({ action, kind, differences }: Entry, { verbose }: Detail): string[] {
   if (action !== 'create') return differences.map(describeDifference);
   return kind === 'service' && !verbose ? [summary(differences)] : differences.map(setting);
 }
@@ -100,9 +109,10 @@ function effectsOf(outlook: ServiceOutlook): string[] {
 }
 
 /** Returns the same as JSON, for programs. */
-export function planJson({ stack, operations }: Plan, { services, warnings }: Outlook): object {
+export function planJson({ stack, restores, operations }: Plan, { services, warnings }: Outlook): object {
   return {
     stack,
+    ...(restores !== undefined && { restores }),
     operations: operations.map((operation) => {
       const { action, kind, name, id, changes } = stepOf(operation);
       return { action, kind, name, id, changes, ...extras(operation, services) };
@@ -114,7 +124,7 @@ export function planJson({ stack, operations }: Plan, { services, warnings }: Ou
 function extras(operation: Operation, services: Outlook['services']): object {
   switch (operation.kind) {
     case 'service':
-      return services.get(operation.name) ?? {};
+      return { ...services.get(operation.name), ...(operation.why && { why: operation.why }) };
     case 'network':
       return { kept: operation.kept };
     case 'secret':
@@ -122,6 +132,26 @@ function extras(operation: Operation, services: Outlook['services']): object {
       return { why: operation.why };
   }
 }
+
+/** The differences between a revision of a stack and another one. */
+export interface StackDiff {
+  stack: string;
+  from: number;
+  /** Null: the services as they are now. */
+  to: number | null;
+  services: readonly ServiceDiff[];
+}
+
+export function renderDiff({ stack, from, to, services }: StackDiff, detail: Detail = {}): string {
+  const title = `Stack ${stack}, from revision ${from} to ${to === null ? 'now' : `revision ${to}`}`;
+  if (services.length === 0) return asLines([`${title}: no differences`]);
+  return asLines([`${title}:`, ...services.flatMap((service) => describe(service, detail))]);
+}
+
+export const diffJson = ({ services, ...rest }: StackDiff): object => ({
+  ...rest,
+  services: services.map(({ action, name, changes }) => ({ action, name, changes })),
+});
 
 /** Returns a line of progress in Docker's wording, or undefined if there is nothing to report. */
 export function progressLine({ action, kind, name, id, differences }: Step): string | undefined {

@@ -20,7 +20,7 @@ export class NetworkPlanner {
   readonly missing: SwarmError[] = [];
   readonly #stack: string;
   readonly #wanted: readonly StackNetwork[];
-  readonly #stored: readonly Network[];
+  readonly stored: readonly Network[];
   /** Network ids by the names in the files. A network that is not created yet has none. */
   readonly #present = new Map<string, string>();
   /** Subnets of existing networks, and those that new networks request. */
@@ -30,8 +30,8 @@ export class NetworkPlanner {
     this.#stack = stack;
     this.#wanted = wanted;
     // A removed network exists until its last task has ended, but no service can join it.
-    this.#stored = stored.filter((network) => !network.pending_delete);
-    this.#subnets = this.#stored.flatMap(({ spec, state }) => {
+    this.stored = stored.filter((network) => !network.pending_delete);
+    this.#subnets = this.stored.flatMap(({ spec, state }) => {
       const configs = state?.ipam.length ? state.ipam : (spec.ipam?.configs ?? []);
       return configs.flatMap(({ subnet }) => blocksOf(subnet, spec.name));
     });
@@ -48,14 +48,14 @@ export class NetworkPlanner {
   }
 
   #external({ name }: StackNetwork): [] {
-    const found = this.#stored.find(({ spec }) => spec.name === name) ?? this.#stored.find(({ id }) => id === name);
+    const found = this.stored.find(({ spec }) => spec.name === name) ?? this.stored.find(({ id }) => id === name);
     if (found) {
       this.#present.set(name, found.id);
       return [];
     }
     const near = nameSuggestion(
       name,
-      this.#stored.map(({ spec }) => spec.name),
+      this.stored.map(({ spec }) => spec.name),
     );
     const why = `network "${name}" is declared as external, but could not be found${near || '.'} You need to create a swarm-scoped network before the stack is deployed: "swarm network create ${shellQuote(name)}"`;
     this.missing.push(swarmError('USAGE', { why }));
@@ -64,7 +64,7 @@ export class NetworkPlanner {
 
   #own({ name, spec: input }: StackNetwork): NetworkOperation {
     const { spec } = makeNetwork({ spec: input });
-    const current = this.#stored.find((one) => one.spec.name === name);
+    const current = this.stored.find((one) => one.spec.name === name);
     if (!current) {
       this.#claimSubnets(spec);
       return {
@@ -107,11 +107,6 @@ export class NetworkPlanner {
   /** Replaces names of networks by ids, if these are known yet. `withIds` of the plan replaces the others. */
   withReferences(spec: ServiceSpec): ServiceSpec {
     return mapTargets(spec, (name) => this.#present.get(name) ?? name);
-  }
-
-  /** Replaces ids of networks by names, for output. */
-  withNames(spec: ServiceSpec): ServiceSpec {
-    return withNetworkNames(spec, this.#stored);
   }
 }
 

@@ -30,7 +30,12 @@ interface Described {
 }
 
 /** A change of a service. `current` is the service as it was read. An update applies to that version only. */
-export type ServiceOperation = Described & { kind: 'service'; name: string } & (
+export type ServiceOperation = Described & {
+  kind: 'service';
+  name: string;
+  /** What people should know about it. */
+  why?: string;
+} & (
     | { action: 'create'; current: null; spec: ServiceSpec }
     | { action: 'update' | 'unchanged'; current: Service; spec: ServiceSpec }
     | { action: 'remove'; current: Service; spec: null }

@@ -23,6 +23,8 @@ export interface PlanInput {
   sameSecrets: ReadonlySet<string>;
   /** Tasks that run or will run. The versions that they use are kept. */
   tasks: readonly Task[];
+  /** Ids of the secrets and configs that kept revisions have. Undefined if the cluster keeps no revisions. */
+  ofRevisions?: readonly string[] | undefined;
   images: ResolvedImages;
   prune: boolean;
 }
@@ -70,13 +72,17 @@ function throwAll(errors: readonly SwarmError[]): void {
 
 /**
  * Returns the ids of secrets and configs that are in use after the operations: by specifications, by the previous
- * specifications that a rollback would need, or by tasks.
+ * specifications that a rollback would need, by kept revisions, or by tasks.
  */
-function usedAfter({ services, tasks }: PlanInput, operations: readonly ServiceOperation[]): ReadonlySet<string> {
+function usedAfter(
+  { services, tasks, ofRevisions }: PlanInput,
+  operations: readonly ServiceOperation[],
+): ReadonlySet<string> {
   const planned = new Map(operations.map((operation) => [operation.current?.id, operation]));
   const specs = services.flatMap((service) => {
     const operation = planned.get(service.id);
-    if (operation?.action === 'remove') return [];
+    // The deploy itself stores the present state as a revision, if none has it yet.
+    if (operation?.action === 'remove') return ofRevisions ? [service.spec] : [];
     // After an unfinished or failed update, a rollback does not return to the current specification. Managers then keep
     // the previous one.
     const { state } = service.update_status ?? { state: 'none' };
@@ -86,12 +92,13 @@ function usedAfter({ services, tasks }: PlanInput, operations: readonly ServiceO
   });
   specs.push(...operations.map(({ spec }) => spec));
   const templates = [...specs.flatMap((spec) => spec?.task_template ?? []), ...tasks.map(({ spec }) => spec)];
-  return new Set(
-    templates.flatMap(({ container_spec: { secrets, configs } }) => [
+  return new Set([
+    ...(ofRevisions ?? []),
+    ...templates.flatMap(({ container_spec: { secrets, configs } }) => [
       ...secrets.map(({ secret_id }) => secret_id),
       ...configs.map(({ config_id }) => config_id),
     ]),
-  );
+  ]);
 }
 
 /** Adds the ids of objects that were created before the service. `idOf` returns them by kind and name. */

@@ -5,13 +5,13 @@ import { isImageOf } from '../../model/image/reference.js';
 import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import { modeOf } from '../../model/service/mode.js';
 import { meaningOf } from '../../model/task/meaning.js';
-import type { Platform, Service, ServiceSpec } from '../../proto/types.js';
+import type { Network, Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
 import { byDependencies, dependentsFirst } from '../../model/stack/dependency-order.js';
 import { changesBetween, type Change } from './diff.js';
 import { noChanges, type ServiceOperation } from './operations.js';
 import { serviceDifferences } from '../words/differences.js';
-import type { NetworkPlanner } from './networks.js';
+import { withNetworkNames, type NetworkPlanner } from './networks.js';
 import type { ObjectPlanner } from './objects.js';
 import { portsFreedFirst } from '../../model/stack/port-order.js';
 
@@ -48,37 +48,39 @@ export function planServices(input: Input): ServiceOperation[] {
   });
   const names = new Set(specs.map(({ spec }) => spec.name));
   const surplus = prune ? own.filter(({ spec }) => !names.has(spec.name)) : [];
-  return [
-    ...dependentsFirst(surplus).map((current): ServiceOperation => {
-      return { kind: 'service', action: 'remove', name: current.spec.name, ...noChanges(), current, spec: null };
-    }),
-    ...portsFreedFirst([
-      ...byDependencies(specs.filter(runs)),
-      ...dependentsFirst(specs.filter((one) => !runs(one))),
-    ]).map(({ current, spec }) => deploy(current, spec, networks)),
-  ];
+  const changes = inOrder(specs).map(({ current, spec }) => changeTo(current, spec, networks.stored));
+  return [...removal(surplus), ...changes.map(takingUpAgain)];
 }
 
-const runs = ({ spec }: { spec: ServiceSpec }): boolean => spec.mode.replicated?.replicas !== 0;
+export const removal = (services: readonly Service[]): ServiceOperation[] =>
+  dependentsFirst(services).map((current) => {
+    return { kind: 'service', action: 'remove', name: current.spec.name, ...noChanges(), current, spec: null };
+  });
 
-function deploy(current: Service | null, spec: ServiceSpec, networks: NetworkPlanner): ServiceOperation {
+interface Pair {
+  current: Service | null;
+  spec: ServiceSpec;
+}
+
+export const inOrder = (pairs: readonly Pair[]): Pair[] =>
+  portsFreedFirst([...byDependencies(pairs.filter(runs)), ...dependentsFirst(pairs.filter((one) => !runs(one)))]);
+
+const runs = ({ spec }: Pair): boolean => spec.mode.replicated?.replicas !== 0;
+
+/** Returns the operation that gives a service this specification. `networks` supply the names for its description. */
+export function changeTo(current: Service | null, spec: ServiceSpec, networks: readonly Network[]): ServiceOperation {
   const { name } = spec;
   const after = meaningful(spec);
-  const shown = networks.withNames(after);
-  const differences = serviceDifferences(current && networks.withNames(current.spec), shown);
+  const shown = withNetworkNames(after, networks);
+  const differences = serviceDifferences(current && withNetworkNames(current.spec, networks), shown);
   if (!current)
     return { kind: 'service', action: 'create', name, changes: contentOf(shown), differences, current, spec };
   const before = meaningful(current.spec);
   if (modeOf(before) !== modeOf(spec)) {
     throw swarmError('MODE_CHANGE', { name, mode: modeOf(before).replaceAll('_', '-') });
   }
-  const changes = changesBetween(networks.withNames(before), shown).filter(isKnown);
-  const stopped = stoppedUpdate(current);
-  if (stopped) {
-    changes.push({ field: 'UpdateStatus.State', old: stopped, new: null });
-    differences.push({ key: 'update', old: stopped.replace('_', ' '), new: 'started again' });
-  }
-  const action = sameMessage(before, after) && changes.length === 0 ? 'unchanged' : 'update';
+  const changes = changesBetween(withNetworkNames(before, networks), shown).filter(isKnown);
+  const action = sameMessage(before, after) ? 'unchanged' : 'update';
   return { kind: 'service', action, name, changes, differences, current, spec };
 }
 
@@ -89,15 +91,16 @@ const isKnown = ({ field, new: value }: Change): boolean => value !== null || !/
  * Deploying a service whose update has stopped continues the update, even with an unchanged specification. `service
  * update` does the same.
  */
-function stoppedUpdate({ update_status: status }: Service): string | undefined {
-  switch (status?.state) {
-    case 'paused':
-    case 'rollback_paused':
-    case 'rollback_completed':
-      return status.state;
-    default:
-      return undefined;
-  }
+function takingUpAgain(operation: ServiceOperation): ServiceOperation {
+  if (operation.action === 'create' || operation.action === 'remove') return operation;
+  const state = operation.current.update_status?.state;
+  if (state !== 'paused' && state !== 'rollback_paused' && state !== 'rollback_completed') return operation;
+  return {
+    ...operation,
+    action: 'update',
+    changes: [...operation.changes, { field: 'UpdateStatus.State', old: state, new: null }],
+    differences: [...operation.differences, { key: 'update', old: state.replace('_', ' '), new: 'started again' }],
+  };
 }
 
 /** Returns the fields of a new service that have a value. */

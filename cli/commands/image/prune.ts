@@ -2,16 +2,19 @@ import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { NodeEngine } from '../../containers/engine.js';
+import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
+import { contextOf } from '../../cluster-client.js';
+import { isAbsent, NodeEngine, type Spot } from '../../containers/engine.js';
 import { findNodes, onEach } from '../../containers/node-engines.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
-import { bytesSize } from '../../render/human.js';
+import { bytesSize, shortId } from '../../render/human.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 interface Options {
   all?: boolean;
   force?: boolean;
+  revisions?: boolean;
   filter?: string[];
   node?: string[];
 }
@@ -25,11 +28,13 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--node <node>', 'Only on this node. May be given several times', collect);
   command.addOption(new Option('-a, --all', 'Remove all unused images, not just dangling ones'));
   command.addOption(new Option('-f, --force', 'Do not prompt for confirmation'));
+  command.addOption(new Option('--revisions', 'Also remove images that a rollback to a kept revision would use'));
   command.addHelpText(
     'after',
     `
 An image is unused on a node if no container there uses it, even if tasks on other nodes do. The node pulls it again when
-it needs it. Images of services with "--pull never" are kept on all nodes.
+it needs it. Images of kept revisions stay, unless --revisions is given. Those of services with "--pull never" stay on
+all nodes, in their present and their previous version.
 
 Without --all, each engine removes what "docker image prune" does there. An engine that keeps images in containerd, the
 default since Docker Engine 29, then keeps the earlier versions of services.
@@ -38,7 +43,7 @@ Example: remove images without a container that were created more than a week ag
   swarm image prune --all --force --filter until=168h`,
   );
   command.action(
-    app.action<Options>(async (_, { all = false, force = false, filter = [], node: names }) => {
+    app.action<Options>(async (_, { all = false, force = false, revisions = false, filter = [], node: names }) => {
       const what = all ? 'images without at least one container associated to them' : 'dangling images';
       if (!force && !(await confirm(app, warning(what))))
         throw swarmError('USAGE', { why: 'image prune has been cancelled' });
@@ -47,11 +52,13 @@ Example: remove images without a container that were created more than a week ag
       for (const [key, { values }] of Object.entries(parseFilters(filter))) filters[key] = values;
       const query = new URLSearchParams({ filters: JSON.stringify(filters) });
       if (all) for (const image of await unpulled(app)) query.append('keep', image);
+      const { images } = revisions ? { images: [] } : await readRevisionNeeds(contextOf(app));
       let reclaimed = 0;
       const code = await onEach(app, await findNodes(app, names), async (node) => {
+        const keep = (await idsOn(engine, node, images)).map((id) => `&keep=${id}`).join('');
         const answer = await engine.post<{ ImagesDeleted: object[] | null; SpaceReclaimed: number }>(
           node,
-          `/images/prune?${query.toString()}`,
+          `/images/prune?${query.toString()}${keep}`,
         );
         reclaimed += answer.SpaceReclaimed;
         app.io.out(`${node.name}: reclaimed ${bytesSize(answer.SpaceReclaimed)}\n`);
@@ -61,6 +68,20 @@ Example: remove images without a container that were created more than a week ag
     }),
   );
 };
+
+/** Returns the short ids of those images that the node has. The names of a few hundred would not fit into a request. */
+async function idsOn(engine: NodeEngine, node: Spot, images: readonly string[]): Promise<string[]> {
+  const ids = new Set<string>();
+  for (const image of images) {
+    try {
+      const { Id } = await engine.get<{ Id: string }>(node, `/images/${encodeURIComponent(image)}/json`);
+      ids.add(shortId(Id.replace('sha256:', '')));
+    } catch (error) {
+      if (!isAbsent(error)) throw error;
+    }
+  }
+  return [...ids];
+}
 
 /**
  * Returns the images that no node can pull again: those of services with --pull never, before and after their last

@@ -1,6 +1,5 @@
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { EngineFailure } from '../../../engine/client.js';
 import {
   buildFor,
   buildsOf,
@@ -14,7 +13,7 @@ import {
 import { swarmError } from '../../../lib/errors.js';
 import { bufferedPipe } from '../../../lib/buffered-pipe.js';
 import { Copied } from '../../containers/copied.js';
-import { NodeEngine } from '../../containers/engine.js';
+import { isAbsent, NodeEngine } from '../../containers/engine.js';
 import { findNodes, onEach, type NodeSpot } from '../../containers/node-engines.js';
 import { isSameImage, type ImageContent } from '../../containers/same-image.js';
 import { exitCodes } from '../../exit-codes.js';
@@ -113,8 +112,6 @@ function isUsable(image: Inspected, { host }: NodeSpot, offered: Choice): boolea
   const own = buildFor(buildsOf(image), host);
   return own !== undefined && !mayBeBroken(own) && (own.runs === 'natively' || offered.runs !== 'natively');
 }
-
-const isAbsent = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
 
 async function load(engine: NodeEngine, node: NodeSpot, upload: PassThrough): Promise<void> {
   const headers = { 'Content-Type': 'application/x-tar' };

@@ -31,8 +31,8 @@ Examples:
   command.action(
     app.action<PlanOptions & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
       const request = await readRequest(app.io, operand, options);
-      if (options.dryRun) return printPlan(app, request, options);
-      return carryOut(app, await makePlan(contextOf(app), request, printProgress(app.io)), options);
+      const planned = await makePlan(contextOf(app), request, printProgress(app.io));
+      return options.dryRun ? printPlan(app, planned, options) : carryOut(app, planned, options);
     }),
   );
 };

@@ -35,13 +35,14 @@ export function addPlanOptions(command: Command, says: Says): Command {
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }
 
-export const addVerbose = (command: Command): Command =>
-  command.addOption(new Option('--verbose', 'Show every setting of a new service, instead of a summary'));
-
 export const addPlanFormat = (command: Command, says: string): Command =>
-  addVerbose(command).addOption(
-    new Option('--format <string>', `${says} ("text", "json") (default "text")`).argParser(oneOf('--format', FORMATS)),
-  );
+  command
+    .addOption(new Option('--verbose', 'Show every setting of a new service, instead of a summary'))
+    .addOption(
+      new Option('--format <string>', `${says} ("text", "json") (default "text")`).argParser(
+        oneOf('--format', FORMATS),
+      ),
+    );
 
 function oneOf<Word extends string>(field: string, words: readonly Word[]): (value: string) => Word {
   return (value) => {

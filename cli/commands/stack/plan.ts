@@ -1,4 +1,4 @@
-import { makePlan, type DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
+import { makePlan, type Planned } from '../../../stackfiles/deploy/make-plan.js';
 import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
 import { planJson, renderPlan } from '../../../stackfiles/plan/format.js';
 import type { App } from '../../app.js';
@@ -6,7 +6,7 @@ import { contextOf } from '../../cluster-client.js';
 import { printProgress } from '../../progress/deploy.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
-import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
+import { addPlanFormat, addPlanOptions, type PlanFormat, type PlanOptions } from './options.js';
 import { readRequest } from './request.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -21,15 +21,14 @@ export const addCommand: AddCommand = (command, app) => {
   );
   command.action(
     app.action<PlanOptions>(async ([operand], options) => {
-      await printPlan(app, await readRequest(app.io, operand, options), options);
+      const request = await readRequest(app.io, operand, options);
+      await printPlan(app, await makePlan(contextOf(app), request, printProgress(app.io)), options);
     }),
   );
 };
 
-export async function printPlan(app: App, request: DeployRequest, { format, verbose }: PlanOptions): Promise<void> {
-  const context = contextOf(app);
-  const planned = await makePlan(context, request, printProgress(app.io));
-  const outlook = await outlookOf(context, planned);
+export async function printPlan(app: App, planned: Planned, { format, verbose }: PlanFormat): Promise<void> {
+  const outlook = await outlookOf(contextOf(app), planned);
   if (format === 'json') app.io.out(exact(`${JSON.stringify(planJson(planned.plan, outlook))}\n`));
   else app.io.out(renderPlan(planned.plan, outlook, { verbose }));
 }

@@ -10,12 +10,13 @@ export async function readRequest(io: Io, operand: string | undefined, options: 
     ...(await loadSpecs(io, operand, options)),
     prune: options.prune === true,
     resolveImage: options.resolveImage ?? 'always',
-    credentials: options.withRegistryAuth ? userCredentials(io) : () => Promise.resolve(''),
+    credentials: credentialsOf(io, options),
   };
 }
 
 /** Looks up the credentials of each image once, because a credential helper may prompt the user. */
-function userCredentials(io: Io): Credentials {
+export function credentialsOf(io: Io, { withRegistryAuth }: Pick<PlanOptions, 'withRegistryAuth'>): Credentials {
+  if (!withRegistryAuth) return () => Promise.resolve('');
   const known = new Map<string, Promise<string>>();
   return (image) => {
     const asked = known.get(image) ?? registryAuth(io, image);

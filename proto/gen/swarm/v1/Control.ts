@@ -18,6 +18,7 @@ import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from '../../swarm/v1/GetClusterRequest.js';
 import type { GetNetworkResponseInput as _swarm_v1_GetNetworkResponseInput, GetNetworkResponse as _swarm_v1_GetNetworkResponse } from '../../swarm/v1/GetNetworkResponse.js';
 import type { GetRequestInput as _swarm_v1_GetRequestInput, GetRequest as _swarm_v1_GetRequest } from '../../swarm/v1/GetRequest.js';
+import type { GetRevisionNeedsRequestInput as _swarm_v1_GetRevisionNeedsRequestInput, GetRevisionNeedsRequest as _swarm_v1_GetRevisionNeedsRequest } from '../../swarm/v1/GetRevisionNeedsRequest.js';
 import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, GetUnlockKeyRequest as _swarm_v1_GetUnlockKeyRequest } from '../../swarm/v1/GetUnlockKeyRequest.js';
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from '../../swarm/v1/GetUnlockKeyResponse.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
@@ -66,6 +67,7 @@ import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyRespons
 import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, ResolveImageRequest as _swarm_v1_ResolveImageRequest } from '../../swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from '../../swarm/v1/RestoreVolumeRequest.js';
+import type { RevisionNeedsInput as _swarm_v1_RevisionNeedsInput, RevisionNeeds as _swarm_v1_RevisionNeeds } from '../../swarm/v1/RevisionNeeds.js';
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from '../../swarm/v1/Secret.js';
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from '../../swarm/v1/ServiceLogsRequest.js';
@@ -220,6 +222,15 @@ export interface ControlClient extends grpc.Client {
   getNode(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Node>): grpc.ClientUnaryCall;
   getNode(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Node>): grpc.ClientUnaryCall;
   getNode(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Node>): grpc.ClientUnaryCall;
+  
+  GetRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  GetRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  GetRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  GetRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  getRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  getRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  getRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
+  getRevisionNeeds(argument: _swarm_v1_GetRevisionNeedsRequestInput, callback: grpc.requestCallback<_swarm_v1_RevisionNeeds>): grpc.ClientUnaryCall;
   
   GetSecret(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Secret>): grpc.ClientUnaryCall;
   GetSecret(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Secret>): grpc.ClientUnaryCall;
@@ -654,6 +665,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetNode: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_NodeInput>;
   
+  GetRevisionNeeds: grpc.handleUnaryCall<_swarm_v1_GetRevisionNeedsRequest, _swarm_v1_RevisionNeedsInput>;
+  
   GetSecret: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_SecretInput>;
   
   GetService: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ServiceInput>;
@@ -768,6 +781,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetConfig: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ConfigInput, _swarm_v1_GetRequest, _swarm_v1_Config>
   GetNetwork: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_GetNetworkResponseInput, _swarm_v1_GetRequest, _swarm_v1_GetNetworkResponse>
   GetNode: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_NodeInput, _swarm_v1_GetRequest, _swarm_v1_Node>
+  GetRevisionNeeds: MethodDefinition<_swarm_v1_GetRevisionNeedsRequestInput, _swarm_v1_RevisionNeedsInput, _swarm_v1_GetRevisionNeedsRequest, _swarm_v1_RevisionNeeds>
   GetSecret: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_SecretInput, _swarm_v1_GetRequest, _swarm_v1_Secret>
   GetService: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ServiceInput, _swarm_v1_GetRequest, _swarm_v1_Service>
   GetTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_TaskInput, _swarm_v1_GetRequest, _swarm_v1_Task>

@@ -7,10 +7,13 @@ export interface PreviewRequestInput {
   'specs'?: (_swarm_v1_ServiceSpecInput)[];
   'remove_services'?: (string)[];
   'networks'?: (_swarm_v1_NetworkSpecInput)[];
+  'skips_jobs'?: (boolean);
+  '_skips_jobs'?: "skips_jobs";
 }
 
 export interface PreviewRequest {
   'specs': (_swarm_v1_ServiceSpec)[];
   'remove_services': (string)[];
   'networks': (_swarm_v1_NetworkSpec)[];
+  'skips_jobs'?: (boolean);
 }

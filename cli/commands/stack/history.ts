@@ -1,0 +1,35 @@
+import { keptRevisions } from '../../../stackfiles/deploy/history.js';
+import { contextOf } from '../../cluster-client.js';
+import { renderList } from '../../render/list.js';
+import { stackRevisionColumns, stackRevisionRows } from '../../render/stack-history.js';
+import { exact } from '../../render/visible.js';
+import type { AddCommand } from '../shared.js';
+import { checkStackName } from './load.js';
+import { ofExistingStack } from './revisions.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<stack>')
+    .option(
+      '--format <string>',
+      "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Revision}}'",
+    )
+    .option('--no-trunc', 'Do not truncate output')
+    .addHelpText(
+      'after',
+      `
+Each deploy or rollback that changes something is a revision. The newest is at the end.
+CHANGES names the services that differ from the revision above: + is new, - is removed.
+
+Example:
+  swarm stack history shop`,
+    )
+    .action(
+      app.action<{ format?: string; trunc: boolean }>(async ([operand = ''], { format = '', trunc }) => {
+        const stack = checkStackName(operand);
+        const revisions = await ofExistingStack(app, stack, keptRevisions(contextOf(app), stack));
+        const columns = stackRevisionColumns(app.io.clock.now(), trunc);
+        app.io.out(exact(renderList(stackRevisionRows(revisions), columns, { format, quiet: false })));
+      }),
+    );
+};

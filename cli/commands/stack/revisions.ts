@@ -1,0 +1,23 @@
+/** What the commands for the history of a stack share. */
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import type { App } from '../../app.js';
+import { existingStack } from './load.js';
+
+export function parseRevision(text: string): number {
+  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
+  throw swarmError('INVALID_FIELD', {
+    field: 'revision',
+    value: text,
+    expected: 'a number from "swarm stack history"',
+  });
+}
+
+/** A stack without a history may not exist at all, which is then the better error. */
+export async function ofExistingStack<Answer>(app: App, stack: string, answer: Promise<Answer>): Promise<Answer> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (hasCode(error, 'NO_HISTORY')) await existingStack(app, stack);
+    throw error;
+  }
+}

@@ -1,0 +1,49 @@
+import { Option } from 'commander';
+import { swarmError } from '../../../lib/errors.js';
+import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
+import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
+import { renderPlan } from '../../../stackfiles/plan/format.js';
+import { contextOf } from '../../cluster-client.js';
+import type { AddCommand } from '../shared.js';
+import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
+import { checkStackName } from './load.js';
+import { addPlanFormat, type PlanFormat } from './options.js';
+import { printPlan } from './plan.js';
+import { credentialsOf } from './request.js';
+import { ofExistingStack, parseRevision } from './revisions.js';
+
+type Options = DeployFlags & PlanFormat & { dryRun?: boolean; withRegistryAuth?: boolean };
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<stack>')
+    .argument('[revision]', 'its number in "swarm stack history" (default: the last other one that succeeded)')
+    .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
+    .addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
+  addPlanFormat(command, 'With --dry-run: format of the plan');
+  addDeployOptions(command).addHelpText(
+    'after',
+    `
+Prints its plan, and gives every service the version that it had in the revision. Services that were added since are
+removed, and removed ones return. Numbers of replicas, volumes and their data stay as they are. Jobs do not run again.
+
+Examples:
+  swarm stack rollback shop
+  swarm stack rollback --dry-run shop 4`,
+  );
+  command.action(
+    app.action<Options>(async ([operand = '', revision], options) => {
+      const stack = checkStackName(operand);
+      if (options.format === 'json' && !options.dryRun)
+        throw swarmError('FLAG_ALONE', { flag: '--format json', other: '--dry-run' });
+      const to = revision === undefined ? undefined : parseRevision(revision);
+      const context = contextOf(app);
+      const request = { stack, to, credentials: credentialsOf(app.io, options) };
+      const planned = await ofExistingStack(app, stack, makeRollbackPlan(context, request));
+      if (options.dryRun) return printPlan(app, planned, options);
+      // The warnings come with the progress.
+      app.io.out(renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [] }, options));
+      return carryOut(app, planned, options);
+    }),
+  );
+};

@@ -1,0 +1,66 @@
+/** The list of `stack history`. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { someOf } from '../../lib/some-of.js';
+import type { StackRevision } from '../../proto/types.js';
+import { compareStacks } from '../../stackfiles/plan/compare.js';
+import { ellipsis, humanDuration } from './human.js';
+import type { Column } from './list.js';
+
+interface Row {
+  revision: StackRevision;
+  /** Services that differ from the revision before. Empty if that is not kept. */
+  changes: string[];
+}
+
+const MARKS = { create: '+', remove: '-', update: '', unchanged: '' };
+const CHANGES_MAX = 4;
+const MESSAGE_WIDTH = 50;
+
+export function stackRevisionRows(revisions: readonly StackRevision[]): Row[] {
+  return revisions.map((revision) => {
+    const { number, stack, services } = revision;
+    const before = number === 1 ? [] : revisions.find((other) => other.number === number - 1)?.services;
+    const diffs = before ? compareStacks(before, services, []) : [];
+    const key = (name: string): string => (name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name);
+    return { revision, changes: diffs.map(({ action, name }) => MARKS[action] + key(name)) };
+  });
+}
+
+export function stackRevisionColumns(now: Millis, trunc: boolean): readonly Column<Row>[] {
+  return [
+    { key: 'Revision', header: 'REVISION', value: ({ revision }) => String(revision.number) },
+    {
+      key: 'CreatedAt',
+      header: 'CREATED',
+      value: ({ revision }) => revision.created_at,
+      cell: ({ revision }) => `${humanDuration(now - parseTime(revision.created_at))} ago`,
+    },
+    { key: 'EndedAt', header: 'ENDED', value: ({ revision }) => revision.ended_at, extra: true },
+    { key: 'Author', header: 'AUTHOR', value: ({ revision }) => revision.author },
+    { key: 'Cause', header: 'CAUSE', value: ({ revision }) => causeOf(revision) },
+    { key: 'State', header: 'STATE', value: ({ revision }) => revision.state },
+    {
+      key: 'Changes',
+      header: 'CHANGES',
+      value: ({ changes }) => changes.join(', '),
+      cell: ({ changes }) => someOf(changes, trunc ? CHANGES_MAX : Infinity),
+    },
+    {
+      key: 'Message',
+      header: 'MESSAGE',
+      value: ({ revision }) => revision.message,
+      cell: ({ revision }) => (trunc ? ellipsis(revision.message, MESSAGE_WIDTH) : revision.message),
+    },
+  ];
+}
+
+function causeOf({ cause, restores }: StackRevision): string {
+  switch (cause) {
+    case 'found':
+      return 'found';
+    case 'deployed':
+      return 'deploy';
+    case 'rolled_back':
+      return restores === 0 ? 'rollback' : `rollback to ${restores}`;
+  }
+}

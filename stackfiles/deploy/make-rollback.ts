@@ -1,0 +1,28 @@
+/** Gathers the input of a rollback's plan from the cluster, and makes the plan. Changes nothing. */
+import { swarmError } from '../../lib/errors.js';
+import { rollbackTarget } from '../../model/revision/stack-history.js';
+import { planRollback } from '../plan/rollback.js';
+import type { Context } from './context.js';
+import { keptRevisions, revisionNumbered } from './history.js';
+import { readObjects, type Credentials, type Planned } from './make-plan.js';
+
+export interface RollbackRequest {
+  stack: string;
+  /** The number of the revision. Undefined: the last other one that succeeded. */
+  to?: number | undefined;
+  credentials: Credentials;
+}
+
+export async function makeRollbackPlan(
+  context: Context,
+  { stack, to, credentials }: RollbackRequest,
+): Promise<Planned> {
+  const revisions = await keptRevisions(context, stack);
+  const target = to === undefined ? rollbackTarget(revisions) : revisionNumbered(revisions, stack, to);
+  if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
+  // This is what a stack was before its first deploy.
+  if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
+  const objects = await readObjects(context);
+  const plan = planRollback({ ...objects, target, revisions });
+  return { plan, services: objects.services, history: { revisions }, credentials };
+}

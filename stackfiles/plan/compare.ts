@@ -1,0 +1,30 @@
+/** Compares two states of a stack, such as two revisions. Pure. */
+import { meaningOf } from '../../model/task/meaning.js';
+import type { Network, ServiceSpec } from '../../proto/types.js';
+import { compareText } from '../schema/read.js';
+import { serviceDifferences } from '../words/differences.js';
+import { changesBetween } from './diff.js';
+import { withNetworkNames } from './networks.js';
+import { noChanges, type Step } from './operations.js';
+
+export type ServiceDiff = Pick<Step, 'action' | 'kind' | 'name' | 'changes' | 'differences'>;
+
+/** Returns the services that differ, sorted by name. Forced restarts and the runs of a schedule are no difference. */
+export function compareStacks(
+  old: readonly ServiceSpec[],
+  next: readonly ServiceSpec[],
+  networks: readonly Network[],
+): ServiceDiff[] {
+  const comparable = (spec: ServiceSpec): ServiceSpec =>
+    withNetworkNames({ ...spec, task_template: { ...meaningOf(spec.task_template), force_update: 0 } }, networks);
+  const byName = (specs: readonly ServiceSpec[]) => new Map(specs.map((spec) => [spec.name, comparable(spec)]));
+  const [before, after] = [byName(old), byName(next)];
+  return [...new Set([...before.keys(), ...after.keys()])].sort(compareText).flatMap((name): ServiceDiff[] => {
+    const [was = null, is] = [before.get(name), after.get(name)];
+    if (!is) return [{ action: 'remove', kind: 'service', name, ...noChanges() }];
+    const [changes, differences] = [changesBetween(was, is), serviceDifferences(was, is)];
+    return differences.length > 0
+      ? [{ action: was ? 'update' : 'create', kind: 'service', name, changes, differences }]
+      : [];
+  });
+}

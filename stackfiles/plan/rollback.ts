@@ -1,0 +1,99 @@
+/** Determines the operations that bring a stack back to one of its revisions. Pure. */
+import { swarmError } from '../../lib/errors.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { storedNetworks } from '../../model/network/needs.js';
+import { hasVersion } from '../../model/revision/stack-history.js';
+import { restoredSpec } from '../../model/revision/version.js';
+import { isOneOffJob, modeOf } from '../../model/service/mode.js';
+import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
+import type { Plan, ServiceOperation } from './operations.js';
+import { changeTo, inOrder, removal } from './services.js';
+
+export interface RollbackInput {
+  target: StackRevision;
+  /** All kept revisions of the stack, the oldest first. */
+  revisions: readonly StackRevision[];
+  /** All services of the cluster. */
+  services: readonly Service[];
+  networks: readonly Network[];
+  secrets: readonly Secret[];
+  configs: readonly Config[];
+}
+
+/**
+ * Changes only services. Networks, secrets, configs and volumes stay, so that the rollback can be undone. Throws
+ * REVISION_UNRESTORABLE with all reasons. Then nothing may be done.
+ */
+export function planRollback(input: RollbackInput): Plan {
+  const { target, revisions, services, networks } = input;
+  const { stack, number } = target;
+  const byName = new Map(services.map((service) => [service.spec.name, service]));
+  const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
+  const reasons = pairs.flatMap(({ current, spec }) =>
+    obstacles(current, spec, input).map((why) => `\n  ${spec.name}: ${why}`),
+  );
+  if (reasons.length > 0) throw swarmError('REVISION_UNRESTORABLE', { stack, number, reasons: reasons.join('') });
+  const added = services.filter(
+    ({ spec }) => spec.labels[STACK_LABEL] === stack && !target.services.some(({ name }) => name === spec.name),
+  );
+  const restored = pairs.map(({ current, spec }) => ({
+    current,
+    spec: current ? restoredSpec(spec, current.spec) : spec,
+  }));
+  const operations = [
+    ...removal(added),
+    ...inOrder(restored).map(({ current, spec }) => changeTo(current, spec, networks)),
+  ];
+  return {
+    stack,
+    restores: number,
+    operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
+  };
+}
+
+function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackInput): string[] {
+  if (current && current.spec.labels[STACK_LABEL] !== input.target.stack)
+    return ['a service outside the stack has this name now'];
+  if (current && modeOf(current.spec) !== modeOf(spec))
+    return [`it was ${modeOf(spec).replace('_', '-')}, and the mode of a service cannot change: remove it first`];
+  if (current && hasVersion([current.spec], spec)) return [];
+  return [...missingObjects(spec, input), ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : [])];
+}
+
+/** Another object with the same name does not count, since it may have other content. */
+function missingObjects({ task_template: task }: ServiceSpec, { secrets, configs, networks }: RollbackInput): string[] {
+  const lacks = (stored: readonly { id: string }[], wanted: string): boolean => !stored.some(({ id }) => id === wanted);
+  const usable = networks.filter(({ pending_delete }) => !pending_delete);
+  return [
+    ...task.container_spec.secrets.flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
+    ...task.container_spec.configs.flatMap((ref) => (lacks(configs, ref.config_id) ? `config ${ref.config_name}` : [])),
+    ...storedNetworks(task).flatMap(({ target }) => (lacks(usable, target) ? `network ${target}` : [])),
+  ].map((what) => `${what} has been removed`);
+}
+
+const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, and a rollback does not run it';
+
+/** Otherwise, a "rollback" to a failed deploy would ship its code without its migration. */
+function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
+  if (!isOneOffJob(spec) || target.cause === 'found') return false;
+  return !revisions.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
+}
+
+/**
+ * Returns a note if the operation also undoes what no revision has made: a change by hand, by `docker stack deploy`, or
+ * by an automatic update.
+ */
+function otherChange({ action, name, current }: ServiceOperation, revisions: readonly StackRevision[]): string {
+  const last = revisions.at(-1);
+  if (!last || action === 'unchanged') return '';
+  // A deploy that has not succeeded may have left a service as it was before.
+  const since = revisions.findLastIndex(({ state }) => state === 'succeeded');
+  const possible = revisions.slice(Math.max(since, 0));
+  const has = ({ services }: StackRevision): boolean => services.some((spec) => spec.name === name);
+  const isExpected = possible.some((revision) =>
+    current ? hasVersion(revision.services, current.spec) : !has(revision),
+  );
+  if (isExpected) return '';
+  const what = !current ? 'removed' : possible.some(has) ? 'changed' : 'created';
+  return `${what} since revision ${last.number}, and not by "swarm stack deploy"`;
+}
