@@ -12,7 +12,7 @@ export const exitCodes = {
   /** Refused, unreachable, wrong usage, or a change that failed. */
   failed: 1,
   /** Nothing has failed, but canaries wait for a promotion. */
-  held: 3,
+  awaitsPromotion: 3,
   /**
    * The connection to a program in a container broke, and the program may still run. Docker uses this code for its own
    * failures.

@@ -97,7 +97,7 @@ const serviceVerbs: readonly Verb[] = [
   ),
   verb('logs', 'Fetch the logs of a service or task', () => import('./commands/service/logs.js')),
   verb('ls', 'List services', () => import('./commands/service/ls.js'), 'list'),
-  verb('promote', 'Let an update that holds for its canaries go on', () => import('./commands/service/promote.js')),
+  verb('promote', 'Let an update that holds for its canaries continue', () => import('./commands/service/promote.js')),
   verb('ps', 'List the tasks of one or more services', () => import('./commands/service/ps.js')),
   verb(
     'rebalance',

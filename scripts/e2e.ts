@@ -29,6 +29,7 @@ const LONG = [
   'auto-update',
   'autoscale',
   'busy',
+  'canary',
   'chaos',
   'clones',
   'container-lost',

@@ -70,13 +70,13 @@ export async function converge(
   const isWritten = !io.terminalSize && !flags.quiet;
   let code: ExitCode = exitCodes.done;
   verdicts.forEach((verdict, i) => {
-    const isHeld = verdict.phase === 'held';
-    const failed = !hasSucceeded(verdict) && !isHeld;
+    const isOnHold = verdict.phase === 'awaits_promotion';
+    const failed = !hasSucceeded(verdict) && !isOnHold;
     const name = services[i]?.name ?? '';
     if (failed) io.err(`Error: ${name}: ${ending(name, verdict, isWritten ? slotErrors(verdict) : [])}\n`);
-    else if (isHeld || !flags.quiet) io.err(`${ending(name, verdict)}\n`);
+    else if (isOnHold || !flags.quiet) io.err(`${ending(name, verdict)}\n`);
     if (failed) code = exitCodes.failed;
-    else if (isHeld && code === exitCodes.done) code = exitCodes.held;
+    else if (isOnHold && code === exitCodes.done) code = exitCodes.awaitsPromotion;
   });
   return code;
 }

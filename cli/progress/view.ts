@@ -89,7 +89,7 @@ export function ending(name: string, verdict: Verdict, written: readonly string[
       return verdict.active ? 'job complete' : `verify: Service ${name} converged`;
     case 'ended':
       return `verify: the tasks of service ${name} have completed`;
-    case 'held':
+    case 'awaits_promotion':
       return `${name}: ${verdict.message}`;
     case 'removed':
       return `Service ${name} was removed`;

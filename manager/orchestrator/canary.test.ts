@@ -210,11 +210,7 @@ test('with the failure action rollback, a failed canary restores the specificati
 
 test('a failure within the ratio restarts the canary and the time, and the reaper keeps its proof', async () => {
   const w = await holding({ ...TIMED, tasks: 2 }, { update_config: { max_failure_ratio: 0.5 } });
-  await w.write({
-    action: 'update',
-    kind: 'cluster',
-    object: { ...w.store.view.cluster()!, spec: { ...w.store.view.cluster()!.spec, task_history_retention_limit: 1 } },
-  });
+  await w.keepTasks(1);
   await pass(w, 4 * MINUTE);
   const [first, second] = canariesOf(w);
   await w.report(first!, 'failed');
@@ -264,7 +260,7 @@ test('blue-green: a switch of more tasks than one transaction holds leaves no mo
   assert.deepEqual([stableOf(w).length, canariesOf(w).length, state(w)], [120, 0, 'completed']);
 });
 
-test('a change of the settings applies to the hold, and without them the update goes on', async () => {
+test('a change of the settings applies to the hold, and without them the update continues', async () => {
   const w = await holding({ tasks: 2 });
   await w.setService('web', { canary: { tasks: 1, traffic: 0 } });
   await rest(w);

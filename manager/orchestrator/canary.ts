@@ -1,5 +1,5 @@
 /**
- * Decides about an update with canaries, until its version is promoted. Then update.ts goes on.
+ * Decides about an update with canaries, until its version is promoted. Then update.ts continues.
  *
  * The canaries of a slot are tended like a slot of their own, which runs the new version. The slot's other tasks keep
  * the stable version (slot-version.ts). So each side is restarted and moved by the usual rules, and neither ever stops
@@ -221,7 +221,7 @@ const IN_PROGRESS = 'update in progress';
 function holdMessage({ spec: { name, canary } }: Service): string {
   if (canary?.promote_after)
     return `update holds until its canaries have stayed healthy for ${formatDuration(canary.promote_after)}`;
-  return `update holds for its canaries: use "swarm service promote ${name}" to go on, or "swarm service rollback ${name}" to abort`;
+  return `update holds for its canaries: use "swarm service promote ${name}" to continue, or "swarm service rollback ${name}" to abort`;
 }
 
 const say = (message: string) => ({ message, reason_code: 'in_progress' }) as const;

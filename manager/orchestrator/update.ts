@@ -203,7 +203,7 @@ function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: r
   });
 }
 
-/** Why an update cannot go on. `because` continues a sentence such as "update paused". */
+/** Why an update cannot continue. `because` continues a sentence such as "update paused". */
 export interface Failure {
   culprit: Task;
   because: string;

@@ -60,6 +60,12 @@ export class World {
     const object = makeCluster({ id: 'cluster', feature_level: FEATURE_LEVEL });
     await this.write({ action: 'create', kind: 'cluster', object });
   }
+  /** Sets how many tasks the reaper leaves to each slot. Call it after `keepRevisions`. */
+  async keepTasks(task_history_retention_limit: number): Promise<void> {
+    const cluster = this.store.view.cluster()!;
+    const object = { ...cluster, spec: { ...cluster.spec, task_history_retention_limit } };
+    await this.write({ action: 'update', kind: 'cluster', object });
+  }
   async addNode(id: string, input: NodeInput = {}): Promise<void> {
     await this.write({
       action: 'create',

@@ -9,7 +9,7 @@ import { STACK_LABEL } from '../labels.js';
 import { awaitedServices } from '../reasons.js';
 import { hasRun, type Observed, type Verdict } from './observed.js';
 
-const BLOCKS = { failed: 'which has failed', held: 'which waits for a promotion' } as const;
+const BLOCKS = { failed: 'which has failed', awaits_promotion: 'which waits for a promotion' } as const;
 
 /**
  * Returns the verdicts on `serviceIds`, in their order. Services that wait for one in this phase, directly or through
@@ -43,7 +43,7 @@ function passOn(
 }
 
 const failBlocked = (seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] =>
-  passOn('held', seen, serviceIds, passOn('failed', seen, serviceIds, verdicts));
+  passOn('awaits_promotion', seen, serviceIds, passOn('failed', seen, serviceIds, verdicts));
 
 /**
  * A service whose tasks fail repeatedly has failed once there is nothing else to wait for. As long as another service

@@ -2,7 +2,7 @@
 import { groupBy } from '../../lib/group-by.js';
 import type { Service, Task } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { isHeldForUser, isOnTrial, isUp } from '../service/canary.js';
+import { awaitsUser, isOnTrial, isUp } from '../service/canary.js';
 import { apparentState } from '../task/readiness.js';
 import { isWanted } from '../task/state.js';
 import { waitsFor, type SlotProgress, type Verdict } from './observed.js';
@@ -23,10 +23,10 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
   // The command may have scaled the service. It does not wait for old tasks that fail: the canaries may be the cure.
   const isStarting = (task: Task): boolean => !isUp(task) && task.crashes === 0 && task.status.err === '';
   const isScaled = isSynced && stable.length === replicas && !stable.some(isStarting);
-  const isHeld = replicas === 0 || (isHeldForUser(service) && running >= canaries.length && running > 0);
-  if (isScaled && isHeld) return { ...verdict, phase: 'held', message: waysOn(service) };
+  const isOnHold = replicas === 0 || (awaitsUser(service) && running >= canaries.length && running > 0);
+  if (isScaled && isOnHold) return { ...verdict, phase: 'awaits_promotion', message: waysOn(service) };
   const message = service.update_status?.message ?? '';
-  const isTimed = service.update_status?.canary?.phase !== 'starting' && !isHeldForUser(service);
+  const isTimed = service.update_status?.canary?.phase !== 'starting' && !awaitsUser(service);
   return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }) };
 }
 
@@ -39,7 +39,7 @@ function latestOf(tasks: readonly Task[]): Task[] {
 function waysOn({ spec: { name, labels } }: Service): string {
   const stack = labels[STACK_LABEL];
   const promote = stack === undefined ? `service promote ${name}` : `stack promote ${stack}`;
-  return `its new version waits for a promotion. Use "swarm ${promote}" to go on, or "swarm service rollback ${name}" to abort`;
+  return `its new version waits for a promotion. Use "swarm ${promote}" to continue, or "swarm service rollback ${name}" to abort`;
 }
 
 /** Returns a line for each service whose canaries run beside its stable tasks. */

@@ -26,9 +26,9 @@ export interface SlotProgress {
 export interface Verdict {
   /**
    * - `ended`: tasks that do not run have ended successfully and will not restart, so nothing more will happen.
-   * - `held`: all is well, and nothing happens until a user promotes canaries. It is neither success nor failure.
+   * - `awaits_promotion`: nothing happens until a user promotes canaries. It is neither success nor failure.
    */
-  phase: 'waiting' | 'converged' | 'ended' | 'held' | 'failed' | 'removed';
+  phase: 'waiting' | 'converged' | 'ended' | 'awaits_promotion' | 'failed' | 'removed';
   /** Running tasks. For a job, completed ones. */
   running: number;
   wanted: number;

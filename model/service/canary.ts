@@ -21,8 +21,8 @@ export function awaitsPromotion(service: Updated): boolean {
   return phase === 'starting' || phase === 'holding';
 }
 
-/** Whether the update goes on only when a user promotes it. */
-export const isHeldForUser = (service: Updated): boolean =>
+/** Whether the update continues only when a user promotes it. */
+export const awaitsUser = (service: Updated): boolean =>
   canaryPhase(service) === 'holding' && service.spec.canary?.promote_after === 0;
 
 /**
@@ -30,7 +30,7 @@ export const isHeldForUser = (service: Updated): boolean =>
  * user ends.
  */
 export const dockerUpdateState = (service: Updated): UpdateStatus['state'] | undefined =>
-  isHeldForUser(service) ? 'paused' : service.update_status?.state;
+  awaitsUser(service) ? 'paused' : service.update_status?.state;
 
 /** Whether the task has shown that it can take connections, and nothing says otherwise since. */
 export const isUp = ({ status }: Task): boolean => runsReady({ status }) && !status.withdrawn && !status.unheard;

@@ -218,7 +218,7 @@ const canary = record({
   ),
   promote: field(
     aboveZeroOr('manual', duration, 'a duration such as 5m'),
-    'How long the canaries must stay healthy until the update goes on. Default: `manual`, which waits for `swarm stack promote`.',
+    'How long the canaries must stay healthy until the update continues. Default: `manual`, which waits for `swarm stack promote`.',
   ),
 });
 

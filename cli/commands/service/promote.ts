@@ -22,7 +22,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.addHelpText(
     'after',
     `
-Lets an update that holds for its canaries go on, and waits until it is complete.
+Lets an update that holds for its canaries continue, and waits until it is complete.
 To abort it instead, use "swarm service rollback".
 
 Examples:

@@ -28,11 +28,11 @@ Examples:
       const meant = revision === undefined ? undefined : { stack_revision: parseCount('--revision', revision) };
       const stack = checkStackName(operand);
       const all = await existingStack(app, stack);
-      const held = all.filter(awaitsPromotion);
-      if (held.length === 0) throw swarmError('NO_CANARIES', { what: `stack ${stack}` });
-      await promote(app, held, meant);
-      for (const { spec } of held) app.io.out(`Promoting service ${spec.name}\n`);
-      // Services that waited for these go on now. The others are no part of the deploy any more.
+      const waiting = all.filter(awaitsPromotion);
+      if (waiting.length === 0) throw swarmError('NO_CANARIES', { what: `stack ${stack}` });
+      await promote(app, waiting, meant);
+      for (const { spec } of waiting) app.io.out(`Promoting service ${spec.name}\n`);
+      // Services that waited for these continue now. The others are no part of the deploy any more.
       const services = all.filter(isUpdating).map(({ id, spec }) => ({ id, name: spec.name }));
       return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, flags);
     }),
