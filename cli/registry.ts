@@ -90,6 +90,7 @@ const nodeVerbs: readonly Verb[] = [
 
 const serviceVerbs: readonly Verb[] = [
   verb('create', 'Create a new service', () => import('./commands/service/create.js')),
+  verb('history', 'List the revisions of a service', () => import('./commands/service/history.js')),
   verb(
     'inspect',
     'Display detailed information on one or more services',

@@ -66,6 +66,7 @@ import type {
   Node,
   Secret,
   Service,
+  ServiceRevision,
   StackRevision,
   Task,
   Volume,
@@ -166,6 +167,7 @@ export interface ClusterApi {
   removeService: Method<RemoveServiceRequest, object>;
   promote: Method<PromoteRequest, object>;
   getRevisionNeeds: Method<object, RevisionNeeds>;
+  listServiceRevisions: Method<GetRequest, { revisions: ServiceRevision[] }>;
 
   listStackRevisions: Method<ListStackRevisionsRequest, { revisions: StackRevision[] }>;
 

@@ -51,9 +51,12 @@ export function listRequest({ filter }: ListOptions, more: Record<string, string
   return { filters };
 }
 
-/** Prints paused and missed updates on stderr, but not for scripts, which request a format or only ids. */
-export function noteProblems({ io }: App, services: readonly Service[], { format, quiet }: ListOptions): void {
-  if (format === undefined && !quiet)
+/** Scripts request a format or only ids, and get no notes. */
+export const isForPeople = ({ format, quiet }: ListOptions): boolean => format === undefined && !quiet;
+
+/** Prints paused, waiting and missed updates on stderr. */
+export function noteProblems({ io }: App, services: readonly Service[], options: ListOptions): void {
+  if (isForPeople(options))
     io.err(asLines([...pausedLines(services), ...canaryLines(services), ...autoUpdateProblems(services)]));
 }
 

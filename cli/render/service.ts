@@ -9,6 +9,8 @@ export interface ServiceRow {
   desired: number;
   /** Completed tasks of a job's current run. */
   completed?: number;
+  /** Set if the image of the specification runs nowhere, because its update is paused or waits. */
+  runningImage?: string;
 }
 
 export const serviceColumns: readonly Column<ServiceRow>[] = [
@@ -20,6 +22,8 @@ export const serviceColumns: readonly Column<ServiceRow>[] = [
     key: 'Image',
     header: 'IMAGE',
     value: ({ service }) => familiarImage(service.spec.task_template.container_spec.image),
+    // Scripts that ask for the field get the specification, as from Docker.
+    cell: ({ service, runningImage }) => familiarImage(runningImage ?? service.spec.task_template.container_spec.image),
   },
   {
     key: 'Ports',
@@ -27,6 +31,16 @@ export const serviceColumns: readonly Column<ServiceRow>[] = [
     value: ({ service }) => publishedPorts(service.endpoint?.ports ?? service.spec.endpoint_spec?.ports ?? []),
   },
 ];
+
+/** Returns a line for each service whose new image runs nowhere. */
+export function runningImageLines(rows: readonly ServiceRow[]): string[] {
+  return rows.flatMap(({ service, runningImage }) => {
+    const { name, task_template: task } = service.spec;
+    if (runningImage === undefined) return [];
+    const [old, next] = [runningImage, task.container_spec.image].map(familiarImage);
+    return [`${name} still runs ${old === next ? `an earlier build of ${old}` : `${old}, not ${next}`}.`];
+  });
+}
 
 /** Returns the mode as lists show it. */
 function modeWord({ mode }: ServiceSpec): string {

@@ -40,6 +40,14 @@ export const control = {
   INVALID_FILTER: row("invalid filter '{filter}': use one of {known}", 'INVALID_ARGUMENT'),
   INVALID_FILTER_VALUE: row("Invalid {key} filter: '{value}'", 'INVALID_ARGUMENT'),
   NO_PREVIOUS_SPEC: row('service {name} does not have a previous spec', 'FAILED_PRECONDITION'),
+  SERVICE_REVISION_UNKNOWN: row(
+    'service {name} has no revision {number}. "swarm service history {name}" lists those that are kept',
+    'NOT_FOUND',
+  ),
+  SERVICE_REVISION_UNUSABLE: row(
+    'service {name} cannot return to revision {number}, and was not changed: {why}',
+    'FAILED_PRECONDITION',
+  ),
   MODE_CHANGE: row('service mode change is not allowed: service {name} is {mode}', 'INVALID_ARGUMENT', false, 501),
   NOT_REPLICATED: row('{name}: rebalance can only be used with replicated mode', 'INVALID_ARGUMENT'),
   NODE_NOT_DOWN: row("node {id} is not down and can't be removed", 'FAILED_PRECONDITION'),

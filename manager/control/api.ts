@@ -124,6 +124,7 @@ export function clusterApi(options: Options): ClusterApi {
     removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
     promote: method('Promote', (request) => emptyAnswer(services.promote(request))),
     getRevisionNeeds: method('GetRevisionNeeds', () => revisionNeeds(store.view)),
+    listServiceRevisions: method('ListServiceRevisions', ({ ref }) => ({ revisions: services.revisions(ref) })),
 
     listStackRevisions: method('ListStackRevisions', (request) => ({ revisions: stacks.revisions(request) })),
 

@@ -25,6 +25,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     RemoveService: unary(api.removeService),
     Promote: unary(api.promote),
     GetRevisionNeeds: unary(api.getRevisionNeeds),
+    ListServiceRevisions: unary(api.listServiceRevisions),
     ListStackRevisions: unary(api.listStackRevisions),
     ListTasks: wholeList('ListTasks', api.listTasks),
     StreamTasks: slicedList('ListTasks', api.listTasks),

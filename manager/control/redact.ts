@@ -8,6 +8,7 @@ import type {
   Config,
   Secret,
   Service,
+  ServiceRevision,
   ServiceSpec,
   StackRevision,
   Task,
@@ -64,6 +65,12 @@ export function shownTask(task: Task): Task {
     status: { ...task.status, message: text(message), err: text(err) },
   };
 }
+
+/** Removes the registry credentials. */
+export const shownServiceRevision = (revision: ServiceRevision): ServiceRevision => ({
+  ...revision,
+  spec: shownSpec(revision.spec),
+});
 
 /** Removes the registry credentials. */
 export const shownStackRevision = (revision: StackRevision): StackRevision => ({

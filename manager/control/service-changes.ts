@@ -3,7 +3,7 @@
  * status of the update.
  */
 import { rfc3339 } from '../../lib/clock.js';
-import { SwarmError, swarmError } from '../../lib/errors.js';
+import { swarmError } from '../../lib/errors.js';
 import { sameMessage } from '../../proto/objects.js';
 import { beyondLimits, possibleReplicas } from '../../model/service/replica-limits.js';
 import { awaitsPromotion } from '../../model/service/canary.js';
@@ -12,8 +12,9 @@ import type { Service, ServiceSpec, UpdateStatus } from '../../proto/types.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { differsInPolicies, withPoliciesOf } from '../../model/volume/policy.js';
 import type { Moment } from '../orchestrator/plan.js';
-import { previousRecord, recordOf, statusWithLeftImage } from '../orchestrator/record.js';
-import { checkAgainstStored } from './validate/against-stored.js';
+import { statusWithLeftImage } from '../orchestrator/record.js';
+import { goodVersion, standingOf } from '../revisions/good-version.js';
+import { withLastLogin } from '../revisions/service-history.js';
 import { problem } from './validate/problem.js';
 import { STACK_LABEL } from '../../model/labels.js';
 
@@ -31,14 +32,15 @@ export function rollbackOf(moment: Moment, stored: Service): Change & Pick<Servi
   return returnTo(moment, stored, spec);
 }
 
-/** Begins a rollback to `spec`. */
+/** Begins a rollback to `earlier`. The login for the registry does not go back. */
 export function returnTo(
   moment: Moment,
   stored: Service,
-  spec: ServiceSpec,
+  earlier: ServiceSpec,
 ): Change & Pick<Service, 'auto_update_status'> {
+  const spec = withLastLogin(moment.view, stored, earlier);
   // A second rollback must not put aborted canaries into all slots.
-  const previous_spec = recordOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
+  const previous_spec = standingOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
   const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', 'manually requested rollback');
   return { spec, previous_spec, update_status, auto_update_status: statusWithLeftImage(stored, spec) };
@@ -128,37 +130,6 @@ function changedAside(before: ServiceSpec, after: ServiceSpec): Partial<ServiceS
   const changed = ASIDE.filter((field) => !sameMessage({ [field]: before[field] }, { [field]: after[field] }));
   const aside = Object.fromEntries(changed.map((field) => [field, after[field]]));
   return changed.length > 0 && sameMessage({ ...before, ...aside }, after) ? aside : undefined;
-}
-
-/**
- * Returns the version that a rollback of the next one restores. This is the present one, unless only the one before is
- * known to run.
- */
-function goodVersion(moment: Moment, stored: Service, next: ServiceSpec): ServiceSpec {
-  const { spec, previous_spec: previous, update_status: status } = stored;
-  if (!previous || status?.state === 'rollback_started') return spec;
-  const returnsByItself = next.update_config?.failure_action === 'rollback';
-  if (returnsByItself && !isPossible(moment, { id: stored.id, spec: previous })) return spec;
-  const record = recordOf(moment, stored);
-  if (record !== 'untried') return record === 'well' ? spec : previous;
-  if (sameMessage(spec.task_template, previous.task_template)) return spec;
-  // After a service was scaled to 0, neither version may have any tasks left.
-  const isIdle = spec.mode.replicated?.replicas === 0;
-  return isIdle || previousRecord(moment, stored) === 'well' ? previous : spec;
-}
-
-/**
- * Whether the service could return to this specification. Another service may have its ports by then, or one of its
- * secrets may be removed. No user would see that an automatic rollback is refused.
- */
-function isPossible({ view }: Moment, service: Pick<Service, 'id' | 'spec'>): boolean {
-  try {
-    checkAgainstStored(view, service);
-    return true;
-  } catch (error) {
-    if (error instanceof SwarmError) return false;
-    throw error;
-  }
 }
 
 /** Returns the status of an update that a manager begins. The leader sets the start time later. */

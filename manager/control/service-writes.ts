@@ -2,11 +2,11 @@
  * The ways in which a service gets a specification, as pure functions. Each checks it against what is stored, and
  * returns one transaction. Users' requests and the leader's deploys both use them.
  */
-import { swarmError } from '../../lib/errors.js';
-import { restoredSpec } from '../../model/revision/version.js';
+import { SwarmError, swarmError } from '../../lib/errors.js';
+import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
 import { isJob, isNewRun } from '../../model/service/mode.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeService, makeServiceSpec, sameMessage } from '../../proto/objects.js';
+import { makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import type { Moment } from '../orchestrator/plan.js';
 import { withRevision, type Origin } from '../revisions/service-history.js';
@@ -26,7 +26,7 @@ const BLANK = makeService({});
 type Asker = Pick<Origin, 'author' | 'stack_revision'>;
 
 /** `skipsRun`: if the service is a job, it has done its work with this version before, and does not run. */
-type Returning = Asker & { skipsRun?: boolean };
+type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean };
 
 /** Completes a specification from a request, and checks all that does not depend on the store. */
 export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpec {
@@ -62,9 +62,23 @@ export function rollback(moment: Moment, stored: Service, by: Asker): StoreChang
 /** Returns to the version of `earlier`, by `restoredSpec`. Returns no change if the service has that version. */
 export function restoration(moment: Moment, stored: Service, earlier: ServiceSpec, by: Returning): StoreChange[] {
   const spec = restoredSpec(earlier, stored.spec);
-  if (sameMessage(spec, stored.spec)) return [];
+  if (isSameVersion(spec, stored.spec)) return [];
   const change = { ...returnTo(moment, stored, spec), run_skipped: isSkipped(spec, by) };
   return write(moment, stored, change, { ...by, cause: 'rolled_back' });
+}
+
+/** Returns to a kept revision of the service. A job without a schedule runs again, as after any other change. */
+export function rollbackTo(moment: Moment, stored: Service, number: number, by: Asker): StoreChange[] {
+  const history = moment.view.serviceRevisions.byService(stored.id);
+  const { name } = stored.spec;
+  const revision = history.find((each) => each.number === number);
+  if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name, number });
+  try {
+    return restoration(moment, stored, revision.spec, { ...by, restores: number });
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    throw swarmError('SERVICE_REVISION_UNUSABLE', { name, number, why: error.message }, { cause: error });
+  }
 }
 
 /** A job with a schedule does not run for a change anyway. */

@@ -2,21 +2,23 @@ import type { Clock } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
 import { mapLazily } from '../../lib/listing.js';
 import type { Random } from '../../lib/random.js';
+import { knownFeatures } from '../../model/features/features.js';
 import type { CreateServiceRequestInput } from '../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { PromoteRequest } from '../../proto/gen/swarm/v1/PromoteRequest.js';
 import type { RemoveServiceRequest } from '../../proto/gen/swarm/v1/RemoveServiceRequest.js';
 import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeService } from '../../proto/objects.js';
-import type { Service } from '../../proto/types.js';
+import type { Service, ServiceRevision } from '../../proto/types.js';
+import { checkAvailable } from '../features/levels.js';
 import type { Store, StoreChange } from '../store/types.js';
 import { filterServices } from './filters.js';
 import { promotion } from './promotion.js';
 import { withCredentials } from './registry-auth.js';
-import { shownService } from './redact.js';
+import { shownService, shownServiceRevision } from './redact.js';
 import { resolveService } from '../resolve.js';
 import { taskCounts, type TaskCounts } from './service-status.js';
-import { creation, readSpec, rollback, update } from './service-writes.js';
+import { creation, readSpec, rollback, rollbackTo, update } from './service-writes.js';
 import { assertServiceVersion } from './versions.js';
 
 /**
@@ -56,7 +58,8 @@ export class ServiceApi {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
       const moment = { view, now: this.#clock.now() };
-      if (!asked) return rollback(moment, stored, { author });
+      const { to_revision: number } = request;
+      if (!asked) return number ? rollbackTo(moment, stored, number, { author }) : rollback(moment, stored, { author });
       const wanted = withCredentials(current(asked), stored, request.registry_auth_from);
       const changes = update(moment, stored, wanted, { author });
       return changes.length > 0 ? changes : reapplied(stored, request);
@@ -66,6 +69,14 @@ export class ServiceApi {
 
   async promote({ promotions }: PromoteRequest): Promise<void> {
     await this.#store.update((view) => promotions.map((asked) => promotion({ view, now: this.#clock.now() }, asked)));
+  }
+
+  /** Returns the oldest first. Throws FEATURE_UNAVAILABLE. */
+  revisions(ref: string): ServiceRevision[] {
+    const { view } = this.#store;
+    const { id } = resolveService(view, ref);
+    checkAvailable(knownFeatures, view, 'Change', { service_revision: {} });
+    return view.serviceRevisions.byService(id).map(shownServiceRevision);
   }
 
   async remove(request: RemoveServiceRequest): Promise<void> {

@@ -3,11 +3,15 @@
  * version that ran well. A later crash loop does not turn a good version into a bad one.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
 import { isRateLimited } from '../../engine/images/registry-refusal.js';
+import { isSameTask } from '../../model/revision/version.js';
+import { jobSize } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
 import { runsReady } from '../../model/task/readiness.js';
+import { isGlobal, isJob, isOfCurrentRun } from './jobs.js';
 import type { Moment } from './plan.js';
 import { crashesUpTo, STEADY_MS } from './restart.js';
 import { endedByItself, hasEnded, isDirty } from './task.js';
@@ -19,11 +23,19 @@ export type TrackRecord = 'well' | 'failed' | 'untried';
 
 /** Judges the present version. */
 export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
+  if (isJob(service)) {
+    // A new version of a job with a schedule begins no run, so the present run may be of an earlier one.
+    const tasks = [...view.tasks.byService(service.id)];
+    return recordOfRuns(
+      service,
+      service.spec.schedule === '' ? tasks.filter((task) => isOfCurrentRun(task, service)) : tasks,
+    );
+  }
   if (isUpdatePaused(service)) {
     // A user may have fixed the cause since, without continuing the update.
     const wanted = [...view.tasks.byService(service.id)].filter(isWanted);
     const hasRecovered = wanted.every(
-      (task) => !hasEnded(task) && !isDirty(task, service, view) && isSteady(task, now),
+      (task) => !hasEnded(task) && !isDirty(task, service, view) && !isUnwell(task) && provenAt(task, service) <= now,
     );
     return wanted.length > 0 && hasRecovered ? 'well' : 'failed';
   }
@@ -33,17 +45,37 @@ export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
   for (const task of view.tasks.byService(service.id)) {
     // A canary that runs well proves nothing before its promotion. One that fails pauses the update.
     if (task.canary || isDirty(task, service, view)) continue;
-    if (task.ran_well || didWell(task, now)) return 'well';
+    if (task.ran_well || (!isUnwell(task) && didWell(task, service, now))) return 'well';
     // The crashed tasks themselves may already be deleted.
     if (endedByItself(task) || task.crashes > 0) record = 'failed';
   }
   return record;
 }
 
+/** A job's version is good once one of its runs is complete. That a task has run for long proves nothing. */
+function recordOfRuns(job: Service, tasks: readonly Task[]): TrackRecord {
+  const own = [...groupBy(tasks, (task) => task.spec_version.index).values()]
+    .filter(([first]) => first && isSameTask(first.spec, job.spec.task_template))
+    .flat();
+  const runs = groupBy(own, (task) => task.job_iteration?.index);
+  if ([...runs.values()].some((run) => isComplete(job, run))) return 'well';
+  return own.some(hasFailed) ? 'failed' : 'untried';
+}
+
+function isComplete(job: Service, run: readonly Task[]): boolean {
+  const places = [...groupBy(run, (task) => task.slot || task.node_id).values()];
+  const isOpen = (tasks: readonly Task[]): boolean => tasks.some((task) => isWanted(task) || hasFailed(task));
+  const rest = places.filter((tasks) => !tasks.some(isDone));
+  return places.length - rest.length >= (isGlobal(job) ? 1 : jobSize(job.spec).completions) && !rest.some(isOpen);
+}
+
+const hasFailed = (task: Task): boolean => (endedByItself(task) && !isDone(task)) || task.crashes > 0;
+
 /** Judges the version before. */
 export function previousRecord(moment: Moment, service: Service): TrackRecord {
   const before = versionBefore(service);
-  return before ? recordOf(moment, before) : 'untried';
+  if (!before) return 'untried';
+  return isJob(before) ? recordOfRuns(before, [...moment.view.tasks.byService(service.id)]) : recordOf(moment, before);
 }
 
 /** Returns the service with the version before. */
@@ -100,21 +132,30 @@ export function pastOf(
 ): Pick<Task, 'crashes' | 'ran_well'> {
   const last = tasks.at(-1);
   const isSame = last !== undefined && !isDirty(last, service, view);
-  return { crashes: crashesUpTo(last, service), ran_well: isSame && (last.ran_well || didItsWork(last, now)) };
+  return { crashes: crashesUpTo(last, service), ran_well: isSame && (last.ran_well || didItsWork(last, service, now)) };
 }
 
 /**
  * Whether the task ran until it was done, until it was stopped, or for long enough. A stop proves nothing if tasks
  * before it crashed.
  */
-function didItsWork(task: Task, now: Millis): boolean {
-  if (task.running_since === '') return false;
-  if (isSteady(task, now)) return true;
-  return endedByItself(task) ? isDone(task) : task.crashes === 0;
+function didItsWork(task: Task, service: Service, now: Millis): boolean {
+  // A very short task is never reported as running.
+  if (isSteady(task, service, now) || (endedByItself(task) && isDone(task))) return true;
+  return task.running_since !== '' && !endedByItself(task) && task.crashes === 0;
 }
 
-function isSteady(task: Task, now: Millis): boolean {
+/** Whether the task runs, but fails one of its checks. */
+const isUnwell = ({ status }: Task): boolean => status.state === 'running' && (status.not_ready || status.withdrawn);
+
+/** Returns from when on the task's end says nothing about its version. Infinity: it has not started. */
+export function provenAt({ running_since: since }: Task, service: Service): Millis {
+  return since === '' ? Infinity : parseTime(since) + Math.max(STEADY_MS, rulesOf(service).monitor);
+}
+
+function isSteady(task: Task, service: Service, now: Millis): boolean {
   if (task.running_since === '') return false;
+  if (endedByItself(task)) return parseTime(task.updated_at) >= provenAt(task, service);
   const until = hasEnded(task) ? parseTime(task.updated_at) : now;
   return until - parseTime(task.running_since) >= STEADY_MS;
 }

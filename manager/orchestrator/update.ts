@@ -9,7 +9,8 @@ import type { UpdateMessage } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
 import { isPutOff, isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
-import { withRevision } from '../revisions/service-history.js';
+import { awaitsTrial, previousStanding } from '../revisions/good-version.js';
+import { withLastLogin, withRevision } from '../revisions/service-history.js';
 import { portConflict } from '../store/ports.js';
 import type { StoreView } from '../store/types.js';
 import { isFoundByTasks } from '../../model/service/traefik.js';
@@ -17,7 +18,7 @@ import { runsReady, runsUnready } from '../../model/task/readiness.js';
 import { dataAwaitedUntil } from './data-node.js';
 import { versionFor } from './slot-version.js';
 import type { Moment, Plan, Slot } from './plan.js';
-import { previousRecord, statusToRetry, statusWithLeftImage, trialOf } from './record.js';
+import { statusToRetry, statusWithLeftImage, trialOf } from './record.js';
 import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
 import { endedByItself, isDirty, isLost, isRefused, serves } from './task.js';
@@ -106,7 +107,7 @@ export function forgetPreviousSpec(plan: Plan, service: Service): boolean {
 export function updateService(plan: Plan, service: Service, slots: readonly Slot[]): void {
   if (isUpdatePaused(service)) return;
   const isActive = isUpdating(service);
-  if (!isActive && !slots.some((slot) => outdatedOf(slot, service, plan.view))) return;
+  if (!isActive && !slots.some((slot) => outdatedOf(slot, service, plan.view))) return beginTrial(plan, service, slots);
   const update = updateOf(service, plan.now);
   const all = slots.map((slot) => progressOf(plan, update, slot));
   const isPending = all.some(({ pending }) => pending);
@@ -123,6 +124,23 @@ export function updateService(plan: Plan, service: Service, slots: readonly Slot
   if (culprit) pauseOrRollBack(plan, service, failureOf(culprit));
   else if (isPending) startSlots(plan, update, all);
   else if (isActive) completeWhenQuiet(plan, update, all);
+}
+
+/**
+ * Watches the first tasks of a version that came while the service had none, as an update watches those that it has
+ * replaced. A rollback then keeps the number of replicas.
+ */
+function beginTrial(plan: Plan, service: Service, slots: readonly Slot[]): void {
+  const { spec, previous_spec: previous } = service;
+  if (!previous || !slots.some(({ tasks }) => tasks.some(isWanted)) || !awaitsTrial(plan, service)) return;
+  const [started_at = ''] = slots.flatMap(({ tasks }) => tasks.filter(isWanted).map((task) => task.created_at)).sort();
+  const watched = { ...service, previous_spec: { ...previous, mode: spec.mode }, update_status: null };
+  setStatus(plan, watched, {
+    state: 'updating',
+    started_at,
+    message: 'update in progress',
+    reason_code: 'in_progress',
+  });
 }
 
 /** Returns the task that failed last, if more tasks have failed than the update allows. */
@@ -224,7 +242,7 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
     // `rollback`.
     const message = `${mayRollBack ? 'rollback' : 'update'} paused ${because}`;
     setStatus(plan, service, { state: 'rollback_paused', message, reason_code: 'task_failed' });
-  } else if (mayRollBack && previousRecord(plan, service) === 'failed') {
+  } else if (mayRollBack && previousStanding(plan, service) === 'failed') {
     const message = `update paused ${because}; the version before has failed too`;
     setStatus(plan, service, { state: 'paused', message, reason_code: 'previous_failed_too' });
   } else if (mayRollBack && previous) {
@@ -234,7 +252,7 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
       : statusWithLeftImage(service, previous);
     const restored: Service = {
       ...service,
-      spec: previous,
+      spec: withLastLogin(plan.view, service, previous),
       previous_spec: null,
       versions_before_scaling: [],
       auto_update_status,

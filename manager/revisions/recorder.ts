@@ -1,13 +1,16 @@
 /**
  * Keeps the history of each service.
  *
- * - Owns: the outcome of a service's present revision; which revisions of services are kept.
+ * - Owns: the outcome and the login of a service's present revision; which revisions of services are kept.
  * - Watches: services, their revisions, the states of tasks whose version has not run well yet, the feature level.
- * - Writes: the first revision of a service that has none, outcomes, removals.
+ * - Writes: the first revision of a service that has none, outcomes, logins, removals.
  * - Never: changes a service, or makes the revision of a new version (its writer does, by `withRevision`).
  */
 import type { Millis } from '../../lib/clock.js';
-import type { ServiceRevision } from '../../proto/types.js';
+import { withLoginOf } from '../../model/revision/version.js';
+import { apparentState } from '../../model/task/readiness.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { Service, ServiceRevision } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange, StoreEvent } from '../store/types.js';
@@ -44,7 +47,7 @@ export class RevisionRecorder extends KeyedLoop {
     if (event.kind === 'cluster' && event.old.feature_level !== event.object.feature_level) this.markAll();
     if (event.kind !== 'task') return;
     const { old, object: task } = event;
-    if (old.status.state === task.status.state && old.desired_state === task.desired_state) return;
+    if (apparentState(old) === apparentState(task) && old.desired_state === task.desired_state) return;
     if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.mark(task.service_id);
   }
 }
@@ -54,10 +57,25 @@ function decide(moment: Moment, serviceId: string): { changes: StoreChange[]; ag
   const service = moment.view.services.get(serviceId);
   if (!service) return { changes: history.map(removal) };
   const changes = surplusOf(history).map(removal);
-  if (history.at(-1)?.outcome === 'well') return { changes };
+  const present = history.at(-1);
+  const renewed = present && withNewLogin(present, service);
+  if (renewed)
+    return {
+      changes: [...changes, { action: 'update', kind: 'service_revision', object: renewed }],
+      again: moment.now,
+    };
+  if (present?.outcome === 'well') return { changes };
   const { outcome, again } = outcomeOf(moment, service);
   const judged = closing(service, history, outcome);
   return { changes: judged ? [...changes, judged] : changes, again };
+}
+
+/** The history knows the last login for each registry, also after the service has moved to another one. */
+function withNewLogin(revision: ServiceRevision, { spec }: Service): ServiceRevision | undefined {
+  const { task_template: known } = revision.spec;
+  const task_template = withLoginOf(spec.task_template, known);
+  if (sameMessage(task_template.container_spec.pull_options, known.container_spec.pull_options)) return undefined;
+  return { ...revision, spec: { ...revision.spec, task_template } };
 }
 
 const removal = (object: ServiceRevision): StoreChange => ({ action: 'remove', kind: 'service_revision', object });

@@ -2,16 +2,17 @@
 import { limits } from '../../lib/limits.js';
 import { REVISIONS_LEVEL } from '../../model/features/table.js';
 import { lastGood } from '../../model/revision/service-history.js';
-import { isSameVersion } from '../../model/revision/version.js';
+import { isSameVersion, withLoginOf } from '../../model/revision/version.js';
+import { wantsNoTasks } from '../../model/service/stopped.js';
 import { makeServiceRevision } from '../../proto/objects.js';
-import type { Service, ServiceRevision } from '../../proto/types.js';
+import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { lastOutcomeOf } from './outcome.js';
 
 /** Why a service gets another specification. */
-export interface Origin extends Partial<Pick<ServiceRevision, 'author' | 'stack_revision'>> {
+export interface Origin extends Partial<Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores'>> {
   cause: ServiceRevision['cause'];
   /** The writer knows that the version before has failed. */
   hasFailed?: boolean;
@@ -29,20 +30,27 @@ export function withRevision(
   next: Service,
   origin: Origin,
 ): StoreChange[] {
-  const write: StoreChange = { action: stored ? 'update' : 'create', kind: 'service', object: next };
-  if (!keepsRevisions(moment.view) || (stored && isSameVersion(stored.spec, next.spec))) return [write];
+  const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
+  const isNew = !stored || !isSameVersion(stored.spec, next.spec);
+  // The tasks that show the outcome would be gone before the recorder looks.
+  if (!keepsRevisions(moment.view) || (!isNew && !wantsNoTasks(next))) return [write(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
   const history = moment.view.serviceRevisions.byService(next.id);
   const closed = stored && closing(stored, history, hasFailed ? 'failed' : lastOutcomeOf(moment, stored));
+  if (!isNew) return closed ? [write(next), closed] : [write(next)];
   const before = closed?.action === 'create' ? [closed.object] : history;
   const restored = before.findLast(({ spec }) => cause === 'rolled_back' && isSameVersion(spec, next.spec));
   const revision = revisionOf(next, (before.at(-1)?.number ?? 0) + 1, {
     cause,
     author,
     stack_revision,
-    restores: restored?.number ?? 0,
+    restores: origin.restores ?? restored?.number ?? 0,
   });
-  return [write, ...(closed ? [closed] : []), { action: 'create', kind: 'service_revision', object: revision }];
+  return [
+    write({ ...next, stack_revision }),
+    ...(closed ? [closed] : []),
+    { action: 'create', kind: 'service_revision', object: revision },
+  ];
 }
 
 type RevisionChange = StoreChange & { kind: 'service_revision' };
@@ -67,6 +75,15 @@ export function closing(
 
 const revisionOf = ({ id, spec }: Service, number: number, more: Partial<ServiceRevision>): ServiceRevision =>
   makeServiceRevision({ id: `${id}.${number}`, service_id: id, number, spec, ...more });
+
+/** Returns `earlier` with the last login that the service has had for its registry. */
+export function withLastLogin(view: StoreView, { id, spec }: Service, earlier: ServiceSpec): ServiceSpec {
+  const sources = [...view.serviceRevisions.byService(id), { spec }].map(({ spec }) => spec.task_template);
+  return {
+    ...earlier,
+    task_template: sources.reduce((task, source) => withLoginOf(source, task), earlier.task_template),
+  };
+}
 
 /** Returns the revisions beyond the limit. The last good one stays, however many have failed since. */
 export function surplusOf(history: readonly ServiceRevision[]): ServiceRevision[] {

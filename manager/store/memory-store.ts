@@ -30,6 +30,7 @@ import type { StateMachine } from '../../raft/state-machine.js';
 import { Tables, type ObjectTable } from './tables.js';
 import {
   completed,
+  completedRevision,
   decodeTransaction,
   encodeTransaction,
   isTransaction,
@@ -194,8 +195,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
         return write(tables.volumes, change, index);
       case 'backup_target':
         return write(tables.backupTargets, change, index);
-      case 'service_revision':
-        return write(tables.serviceRevisions, withFirstSpecVersion(change, index), index);
+      case 'service_revision': {
+        const object = completedRevision(change, tables);
+        return write(tables.serviceRevisions, withFirstSpecVersion({ ...change, object }, index), index);
+      }
       case 'stack_revision':
         return write(tables.stackRevisions, change, index);
     }

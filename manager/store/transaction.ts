@@ -9,7 +9,7 @@ import { codec } from '../../proto/messages.js';
 import type { Change, ChangeInput } from '../../proto/gen/swarm/v1/Change.js';
 import type { Transaction, TransactionInput } from '../../proto/gen/swarm/v1/Transaction.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
-import type { Network, Service, Task } from '../../proto/types.js';
+import type { Network, Service, ServiceRevision, Task } from '../../proto/types.js';
 import { usesMesh } from '../../model/network/needs.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
 import { danglingReference, ingressOf, userOf, type Lookup } from './references.js';
@@ -71,10 +71,13 @@ export function encodeTransaction(changes: readonly StoreChange[], now: string, 
 export function fitTransaction(changes: readonly StoreChange[]): readonly StoreChange[] {
   const longestTime = '2000-01-01T00:00:00.000Z';
   const overhead = 8; // tag and length of a change inside its transaction
+  const written = servicesIn(changes.slice(0, limits.transaction_changes_max));
   let bytes = 0;
   let count = 0;
   for (const change of changes.slice(0, limits.transaction_changes_max)) {
-    bytes += changeCodec.encode(toWire(change, longestTime)).length + overhead;
+    bytes +=
+      changeCodec.encode(abridgedRevision(change, longestTime, written) ?? toWire(change, longestTime)).length +
+      overhead;
     if (bytes > limits.raft_entry_bytes_max && count > 0) break;
     count++;
   }
@@ -129,6 +132,16 @@ export function completed({ action, object, isAbridged }: LoggedChange & { objec
   );
   const origin = { service_id, service_name, service_labels, slot, spec, spec_version, ports, created_at };
   return Object.assign(object, origin);
+}
+
+/** The same for a revision. */
+export function completedRevision(
+  { action, object }: LoggedChange & { object: ServiceRevision },
+  view: StoreView,
+): ServiceRevision {
+  if (action === 'remove' || object.spec !== null) return object;
+  const source = action === 'create' ? view.services.get(object.service_id) : view.serviceRevisions.get(object.id);
+  return Object.assign(object, { spec: must(source, 'the specification of a revision').spec });
 }
 
 /**
@@ -291,9 +304,26 @@ class Overlay implements Lookup {
 }
 
 function toWireAll(changes: readonly StoreChange[], now: string, view: StoreView | undefined): ChangeInput[] {
-  const written = new Set<string>();
-  for (const { kind, object } of changes) if (kind === 'service') written.add(object.id);
-  return changes.map((change) => (view && abridged(change, now, view, written)) ?? toWire(change, now));
+  const written = servicesIn(changes);
+  return changes.map(
+    (change) =>
+      (view && abridged(change, now, view, written)) ?? abridgedRevision(change, now, written) ?? toWire(change, now),
+  );
+}
+
+const servicesIn = (changes: readonly StoreChange[]): Set<string> =>
+  new Set(changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.id] : [])));
+
+/**
+ * Leaves out the specification of a revision that is written after its service, since an entry has room for only two
+ * large ones. A new revision then has that of the service, and a stored one keeps its own.
+ */
+function abridgedRevision(change: StoreChange, now: string, written: ReadonlySet<string>): ChangeInput | undefined {
+  if (change.kind !== 'service_revision' || change.action === 'remove') return undefined;
+  const isEarlier = change.action === 'create' && change.object.spec_version.index !== 0;
+  if (isEarlier || !written.has(change.object.service_id)) return undefined;
+  const wire = toWire(change, now);
+  return { ...wire, service_revision: { ...wire.service_revision, spec: null } };
 }
 
 function toWire(change: StoreChange, now: string): ChangeInput {

@@ -8,6 +8,7 @@ import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { awaitedServices } from '../reasons.js';
 import { hasRun, type Observed, type Verdict } from './observed.js';
+import { wayBack } from './paused.js';
 
 const BLOCKS = { failed: 'which has failed', awaits_promotion: 'which waits for a promotion' } as const;
 
@@ -64,9 +65,7 @@ export function failLooping(seen: Observed, serviceIds: readonly string[], verdi
     const removal = stack
       ? `"swarm stack rm ${shellQuote(stack)}" to remove the stack`
       : `"swarm service rm ${name}" to remove it`;
-    const other = service?.previous_spec
-      ? `"swarm service rollback ${name}" to return to the previous version`
-      : removal;
+    const other = (service && wayBack(service)) ?? removal;
     const present = tasks.filter((task) => task.spec_version.index === service?.spec_version.index);
     const logs = present.some(hasRun) ? ` "swarm service logs ${name}" may show the cause.` : '';
     const now = `Once the cause is gone, "swarm service update --force ${name}" tries at once`;

@@ -1,32 +1,43 @@
 /** Tells users what they can do about a paused update. */
+import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { updateReason } from '../reasons.js';
+import { isJob } from '../service/mode.js';
+import { isPutOff } from '../service/update-state.js';
+
+/** Returns the command that leaves a failed version, and what it does. Undefined: none can be recommended. */
+export function wayBack({ spec, previous_spec: before, stack_revision: deploy }: Service): string | undefined {
+  const stack = spec.labels[STACK_LABEL];
+  if (stack !== undefined && deploy > 1)
+    return `"swarm stack rollback ${shellQuote(stack)}" to return the whole stack to an earlier revision`;
+  // The job may be a migration. Its rollback would run the old one on newer data.
+  if (!before || (isJob(spec) && spec.schedule === '')) return undefined;
+  return `"swarm service rollback ${spec.name}" to return to the previous version`;
+}
 
 /** Returns undefined if no update is paused. */
-export function nextSteps({
-  spec: { name, labels },
-  previous_spec: before,
-  update_status: status,
-}: Service): string | undefined {
+export function nextSteps(service: Service): string | undefined {
+  const { spec, update_status: status } = service;
+  const { name, labels } = spec;
   if (status?.state !== 'paused' && status?.state !== 'rollback_paused') return undefined;
   // A task that never started has no logs, but it has an error.
   const why = `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
-  const isWorthIt = status.state === 'paused' && before && updateReason(status) !== 'previous_failed_too';
+  const isWorthIt = status.state === 'paused' && updateReason(status) !== 'previous_failed_too';
+  const back = isWorthIt ? wayBack(service) : undefined;
   const stack = labels[STACK_LABEL];
   if (stack !== undefined) {
     // The next deploy would undo a change by "service update".
     const way = `${why}. Then correct the stack file and deploy stack ${stack} again`;
-    return isWorthIt ? `${way}, or use "swarm service rollback ${name}" to return to the previous version` : way;
+    return back ? `${way}, or use ${back}` : way;
   }
-  return isWorthIt
-    ? `${why}, and "swarm service rollback ${name}" to return to the previous version`
-    : `${why}, and "swarm service update ${name}" to try again`;
+  return `${why}, and ${back ?? `"swarm service update ${name}" to try again`}`;
 }
 
-/** Returns a line for each service whose update is paused. */
+/** Returns a line for each service whose update is paused, or waits for other services. */
 export function pausedLines(services: readonly Service[]): string[] {
   return services.flatMap((service) => {
+    if (isPutOff(service)) return [`${service.spec.name}: ${service.update_status?.message}.`];
     const steps = nextSteps(service);
     return steps === undefined ? [] : [`${service.spec.name}: ${service.update_status?.message}. ${steps}.`];
   });

@@ -23,6 +23,11 @@ export const FEATURES: readonly Feature[] = [
   { name: 'x-on-loss and x-backup', level: 2, marks: ['ServiceSpec.volumes'] },
   { name: 'the setting --on-loss', level: 2, marks: ['ClusterSpec.on_loss'] },
   { name: 'the history of services and stacks', level: 3, marks: ['Change.service_revision', 'Change.stack_revision'] },
+  {
+    name: 'the rollback to a revision',
+    level: 3,
+    marks: ['UpdateServiceRequest.to_revision', 'Service.stack_revision'],
+  },
   { name: 'stopped services', level: 3, marks: ['Service.stopped'] },
   { name: 'x-ready', level: 3, marks: ['TaskSpec.ready'] },
   { name: 'x-canary', level: 3, marks: ['ServiceSpec.canary'] },

@@ -1,12 +1,19 @@
 /** Questions about the revisions of one service. Each list has the oldest first, and ends with the present version. */
-import type { ServiceRevision } from '../../proto/types.js';
-import { isSameTask } from './version.js';
+import type { ServiceRevision, TaskSpec } from '../../proto/types.js';
+import { isSameTask, isSameVersion } from './version.js';
 
 type History = readonly ServiceRevision[];
 
 /** Returns the last version that ran well. It may be the present one. */
 export const lastGood = (history: History): ServiceRevision | undefined =>
   history.findLast(({ outcome }) => outcome === 'well');
+
+/** Returns the last other version that ran well. If there is none, it is the last other one that has not failed. */
+export function earlierVersion(history: History): ServiceRevision | undefined {
+  const present = history.at(-1);
+  const others = history.filter(({ spec }) => present && !isSameVersion(spec, present.spec));
+  return lastGood(others) ?? others.findLast(({ outcome }) => outcome === 'untried');
+}
 
 /** Returns the revision that brought what the service's tasks should do now. Later ones changed only other settings. */
 export function lastTaskChange(history: History): ServiceRevision | undefined {
@@ -16,13 +23,18 @@ export function lastTaskChange(history: History): ServiceRevision | undefined {
   return history[before + 1];
 }
 
+/** Returns how tasks of this kind did when they were last tried. */
+export function outcomeOfTasks(history: History, template: TaskSpec): ServiceRevision['outcome'] {
+  const tried = history.findLast(
+    ({ outcome, spec }) => outcome !== 'untried' && isSameTask(spec.task_template, template),
+  );
+  return tried?.outcome ?? 'untried';
+}
+
 /** Whether tasks like those of the present version have ever been tried. */
 export function hasBeenTried(history: History): boolean {
   const present = history.at(-1);
-  if (!present) return false;
-  return history.some(
-    ({ outcome, spec }) => outcome !== 'untried' && isSameTask(spec.task_template, present.spec.task_template),
-  );
+  return present !== undefined && outcomeOfTasks(history, present.spec.task_template) !== 'untried';
 }
 
 /**

@@ -85,6 +85,7 @@ import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, 
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from './swarm/v1/ListNodesResponse.js';
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from './swarm/v1/ListRequest.js';
 import type { ListSecretsResponseInput as _swarm_v1_ListSecretsResponseInput, ListSecretsResponse as _swarm_v1_ListSecretsResponse } from './swarm/v1/ListSecretsResponse.js';
+import type { ListServiceRevisionsResponseInput as _swarm_v1_ListServiceRevisionsResponseInput, ListServiceRevisionsResponse as _swarm_v1_ListServiceRevisionsResponse } from './swarm/v1/ListServiceRevisionsResponse.js';
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from './swarm/v1/ListServicesResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from './swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from './swarm/v1/ListStackRevisionsResponse.js';
@@ -328,6 +329,7 @@ export interface ProtoGrpcType {
       ListNodesResponse: MessageTypeDefinition<_swarm_v1_ListNodesResponseInput, _swarm_v1_ListNodesResponse>
       ListRequest: MessageTypeDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListRequest>
       ListSecretsResponse: MessageTypeDefinition<_swarm_v1_ListSecretsResponseInput, _swarm_v1_ListSecretsResponse>
+      ListServiceRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListServiceRevisionsResponseInput, _swarm_v1_ListServiceRevisionsResponse>
       ListServicesResponse: MessageTypeDefinition<_swarm_v1_ListServicesResponseInput, _swarm_v1_ListServicesResponse>
       ListStackRevisionsRequest: MessageTypeDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsRequest>
       ListStackRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsResponse>

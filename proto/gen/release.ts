@@ -48,6 +48,7 @@ import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as 
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from './swarm/v1/IpamConfig.js';
 import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _swarm_v1_IpamOptions } from './swarm/v1/IpamOptions.js';
 import type { JobStatusInput as _swarm_v1_JobStatusInput, JobStatus as _swarm_v1_JobStatus } from './swarm/v1/JobStatus.js';
+import type { ListServiceRevisionsResponseInput as _swarm_v1_ListServiceRevisionsResponseInput, ListServiceRevisionsResponse as _swarm_v1_ListServiceRevisionsResponse } from './swarm/v1/ListServiceRevisionsResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from './swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from './swarm/v1/ListStackRevisionsResponse.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
@@ -172,6 +173,7 @@ export interface ProtoGrpcType {
       IpamConfig: MessageTypeDefinition<_swarm_v1_IpamConfigInput, _swarm_v1_IpamConfig>
       IpamOptions: MessageTypeDefinition<_swarm_v1_IpamOptionsInput, _swarm_v1_IpamOptions>
       JobStatus: MessageTypeDefinition<_swarm_v1_JobStatusInput, _swarm_v1_JobStatus>
+      ListServiceRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListServiceRevisionsResponseInput, _swarm_v1_ListServiceRevisionsResponse>
       ListStackRevisionsRequest: MessageTypeDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsRequest>
       ListStackRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsResponse>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>

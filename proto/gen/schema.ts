@@ -522,6 +522,10 @@ export const schema: object = {
         "stopped": {
          "type": "bool",
          "id": 19
+        },
+        "stack_revision": {
+         "type": "uint64",
+         "id": 21
         }
        }
       },
@@ -3064,6 +3068,15 @@ export const schema: object = {
         }
        }
       },
+      "ListServiceRevisionsResponse": {
+       "fields": {
+        "revisions": {
+         "rule": "repeated",
+         "type": "ServiceRevision",
+         "id": 1
+        }
+       }
+      },
       "ListStackRevisionsRequest": {
        "fields": {
         "stack": {
@@ -3694,6 +3707,10 @@ export const schema: object = {
          "requestType": "GetRevisionNeedsRequest",
          "responseType": "RevisionNeeds"
         },
+        "ListServiceRevisions": {
+         "requestType": "GetRequest",
+         "responseType": "ListServiceRevisionsResponse"
+        },
         "ListStackRevisions": {
          "requestType": "ListStackRevisionsRequest",
          "responseType": "ListStackRevisionsResponse"
@@ -4098,6 +4115,13 @@ export const schema: object = {
        }
       },
       "UpdateServiceRequest": {
+       "oneofs": {
+        "_to_revision": {
+         "oneof": [
+          "to_revision"
+         ]
+        }
+       },
        "fields": {
         "ref": {
          "type": "string",
@@ -4122,6 +4146,13 @@ export const schema: object = {
         "note_reapplied": {
          "type": "bool",
          "id": 6
+        },
+        "to_revision": {
+         "type": "uint64",
+         "id": 7,
+         "options": {
+          "proto3_optional": true
+         }
         }
        },
        "nested": {

@@ -58,6 +58,7 @@ const table: Record<string, Record<string, Row>> = {
     RemoveService: removes(USERS),
     Promote: acts(USERS),
     GetRevisionNeeds: reads(USERS),
+    ListServiceRevisions: reads(USERS),
     ListStackRevisions: reads(USERS),
     ListTasks: reads(READERS),
     StreamTasks: reads(READERS),

@@ -1,11 +1,22 @@
+import { isPutOff, isUpdatePaused } from '../../../model/service/update-state.js';
+import { isWanted } from '../../../model/task/state.js';
 import { storedService } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { naturalOrder } from '../../render/human.js';
 import { renderList } from '../../render/list.js';
-import { serviceColumns, type ServiceRow } from '../../render/service.js';
-import { exact } from '../../render/visible.js';
-import { addListOptions, listFormat, listRequest, noteProblems, type AddCommand, type ListOptions } from '../shared.js';
+import { runningImageLines, serviceColumns, type ServiceRow } from '../../render/service.js';
+import { asLines, exact } from '../../render/visible.js';
+import {
+  addListOptions,
+  isForPeople,
+  listFormat,
+  listRequest,
+  listTasks,
+  noteProblems,
+  type AddCommand,
+  type ListOptions,
+} from '../shared.js';
 import { noteVolumes } from '../volume/notes.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -13,24 +24,41 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<ListOptions>(async (_, options) => {
       const rows = await serviceRows(app, listRequest(options));
       app.io.out(exact(renderList(rows, serviceColumns, listFormat(options))));
-      noteProblems(
-        app,
-        rows.map(({ service }) => service),
-        options,
-      );
-      await noteVolumes(app, rows, options);
+      await noteServices(app, rows, options);
     }),
   );
 };
 
+/** Prints on stderr what the table cannot say. */
+export async function noteServices(app: App, rows: readonly ServiceRow[], options: ListOptions): Promise<void> {
+  const services = rows.map(({ service }) => service);
+  noteProblems(app, services, options);
+  if (isForPeople(options)) app.io.err(asLines(runningImageLines(rows)));
+  await noteVolumes(app, rows, options);
+}
+
 /** Returns services with their counts, sorted by name. */
-export async function serviceRows({ control }: App, request: ReturnType<typeof listRequest>): Promise<ServiceRow[]> {
-  const { services } = await unary(control, 'ListServices', request);
+export async function serviceRows(app: App, request: ReturnType<typeof listRequest>): Promise<ServiceRow[]> {
+  const { services } = await unary(app.control, 'ListServices', request);
   const rows = services.map(({ service, running_tasks, desired_tasks, completed_tasks }) => ({
     service: storedService(service),
     running: running_tasks,
     desired: desired_tasks,
     completed: completed_tasks,
   }));
-  return rows.sort((a, b) => naturalOrder(a.service.spec.name, b.service.spec.name));
+  rows.sort((a, b) => naturalOrder(a.service.spec.name, b.service.spec.name));
+  return withRunningImages(app, rows);
+}
+
+async function withRunningImages(app: App, rows: ServiceRow[]): Promise<ServiceRow[]> {
+  const blocked = rows.filter(({ service }) => isPutOff(service) || isUpdatePaused(service));
+  if (blocked.length === 0) return rows;
+  const tasks = await listTasks(app, listRequest({}, { service: blocked.map(({ service }) => service.id) }));
+  const running = tasks.filter((task) => isWanted(task) && task.status.state === 'running');
+  return rows.map((row) => {
+    const { id, spec } = row.service;
+    const images = running.filter((task) => task.service_id === id).map((task) => task.spec.container_spec.image);
+    const runningImage = images.includes(spec.task_template.container_spec.image) ? undefined : images.at(-1);
+    return runningImage === undefined ? row : { ...row, runningImage };
+  });
 }

@@ -2,9 +2,8 @@ import { renderList } from '../../render/list.js';
 import { serviceColumns } from '../../render/service.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { exact } from '../../render/visible.js';
-import { serviceRows } from '../service/ls.js';
-import { addListOptions, listFormat, listRequest, noteProblems, type AddCommand, type ListOptions } from '../shared.js';
-import { noteVolumes } from '../volume/notes.js';
+import { noteServices, serviceRows } from '../service/ls.js';
+import { addListOptions, listFormat, listRequest, type AddCommand, type ListOptions } from '../shared.js';
 import { checkStackName, stackSuggestion } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -17,12 +16,7 @@ export const addCommand: AddCommand = (command, app) => {
       );
       if (rows.length === 0) app.io.err(`Nothing found in stack: ${stack}${await stackSuggestion(app, stack)}\n`);
       else app.io.out(exact(renderList(rows, serviceColumns, listFormat(options))));
-      noteProblems(
-        app,
-        rows.map(({ service }) => service),
-        options,
-      );
-      await noteVolumes(app, rows, options);
+      await noteServices(app, rows, options);
     }),
   );
 };

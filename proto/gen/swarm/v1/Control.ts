@@ -32,6 +32,7 @@ import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, 
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from '../../swarm/v1/ListNodesResponse.js';
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from '../../swarm/v1/ListRequest.js';
 import type { ListSecretsResponseInput as _swarm_v1_ListSecretsResponseInput, ListSecretsResponse as _swarm_v1_ListSecretsResponse } from '../../swarm/v1/ListSecretsResponse.js';
+import type { ListServiceRevisionsResponseInput as _swarm_v1_ListServiceRevisionsResponseInput, ListServiceRevisionsResponse as _swarm_v1_ListServiceRevisionsResponse } from '../../swarm/v1/ListServiceRevisionsResponse.js';
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from '../../swarm/v1/ListServicesResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from '../../swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from '../../swarm/v1/ListStackRevisionsResponse.js';
@@ -339,6 +340,15 @@ export interface ControlClient extends grpc.Client {
   listSecrets(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListSecretsResponse>): grpc.ClientUnaryCall;
   listSecrets(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSecretsResponse>): grpc.ClientUnaryCall;
   listSecrets(argument: _swarm_v1_ListRequestInput, callback: grpc.requestCallback<_swarm_v1_ListSecretsResponse>): grpc.ClientUnaryCall;
+  
+  ListServiceRevisions(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  ListServiceRevisions(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  ListServiceRevisions(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  ListServiceRevisions(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  listServiceRevisions(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  listServiceRevisions(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  listServiceRevisions(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
+  listServiceRevisions(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_ListServiceRevisionsResponse>): grpc.ClientUnaryCall;
   
   ListServices(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
   ListServices(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
@@ -691,6 +701,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListSecrets: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListSecretsResponseInput>;
   
+  ListServiceRevisions: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponseInput>;
+  
   ListServices: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListServicesResponseInput>;
   
   ListStackRevisions: grpc.handleUnaryCall<_swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponseInput>;
@@ -794,6 +806,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
   ListNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>
   ListSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
+  ListServiceRevisions: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ListServiceRevisionsResponseInput, _swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponse>
   ListServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
   ListStackRevisions: MethodDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponse>
   ListTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>

@@ -31,6 +31,7 @@ export interface ServiceInput {
   'zone_warning'?: (string);
   'run_skipped'?: (boolean);
   'stopped'?: (boolean);
+  'stack_revision'?: (number | string | Long);
 }
 
 export interface Service {
@@ -53,4 +54,5 @@ export interface Service {
   'zone_warning': (string);
   'run_skipped': (boolean);
   'stopped': (boolean);
+  'stack_revision': (number);
 }

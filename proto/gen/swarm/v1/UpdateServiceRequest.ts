@@ -25,6 +25,8 @@ export interface UpdateServiceRequestInput {
   'rollback'?: (boolean);
   'registry_auth_from'?: (_swarm_v1_UpdateServiceRequest_RegistryAuthFromInput);
   'note_reapplied'?: (boolean);
+  'to_revision'?: (number | string | Long);
+  '_to_revision'?: "to_revision";
 }
 
 export interface UpdateServiceRequest {
@@ -34,4 +36,5 @@ export interface UpdateServiceRequest {
   'rollback': (boolean);
   'registry_auth_from': (_swarm_v1_UpdateServiceRequest_RegistryAuthFrom);
   'note_reapplied': (boolean);
+  'to_revision'?: (number);
 }

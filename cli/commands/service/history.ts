@@ -1,0 +1,47 @@
+import { makeServiceRevision } from '../../../proto/objects.js';
+import type { ServiceRevision } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { renderList } from '../../render/list.js';
+import { revisionColumns } from '../../render/service-history.js';
+import { exact } from '../../render/visible.js';
+import { listFormat, listNetworks, type AddCommand } from '../shared.js';
+
+interface Options {
+  format?: string;
+  trunc: boolean;
+}
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<service>', 'name, id or the beginning of an id')
+    .option(
+      '--format <string>',
+      "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Revision}}'",
+    )
+    .option('--no-trunc', 'Do not truncate output');
+  command.addHelpText(
+    'after',
+    `
+The last line is the present version. Scaling, a new login for the registry and --force make no revision.
+
+The outcome is "good" once a version has run well, "failed" if it has only failed, and "untried" until either is known.
+The author is what the client claimed: user@host, or $SWARM_AUTHOR if that was set. Changes by the managers have none.
+
+Examples:
+  swarm service history web
+  swarm service rollback --to 3 web`,
+  );
+  command.action(
+    app.action<Options>(async ([ref = ''], options) => {
+      const [history, networks] = await Promise.all([listRevisions(app, ref), listNetworks(app)]);
+      const columns = revisionColumns({ history, networks, now: app.io.clock.now(), trunc: options.trunc });
+      app.io.out(exact(renderList(history, columns, listFormat(options))));
+    }),
+  );
+};
+
+/** Returns the oldest first. Throws FEATURE_UNAVAILABLE or UNIMPLEMENTED if the cluster keeps no revisions. */
+export async function listRevisions({ control }: App, ref: string): Promise<ServiceRevision[]> {
+  return (await unary(control, 'ListServiceRevisions', { ref })).revisions.map(makeServiceRevision);
+}

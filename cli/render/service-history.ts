@@ -1,0 +1,86 @@
+/** The revisions of a service, and what a rollback does, for people. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { earlierVersion } from '../../model/revision/service-history.js';
+import { isSameVersion, versionOf } from '../../model/revision/version.js';
+import { isNewRun } from '../../model/service/mode.js';
+import type { Network, ServiceRevision, ServiceSpec } from '../../proto/types.js';
+import { withNetworkNames } from '../../stackfiles/plan/networks.js';
+import { describeDifference, serviceDifferences, type Difference } from '../../stackfiles/words/differences.js';
+import { ellipsis, familiarImage, humanDuration } from './human.js';
+import type { Column } from './list.js';
+
+const CHANGES_WIDTH = 60;
+
+interface HistoryView {
+  history: readonly ServiceRevision[];
+  networks: readonly Network[];
+  now: Millis;
+  trunc: boolean;
+}
+
+export function revisionColumns({ history, networks, now, trunc }: HistoryView): Column<ServiceRevision>[] {
+  const image = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
+  // The image has a column of its own.
+  const describe = (each: Difference): string => (each.key === 'image' ? each.key : describeDifference(each));
+  const changes = ({ number, spec }: ServiceRevision): string => {
+    const before = history.find((other) => other.number === number - 1);
+    return before ? differences(versionOf(before.spec), versionOf(spec), networks).map(describe).join(', ') : '';
+  };
+  return [
+    { key: 'Revision', header: 'REVISION', value: ({ number }) => String(number) },
+    { key: 'CreatedSince', header: 'CREATED', value: (row) => `${humanDuration(now - parseTime(row.created_at))} ago` },
+    { key: 'CreatedAt', header: 'CREATED AT', value: ({ created_at }) => created_at, extra: true },
+    { key: 'Author', header: 'AUTHOR', value: ({ author }) => author },
+    { key: 'Cause', header: 'CAUSE', value: causeOf },
+    { key: 'Outcome', header: 'OUTCOME', value: ({ outcome }) => OUTCOMES[outcome] },
+    { key: 'Image', header: 'IMAGE', value: (row) => (trunc ? familiarImage(image(row)) : image(row)) },
+    {
+      key: 'Changes',
+      header: 'CHANGES',
+      value: changes,
+      cell: (row) => (trunc ? ellipsis(changes(row), CHANGES_WIDTH) : changes(row)),
+    },
+  ];
+}
+
+const OUTCOMES: Record<ServiceRevision['outcome'], string> = { untried: 'untried', well: 'good', failed: 'failed' };
+const CAUSES: Record<ServiceRevision['cause'], string> = {
+  found: 'found',
+  created: 'create',
+  updated: 'update',
+  auto_updated: 'auto-update',
+  rolled_back: 'rollback',
+};
+
+function causeOf({ cause, restores, stack_revision: deploy }: ServiceRevision): string {
+  return `${CAUSES[cause]}${restores > 0 ? ` to ${restores}` : ''}${deploy > 0 ? ` (stack revision ${deploy})` : ''}`;
+}
+
+const differences = (old: ServiceSpec, next: ServiceSpec, networks: readonly Network[]): Difference[] =>
+  serviceDifferences(withNetworkNames(old, networks), withNetworkNames(next, networks));
+
+interface Rollback {
+  from: ServiceSpec;
+  to: ServiceSpec;
+  /** As it was before the rollback. Empty if the cluster keeps none. */
+  history: readonly ServiceRevision[];
+  networks: readonly Network[];
+}
+
+/** Says what a rollback undoes. If that is no version, it says how to reach the one before. */
+export function rollbackLines({ from, to, history, networks }: Rollback): string[] {
+  const { name } = from;
+  const changes = differences(from, to, networks).map((each) => `  ${describeDifference(each)}`);
+  const lines = changes.length > 0 ? [`Rolling back ${name}:`, ...changes] : [];
+  if (changes.length > 0 && isNewRun(to, from)) lines.push('The job runs again.');
+  if (!isSameVersion(from, to)) return lines;
+  const replicas = from.mode.replicated?.replicas;
+  lines.push(
+    replicas === to.mode.replicated?.replicas
+      ? `The last change of ${name} made no new version, so the version stays. So does the login for the registry.`
+      : `This only undoes a scaling. "swarm service scale ${name}=${replicas}" brings that back.`,
+  );
+  const number = earlierVersion(history)?.number;
+  if (number === undefined) return lines;
+  return [...lines, `To return to the version before, use "swarm service rollback --to ${number} ${name}".`];
+}
