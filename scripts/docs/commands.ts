@@ -14,6 +14,8 @@ const BACK = `[All commands](README.md). ${GENERATED}`;
 
 /** Commands outside of the groups that get a page of their own, because one page for all would be too long. */
 const FOR_CONTAINERS = new Set(['attach', 'cp', 'exec', 'logs', 'port-forward', 'stats', 'top']);
+/** Commands whose many flags would make the page of their group too long. */
+const WITH_SETTINGS = new Set(['swarm service create', 'swarm service update']);
 
 interface Group {
   file: string;
@@ -68,10 +70,17 @@ function groupsOf(program: Command): Group[] {
       title: 'Commands for containers',
       commands: general.filter((one) => FOR_CONTAINERS.has(one.name())),
     },
-    ...subcommands(program)
-      .filter(isGroup)
-      .map((group) => ({ file: `${group.name()}.md`, title: fullName(group), commands: leavesOf(group) })),
+    ...subcommands(program).filter(isGroup).flatMap(pagesOf),
   ];
+}
+
+function pagesOf(group: Command): Group[] {
+  const [name, title, all] = [group.name(), fullName(group), leavesOf(group)];
+  const long = all.filter((one) => WITH_SETTINGS.has(fullName(one)));
+  return [
+    { file: `${name}.md`, title, commands: all.filter((one) => !long.includes(one)) },
+    { file: `${name}-settings.md`, title: `${title}: settings`, commands: long },
+  ].filter(({ commands }) => commands.length > 0);
 }
 
 function indexPage(program: Command, groups: readonly Group[]): string {
