@@ -108,6 +108,16 @@ const serviceVerbs: readonly Verb[] = [
   verb('rm', 'Remove one or more services', () => import('./commands/service/rm.js'), 'remove'),
   verb('rollback', "Revert changes to a service's configuration", () => import('./commands/service/rollback.js')),
   verb('scale', 'Scale one or multiple replicated services', () => import('./commands/service/scale.js')),
+  {
+    name: 'start',
+    says: 'Start one or more stopped services',
+    load: async () => (await import('./commands/service/stop-start.js')).addServiceStart,
+  },
+  {
+    name: 'stop',
+    says: 'Stop one or more services, and keep their specifications',
+    load: async () => (await import('./commands/service/stop-start.js')).addServiceStop,
+  },
   verb('update', 'Update a service', () => import('./commands/service/update.js')),
 ];
 
@@ -128,6 +138,16 @@ const stackVerbs: readonly Verb[] = [
   verb('rm', 'Remove one or more stacks', () => import('./commands/stack/rm.js'), 'remove', 'down'),
   verb('rollback', 'Return a stack to an earlier revision', () => import('./commands/stack/rollback.js')),
   verb('services', 'List the services in the stack', () => import('./commands/stack/services.js')),
+  {
+    name: 'start',
+    says: 'Start the stopped services of a stack',
+    load: async () => (await import('./commands/stack/stop-start.js')).addStackStart,
+  },
+  {
+    name: 'stop',
+    says: 'Stop all services of a stack, and keep everything else',
+    load: async () => (await import('./commands/stack/stop-start.js')).addStackStop,
+  },
 ];
 
 const networkVerbs: readonly Verb[] = [

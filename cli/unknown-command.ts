@@ -15,8 +15,6 @@ export const SAID_HERE: ReadonlyMap<string, string> = new Map([
   ['cordon', 'swarm node update --availability pause NODE'],
   ['activate', 'swarm node update --availability active NODE'],
   ['uncordon', 'swarm node update --availability active NODE'],
-  ['start', 'swarm service scale SERVICE=1'],
-  ['stop', 'swarm service scale SERVICE=0'],
   ['restart', 'swarm service update --force SERVICE'],
   ['run', 'swarm service create IMAGE'],
   ['status', 'swarm info'],

@@ -41,6 +41,7 @@ import type { RemoveSecretRequest } from '../proto/gen/swarm/v1/RemoveSecretRequ
 import type { RemoveServiceRequest } from '../proto/gen/swarm/v1/RemoveServiceRequest.js';
 import type { ResolveImageRequest } from '../proto/gen/swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponse } from '../proto/gen/swarm/v1/ResolveImageResponse.js';
+import type { SetStoppedRequest } from '../proto/gen/swarm/v1/SetStoppedRequest.js';
 import type { ServiceLogsRequest } from '../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput } from '../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { UpdateClusterRequest } from '../proto/gen/swarm/v1/UpdateClusterRequest.js';
@@ -166,6 +167,7 @@ export interface ClusterApi {
   updateService: Method<UpdateServiceRequest, Service>;
   removeService: Method<RemoveServiceRequest, object>;
   promote: Method<PromoteRequest, object>;
+  setStopped: Method<SetStoppedRequest, object>;
   getRevisionNeeds: Method<object, RevisionNeeds>;
   listServiceRevisions: Method<GetRequest, { revisions: ServiceRevision[] }>;
 

@@ -23,6 +23,7 @@ const TASK_REASONS = [
   'node_left',
   'evicted', // it is stopped, since its node no longer has what it has reserved
   'stopped_first', // it is stopped before its successor starts, although the update's order is start-first
+  'service_stopped', // it is stopped, since a user has stopped its service. This reason has no message
   'start_failed', // its container never ran
   'not_ready', // it starts or runs, and fails its readiness check
   'container_ended', // it is withdrawn until it is certain that the engine does not start its container again

@@ -4,6 +4,7 @@ import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
 import { createWithDefaultName } from '../../model/service/default-name.js';
 import { beyondLimits } from '../../model/service/replica-limits.js';
+import { stoppedNote } from '../../model/service/stopped.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readBody, type Exchange, type Route } from '../exchange.js';
 import { ok } from '../../engine/http/answer.js';
@@ -27,10 +28,12 @@ export const inspectService: Route = async ({ reads, params, query, call, api })
 export const createService: Route = async (exchange) => {
   const spec = withRegistryAuth(exchange, readServiceSpec(await readBody(exchange)));
   const [cluster, call] = [exchange.cluster(), exchange.call];
-  const { id: ID, spec: stored } = await (spec.name
-    ? cluster.createService({ spec }, call)
-    : createWithDefaultName({ cluster, call }, spec));
-  const Warnings = await warningTexts(exchange, stored, null);
+  const {
+    id: ID,
+    spec: stored,
+    stopped,
+  } = await (spec.name ? cluster.createService({ spec }, call) : createWithDefaultName({ cluster, call }, spec));
+  const Warnings = [...stopWarnings(stored, stopped), ...(await warningTexts(exchange, stored, null))];
   return { status: 201, body: { ID, ...(Warnings.length > 0 && { Warnings }) } };
 };
 
@@ -49,7 +52,7 @@ export const updateService: Route = async (exchange) => {
   const wanted = makeServiceSpec(withRegistryAuth(exchange, asked));
   const next = rollback === 'previous' ? (previous_spec ?? stored) : wanted;
   const ofChange = await warningTexts(exchange, next, stored);
-  const { spec } = await cluster().updateService(
+  const { spec, stopped } = await cluster().updateService(
     {
       ref: id,
       version,
@@ -60,7 +63,7 @@ export const updateService: Route = async (exchange) => {
     },
     call,
   );
-  const warnings = [...scaleWarnings(wanted, spec), ...ofChange];
+  const warnings = [...stopWarnings(spec, stopped), ...scaleWarnings(wanted, spec), ...ofChange];
   return ok({ Warnings: warnings.length > 0 ? warnings : null });
 };
 
@@ -68,6 +71,10 @@ export const removeService: Route = async ({ cluster, params, call }) => {
   await cluster().removeService({ ref: params.id ?? '' }, call);
   return ok();
 };
+
+/** Docker's clients do not know that a service can be stopped, and wait for its tasks. */
+const stopWarnings = ({ name }: ServiceSpec, stopped: boolean): string[] =>
+  stopped ? [`${stoppedNote([name])}. The change is stored, but no task runs it until then`] : [];
 
 /** Warns if a service that scales with its load got another number of replicas, because of its limits. */
 function scaleWarnings(asked: ServiceSpec, { name, mode }: ServiceSpec): string[] {

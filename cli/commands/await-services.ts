@@ -6,7 +6,7 @@ import { contextOf } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { PlainDisplay, TerminalDisplay, type Display } from '../progress/display.js';
 import { slotErrors } from '../../model/convergence/converge.js';
-import { hasSucceeded } from '../../model/convergence/judge.js';
+import { hasSucceeded, type Case } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
 import { ending, plainLines, serviceLines, summaries, withoutRepetition } from '../progress/view.js';
 import { WAITING_FOR } from '../progress/waiting.js';
@@ -28,18 +28,19 @@ interface Waiting {
   hint: string;
   /** The user has requested a rollback. */
   rollback?: boolean;
+  started?: Case['started'];
 }
 
 /** Shows progress until the services have converged, unless `--detach` is given. */
 export async function converge(
   app: App,
-  { services, hint, rollback = false }: Waiting,
+  { services, hint, rollback = false, started = [] }: Waiting,
   flags: WaitFlags,
 ): Promise<ExitCode> {
   if (flags.detach || services.length === 0) return exitCodes.done;
   const { io } = app;
   const display = chooseDisplay(app, flags);
-  const wait = { serviceIds: services.map(({ id }) => id), rollback };
+  const wait = { serviceIds: services.map(({ id }) => id), rollback, started };
   let shown: string[] = [];
   const goesOn = (): void => io.err(`Operation continuing in background.\nUse \`${hint}\` to check progress.\n`);
   const show = (now: readonly Verdict[]): void => {

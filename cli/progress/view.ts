@@ -28,7 +28,7 @@ function headLines(verdict: Verdict): string[] {
 /** Returns the lines for one of several services: the total, then a line for each error. */
 export function summaryLines(name: string, verdict: Verdict): string[] {
   return [
-    `${name}: ${overall(verdict)}${verdict.phase === 'converged' && !verdict.active ? ', converged' : ''}`,
+    `${name}: ${overall(verdict)}${verdict.phase === 'converged' && !verdict.active && !verdict.stopped ? ', converged' : ''}`,
     ...[...errors(verdict), ...pauseLines(verdict)].map((line) => `  ${line}`),
   ];
 }
@@ -54,7 +54,8 @@ export function plainLines(name: string, verdict: Verdict): string[] {
 
 const pauseLines = ({ pause }: Verdict): string[] => (pause === undefined ? [] : [pause]);
 
-function overall({ running, wanted, rollingBack, active, outlook, isSkipped, ofCanaries }: Verdict): string {
+function overall({ running, wanted, rollingBack, active, outlook, isSkipped, ofCanaries, stopped }: Verdict): string {
+  if (stopped) return running === 0 ? 'stopped' : `stopping, ${running} left`;
   if (isSkipped) return 'does not run again';
   if (outlook !== undefined) return 'waits for its schedule';
   if (ofCanaries) return `${running} out of ${wanted} canaries`;
@@ -84,6 +85,7 @@ export function withoutRepetition(verdict: Verdict): Verdict {
 export function ending(name: string, verdict: Verdict, written: readonly string[] = []): string {
   switch (verdict.phase) {
     case 'converged':
+      if (verdict.stopped) return `Service ${name} is stopped${unreachableNote(verdict.stopped.unreachable)}`;
       if (verdict.outlook !== undefined) return `${name} ${verdict.outlook}`;
       if (verdict.isSkipped) return `${name} does not run again: this version has run before`;
       return verdict.active ? 'job complete' : `verify: Service ${name} converged`;
@@ -99,5 +101,8 @@ export function ending(name: string, verdict: Verdict, written: readonly string[
       return 'Operation continuing in background.';
   }
 }
+
+const unreachableNote = (count: number): string =>
+  count === 0 ? '' : `, but ${count} of its tasks may still run on nodes that are down. They stop when these are back`;
 
 const shown = (err: string, width = ERROR_WIDTH): string => ellipsis(err.replaceAll('\n', ' '), width);

@@ -30,6 +30,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     `ID:		${service.id}`,
     `Name:		${spec.name}`,
     ...labelLines(spec.labels),
+    ...(service.stopped ? [`Stopped:	yes, until "swarm service start ${spec.name}"`] : []),
     ...modeLines(spec),
     ...scheduleLines(service),
     ...autoscaleLines(service),

@@ -55,6 +55,7 @@ function modeWord({ mode }: ServiceSpec): string {
  */
 function replicas({ service, running, desired, completed = 0 }: ServiceRow): string {
   const { mode } = service.spec;
+  if (service.stopped) return `${running}/${desired} (stopped)`;
   if (mode.replicated_job ?? mode.global_job) {
     const total = mode.replicated_job ? jobSize(service.spec).completions : desired + completed;
     return `${running}/${desired} (${completed}/${total} completed)`;

@@ -1,3 +1,4 @@
+import { groupBy } from '../../lib/group-by.js';
 import type { Service } from '../../proto/types.js';
 import { naturalOrder } from './human.js';
 import type { Column } from './list.js';
@@ -6,19 +7,24 @@ import { STACK_LABEL } from '../../model/labels.js';
 export interface StackRow {
   name: string;
   services: number;
+  stopped: number;
 }
 
 export const stackColumns: readonly Column<StackRow>[] = [
   { key: 'Name', header: 'NAME', value: ({ name }) => name },
-  { key: 'Services', header: 'SERVICES', value: ({ services }) => String(services) },
+  { key: 'Services', header: 'SERVICES', value: serviceCount },
 ];
+
+function serviceCount({ services, stopped }: StackRow): string {
+  if (stopped === 0) return String(services);
+  return `${services} (${stopped < services ? `${stopped} ` : ''}stopped)`;
+}
 
 /** Returns the stacks that `services` belong to, sorted by name. */
 export function countStacks(services: readonly Service[]): StackRow[] {
-  const counts = new Map<string, number>();
-  for (const { spec } of services) {
-    const name = spec.labels[STACK_LABEL];
-    if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
-  }
-  return [...counts].map(([name, services]) => ({ name, services })).sort((a, b) => naturalOrder(a.name, b.name));
+  return [...groupBy(services, ({ spec }) => spec.labels[STACK_LABEL])]
+    .flatMap(([name, all]) =>
+      name === undefined ? [] : { name, services: all.length, stopped: all.filter(({ stopped }) => stopped).length },
+    )
+    .sort((a, b) => naturalOrder(a.name, b.name));
 }

@@ -12,6 +12,7 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { storeWith } from '../testing/store.js';
 import { AutoUpdater } from './auto-update.js';
+import { begun } from '../control/service-changes.js';
 import { ServiceApi } from '../control/services.js';
 
 const HOUR = 3_600_000;
@@ -353,5 +354,17 @@ test('auto-update: a login that is refused is shown with the remedy, until the u
   Object.assign(registry, { refusal: '', version: 2 });
   await clock.advance(24 * HOUR);
   assert.equal(image('web'), pinned(2, 'ecr.example/web:1'));
+  await updater.stop();
+});
+
+test('auto-update: a stopped service skips its turns, and its unfinished update holds up no other', async () => {
+  const { clock, store, registry, service, image, put, updater } = await setUp('web', 'api');
+  await put('web', { stopped: true, update_status: begun({ view: store.view, now: clock.now() }, 'updating', '') });
+  registry.version = 2;
+  await clock.advance(HOUR / 2);
+  assert.deepEqual([image('web'), image('api')], [pinned(1), pinned(2)]);
+  await put('web', { stopped: false, update_status: null });
+  await clock.advance(2 * HOUR);
+  assert.deepEqual([image('web'), service('web').auto_update_status?.problem], [pinned(1), '']);
   await updater.stop();
 });

@@ -5,7 +5,7 @@
  * - Watches: services with `auto_update`, and the ends of their updates.
  * - Writes: the image of these services and its platforms, as `service update --image` does.
  * - Never: begins an update while another one is in progress, unless that one takes very long; returns to an image that
- *   was rolled back.
+ *   was rolled back; updates a stopped service.
  */
 import { cut } from '../../lib/cut.js';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
@@ -84,6 +84,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     const turn = nextTurn(schedule, settled, now);
     const next = Math.min(turn.lookAgain ?? now, retry);
     if (next > now) return this.markAfter(id, next - now);
+    if (service.stopped) return this.#write(service, {}, now);
     const due = turn.lookAgain === undefined ? turn.due : settled;
     if (due === undefined) return this.#write(service, { problem: TOO_LATE }, now);
     // Other updates were in progress when the retry was due.
@@ -175,7 +176,8 @@ function withImage(spec: ServiceSpec, { image, platforms }: Newer): ServiceSpec 
   return { ...spec, task_template };
 }
 
-const isAutoUpdating = (service: Service): boolean => service.spec.auto_update !== '' && isUpdating(service);
+const isAutoUpdating = (service: Service): boolean =>
+  service.spec.auto_update !== '' && isUpdating(service) && !service.stopped;
 
 /** Whether other services wait for this one's update. */
 function holdsUp(service: Service, now: Millis): boolean {

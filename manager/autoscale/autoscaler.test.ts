@@ -206,3 +206,15 @@ test('autoscaler: users see that no node reports the tasks’ usage, until one d
   assert.ok(count() > 2);
   await scaler.stop();
 });
+
+test('autoscaler: a stopped service keeps its number of replicas, and is not measured', async () => {
+  const { count, world, run, put, scaler } = await setUp(6, { min: 2, max: 8, cpu_percent: 50 });
+  await put({ stopped: true });
+  const { looks } = world;
+  await run(10);
+  assert.deepEqual([count(), world.looks], [6, looks]);
+  await put({ stopped: false });
+  await run(10);
+  assert.equal(count(), 2);
+  await scaler.stop();
+});

@@ -5,12 +5,13 @@
  *   restores, and `autoscale_status`. It keeps the measurements of the last minutes in memory. So a new leader measures
  *   again, and removes no task before it has measured for that long.
  * - Watches: services with `autoscale`, and the processor time of their tasks.
- * - Never: changes a service that is scaled to 0, since a user has stopped it.
+ * - Never: changes a service that is stopped or scaled to 0.
  */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { possibleReplicas } from '../../model/service/replica-limits.js';
+import { wantedReplicas } from '../../model/service/stopped.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
@@ -178,7 +179,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   }
 }
 
-const replicasOf = ({ spec }: Service): number => spec.mode.replicated?.replicas ?? 0;
+const replicasOf = (service: Service): number => wantedReplicas(service) ?? 0;
 
 function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
   if (!isWanted(task) || !runsReady(task) || isLost(task, view)) return false;

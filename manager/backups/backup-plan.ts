@@ -2,6 +2,7 @@
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { stoppedNote } from '../../model/service/stopped.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../model/volume/calls/backup.js';
 import type { BackupPolicy, Volume } from '../../proto/types.js';
 import { serves } from '../orchestrator/task.js';
@@ -73,6 +74,8 @@ function containerOf(view: StoreView, volume: Volume, { service }: BackupPolicy)
   const task = tasksOn(view, volume).find((each) => each.service_name === service && serves(each, view));
   const id = task?.status.container_status?.container_id;
   if (id) return id;
+  if (view.services.byName(service)?.stopped)
+    throw impossible(volume, `its backup runs commands in a task, but ${stoppedNote([service])}`);
   const node = shownNode(view, volume.node_id);
   throw impossible(volume, `its backup runs commands in a task of ${service}, but none runs with it on ${node}`);
 }

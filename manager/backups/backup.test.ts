@@ -3,6 +3,8 @@ import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { metricsText } from '../../lib/metrics.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
+import { setStopped } from '../control/stop-start.js';
+import { SERVICE_STOPPED } from '../orchestrator/plan.js';
 import { backupMetrics } from './metrics.js';
 import { BackupWorld, DAY, HOUR, MINUTE, NEVER } from './testing/backup-world.js';
 
@@ -213,4 +215,29 @@ test('schedule: each node of a global service has its own repository, and one ta
   await cluster.endTask('t2');
   await world.pass(30_000);
   assert.deepEqual([nodes.good('c/data@h1'), nodes.good('c/data@h2')], [['of h1'], ['of h2']]);
+});
+
+test('backup: commands wait until their stopped service runs again, and files are stored without it', async () => {
+  const stopped = async (policy: Parameters<typeof BackupWorld.withDatabase>[0]): Promise<BackupWorld> => {
+    const world = await BackupWorld.withDatabase({ schedule: '@daily', ...policy });
+    const { cluster } = world;
+    await world.pass(MINUTE);
+    await setStopped(cluster, { refs: ['db'], stopped: true });
+    const task = cluster.view.tasks.get('t1')!;
+    const status = { ...task.status, ...SERVICE_STOPPED, state: 'shutdown' } as const;
+    await cluster.write({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown', status } });
+    await world.pass(DAY);
+    return world;
+  };
+  assert.match((await stopped({})).result(), /^succeeded/);
+
+  const world = await stopped({ method: 'dump', dump: ['pg_dump'] });
+  await assert.rejects(world.backUp(), /runs commands in a task, but db is stopped/);
+  await setStopped(world.cluster, { refs: ['db'], stopped: false });
+  await world.pass(MINUTE);
+  assert.equal(world.result(), '');
+  const status = { state: 'running', container_status: { container_id: 'next' } } as const;
+  await world.cluster.addTask('db', 'h1', { status, running_since: 'the start' });
+  await world.pass(MINUTE);
+  assert.match(world.result(), /^succeeded/);
 });

@@ -4,6 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { nextTime } from '../../model/service/schedule.js';
 import type { BackupPolicy, Volume } from '../../proto/types.js';
 import type { Context } from '../orchestrator/plan.js';
+import { endedWithService, hasEnded } from '../orchestrator/task.js';
 import { LOOK_AGAIN, settledUntil } from '../orchestrator/turns.js';
 import { waitsUntil } from '../orchestrator/wait.js';
 import type { StoreView } from '../store/types.js';
@@ -12,7 +13,7 @@ import { maxPauseOf } from './backup-plan.js';
 import { withStatus } from './backup.js';
 import { isUp } from './nodes.js';
 
-/** How often a backup that waits for another one looks whether it may begin. */
+/** How often a backup that waits for another one, or for its service, looks whether it may begin. */
 const LOOK_SOON: Millis = 10_000;
 
 /**
@@ -44,6 +45,7 @@ export function followSchedule(context: Context, volume: Volume): { next?: Volum
   // The turn is kept for when the node is back.
   if (!isUp(view, volume.node_id) || volume.survey !== 'done') return {};
   if (policy.method === 'stop' && stopsService(view, policy.service)) return { wait: LOOK_SOON };
+  if (awaitsStart(view, volume, policy)) return { wait: LOOK_SOON };
   return { next: withOperation(turn <= now ? handled : volume, { id: newId(), kind: 'backup', automatic: true }, now) };
 }
 
@@ -64,4 +66,12 @@ function stopsService(view: StoreView, service: string): boolean {
     ({ operation, policy: { backup } }) =>
       operation?.kind === 'backup' && backup?.method === 'stop' && backup.service === service,
   );
+}
+
+/** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it keeps its turn. */
+function awaitsStart(view: StoreView, volume: Volume, { service, method, before, after }: BackupPolicy): boolean {
+  if (method !== 'dump' && before.length + after.length === 0) return false;
+  if (view.services.byName(service)?.stopped) return true;
+  const tasks = [...view.tasks.byVolume(volume.name)].filter((task) => task.service_name === service);
+  return endedWithService(tasks.findLast((task) => task.running_since !== '' || hasEnded(task)));
 }

@@ -27,6 +27,7 @@ import { forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
 import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
 import { StackApi } from './stacks.js';
+import { setStopped } from './stop-start.js';
 import { TaskApi } from './tasks.js';
 import { revisionNeeds } from '../revisions/needs.js';
 import { nodeQuestions, updateNode, type LeaderOptions } from './through-leader.js';
@@ -123,6 +124,7 @@ export function clusterApi(options: Options): ClusterApi {
     updateService: method('UpdateService', (request, { author }) => services.update(request, author)),
     removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
     promote: method('Promote', (request) => emptyAnswer(services.promote(request))),
+    setStopped: method('SetStopped', (request) => emptyAnswer(setStopped(options, request))),
     getRevisionNeeds: method('GetRevisionNeeds', () => revisionNeeds(store.view)),
     listServiceRevisions: method('ListServiceRevisions', ({ ref }) => ({ revisions: services.revisions(ref) })),
 

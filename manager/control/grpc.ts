@@ -24,6 +24,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     UpdateService: unary(api.updateService),
     RemoveService: unary(api.removeService),
     Promote: unary(api.promote),
+    SetStopped: unary(api.setStopped),
     GetRevisionNeeds: unary(api.getRevisionNeeds),
     ListServiceRevisions: unary(api.listServiceRevisions),
     ListStackRevisions: unary(api.listStackRevisions),

@@ -35,6 +35,7 @@ export function taskCounts(view: StoreView, service: Service): TaskCounts {
   if (replicated) counts.desired_tasks = replicated.replicas;
   // A job that waits for the first time of its schedule needs no tasks yet.
   if (job) counts.desired_tasks = service.job_status ? jobSize(service.spec).concurrent : 0;
+  if (service.stopped) counts.desired_tasks = 0;
   return counts;
 }
 

@@ -5,6 +5,7 @@
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
 import { isJob, isNewRun } from '../../model/service/mode.js';
+import { joinsStoppedStack } from '../../model/service/stopped.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
@@ -39,7 +40,8 @@ export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpe
 export function creation(moment: Moment, id: string, spec: ServiceSpec, by: Returning): StoreChange[] {
   const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
-  const service = { ...BLANK, id, spec: withNetworkIds(view, spec), run_skipped: isSkipped(spec, by) };
+  const stopped = joinsStoppedStack(spec, view.services.values());
+  const service = { ...BLANK, id, stopped, spec: withNetworkIds(view, spec), run_skipped: isSkipped(spec, by) };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
   // and show the reason of this second refusal.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });

@@ -68,7 +68,8 @@ export class TaskApi {
 }
 
 /** Undefined: no node meets the service's constraints. */
-function whyWithoutTasks({ spec, schedule_status: status }: Service): string | undefined {
+function whyWithoutTasks({ spec, stopped, schedule_status: status }: Service): string | undefined {
+  if (stopped) return 'it is stopped';
   if (status && spec.schedule === status.schedule) return `it ${outlookOf(status)}`;
   if (spec.mode.global || spec.mode.global_job) return undefined;
   return spec.mode.replicated?.replicas === 0 ? 'it is scaled to 0' : 'they are about to be made';

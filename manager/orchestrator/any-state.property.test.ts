@@ -61,6 +61,7 @@ const aService = fc.record({
     oneOf('updating', 'paused', 'completed', 'rollback_started', 'rollback_paused', 'rollback_completed'),
   ),
   hasPrevious: fc.boolean(),
+  stopped: fc.constantFrom(false, false, false, true),
   // "small" has addresses for only a few tasks.
   networks: fc.constantFrom<string[]>([], [], ['large'], ['small'], ['large', 'small'], ['bridge']),
   publishes: fc.boolean(),
@@ -106,13 +107,14 @@ async function build({ nodes, services, tasks, failures, seed }: Scene): Promise
   await w.addNetwork('small', 29);
   await allocateAll(w.store);
   for (const [i, drawn] of services.entries()) {
-    const { update, hasPrevious, restart_policy, placement, networks, publishes, ...rest } = drawn;
+    const { update, stopped, hasPrevious, restart_policy, placement, networks, publishes, ...rest } = drawn;
     const spec = { ...rest, endpoint_spec: publishes ? { ports: [{ target_port: 80 }] } : null };
     const targets = networks.map((target) => ({ target }));
     const task_template = { container_spec: { image: 'new' }, restart_policy, placement, networks: targets };
     const old = { ...task_template, container_spec: { image: 'old' } };
     const object = makeService({
       id: `s${i}`,
+      stopped,
       spec: { name: `s${i}`, ...spec, task_template },
       previous_spec: hasPrevious ? { name: `s${i}`, ...spec, task_template: old } : null,
       update_status: update ? { state: update, started_at: rfc3339(w.clock.now()) } : null,
@@ -165,6 +167,7 @@ function placesOf(w: World, id: string): Map<string, Task[]> {
 
 function checkInOrder(w: World, id: string): void {
   const service = w.service(id);
+  if (service.stopped) return assert.deepEqual(w.wanted(id), []);
   const places = placesOf(w, id);
   for (const [place, tasks] of places) {
     const wanted = tasks.filter(isWanted);

@@ -16,7 +16,7 @@ import { runsUnready } from '../../model/task/readiness.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Canary, CanaryStatus, Service, Task, TaskSpec } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
-import type { Plan, Slot } from './plan.js';
+import type { Moment, Plan, Slot } from './plan.js';
 import { removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { dismiss, fillSlot, slotState, tendSlot } from './slot.js';
@@ -58,12 +58,37 @@ export function beginCanaries(plan: Plan, service: Service): boolean {
  * restart or another placement brings nothing to try.
  */
 function bringsNews(service: Service, view: StoreView): boolean {
-  const differs = (other: TaskSpec): boolean =>
-    !isSameTask({ ...other, placement: null }, { ...service.spec.task_template, placement: null });
-  const isOld = (task: Task): boolean => isWanted(task) && isDirty(task, service, view) && differs(task.spec);
-  if (![...view.tasks.byService(service.id)].some((task) => !task.canary && isOld(task))) return false;
+  const isOld = (task: Task): boolean => isWanted(task) && isDirty(task, service, view) && differs(task.spec, service);
+  const tasks = [...view.tasks.byService(service.id)];
+  return tasks.some((task) => !task.canary && isOld(task)) && differsFromStable(service, view);
+}
+
+const differs = (other: TaskSpec, { spec }: Service): boolean =>
+  !isSameTask({ ...other, placement: null }, { ...spec.task_template, placement: null });
+
+function differsFromStable(service: Service, view: StoreView): boolean {
   const stable = stableVersion(service, view);
-  return stable !== undefined && differs(stable.spec.task_template);
+  return stable !== undefined && differs(stable.spec.task_template, service);
+}
+
+/**
+ * Returns the service with canaries, if it wants them, for an update that begins with its start after a stop. `last`:
+ * the last task before the stop.
+ */
+export function startedWithCanaries({ view, now }: Moment, service: Service, last: Task): Service {
+  const hasNews = differs(last.spec, service) && differsFromStable(service, view);
+  return service.spec.canary && hasNews ? inPhase(service, 'starting', now) : service;
+}
+
+/**
+ * Ends the hold of a stopped service, so that its time counts again after the start. After a switch, no old tasks are
+ * left to return to. Returns whether it changed the service.
+ */
+export function suspendCanaries(plan: Plan, service: Service): boolean {
+  const phase = canaryPhase(service);
+  if (phase !== 'holding' && phase !== 'switched') return false;
+  plan.updateService(inPhase(service, phase === 'holding' ? 'starting' : 'promoted', plan.now));
+  return true;
 }
 
 /**

@@ -11,6 +11,7 @@ import { hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/
 import { jobSize } from '../../model/service/mode.js';
 import type { ServiceDependency, Service, Task } from '../../proto/types.js';
 import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
+import { wantsNoTasks } from '../../model/service/stopped.js';
 import { isRollingBack, isUpdating } from '../../model/service/update-state.js';
 import { hasAddresses } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
@@ -74,18 +75,15 @@ export function admit(plan: Plan, service: Service): void {
 }
 
 /**
- * Whether a service that is scaled to 0 must keep its tasks for a while. Services that depend on it are stopping too,
- * and their tasks may need it until they have ended.
+ * Whether a service that is stopped or scaled to 0 must keep its tasks for a while. Services that depend on it, also
+ * through others, are stopping too, and their tasks may need it until they have ended.
  */
 export function waitsForDependents(plan: Plan, service: Service): boolean {
   const { view, now } = plan;
-  const { name, mode } = service.spec;
-  if (mode.replicated?.replicas !== 0 || ![...view.tasks.byService(service.id)].some(isWanted)) return false;
+  if (!wantsNoTasks(service) || ![...view.tasks.byService(service.id)].some(isWanted)) return false;
   const dependents = [...view.services.values()].filter(
-    ({ spec }) =>
-      spec.mode.replicated?.replicas === 0 &&
-      spec.depends_on.some((dependency) => dependency.service === name) &&
-      !dependsOn(service, spec.name, view), // in a cycle, which managers refuse, all would wait for each other
+    (other) =>
+      wantsNoTasks(other) && dependsOn(other, service.spec.name, view) && !dependsOn(service, other.spec.name, view), // in a cycle, which managers refuse, all would wait for each other
   );
   const isStopping = (task: Task): boolean => isAlive(task, view) && (isWanted(task) || givenUpAt(task, now) > now);
   const left = dependents.flatMap(({ id }) => [...view.tasks.byService(id)].filter(isStopping));
@@ -139,6 +137,7 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
   if (service.run_skipped) return undefined;
   const { met, of } = tally(condition, service, view);
   if (met < of) {
+    if (service.stopped) return required ? { what: `${what} (it is stopped)`, count: '' } : undefined;
     const failed = condition === 'completed' ? givenUp(moment, service) : 0;
     return { what, count: `${met} of ${of} tasks${failed > 0 ? `; ${failed} failed and will not restart` : ''}` };
   }

@@ -14,6 +14,7 @@ type Step =
   | { do: 'run' }
   | { do: 'resize'; concurrent: number; completions: number }
   | { do: 'drain'; id: string; drain: boolean }
+  | { do: 'stop'; stopped: boolean }
   | { do: 'fail' }
   | { do: 'wait' }
   | { do: 'work' };
@@ -21,6 +22,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.constant({ do: 'run' as const }),
   fc.record({ do: fc.constant('resize' as const), concurrent: fc.nat(3), completions: fc.nat(4) }),
   fc.record({ do: fc.constant('drain' as const), id: fc.constantFrom('n2', 'n3'), drain: fc.boolean() }),
+  fc.record({ do: fc.constant('stop' as const), stopped: fc.boolean() }),
   fc.constant({ do: 'fail' as const }),
   fc.constant({ do: 'wait' as const }),
   { weight: 6, arbitrary: fc.constant({ do: 'work' as const }) },
@@ -37,6 +39,8 @@ async function take(w: World, s: Step, i: number): Promise<void> {
       return w.setService('job', sizeOf(s.concurrent, s.completions));
     case 'drain':
       return w.setNode(s.id, { spec: { availability: s.drain ? 'drain' : 'active' } });
+    case 'stop':
+      return w.setStopped(s.stopped, 'job');
     case 'fail': {
       const victim = w.wanted('job').find((task) => task.status.state === 'running');
       return victim && w.report(victim, 'failed');
@@ -84,6 +88,7 @@ test('a replicated job does each slot of a run once, within its limits, and stop
           await w.decide();
         }
         w.stops = () => true;
+        await w.setStopped(false, 'job');
         await w.settle();
         const run = currentIteration(w.service('job'));
         const done = w.tasks('job').filter((task) => task.status.state === 'complete');

@@ -112,6 +112,7 @@ type Step =
   | { do: 'scale'; to: number }
   | { do: 'image'; to: string }
   | { do: 'node'; id: string; up: boolean; drain: boolean }
+  | { do: 'stop'; stopped: boolean }
   | { do: 'fail' }
   | { do: 'wait' }
   | { do: 'work' };
@@ -124,6 +125,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     up: fc.boolean(),
     drain: fc.boolean(),
   }),
+  fc.record({ do: fc.constant('stop' as const), stopped: fc.boolean() }),
   fc.constant({ do: 'fail' as const }),
   fc.constant({ do: 'wait' as const }),
   { weight: 4, arbitrary: fc.constant({ do: 'work' as const }) },
@@ -140,6 +142,8 @@ async function take(w: World, s: Step): Promise<void> {
         status: { state: s.up ? 'ready' : 'down' },
         spec: { availability: s.drain ? 'drain' : 'active' },
       });
+    case 'stop':
+      return w.setStopped(s.stopped, 's');
     case 'fail': {
       const victim = w.wanted('s').find((task) => task.status.state === 'running');
       return victim && w.report(victim, 'failed');
@@ -149,6 +153,17 @@ async function take(w: World, s: Step): Promise<void> {
     case 'work':
       return void (await w.work(0.6));
   }
+}
+
+/** Checks that a service that is stopped in the end has no tasks, and gets all of them by its start. */
+async function checkEnd(w: World): Promise<void> {
+  await w.settle();
+  if (w.service('s').stopped) {
+    assert.deepEqual(w.wanted('s'), []);
+    await w.setStopped(false, 's');
+    await w.settle();
+  }
+  await checkAtRest(w, 's');
 }
 
 /** Whether a container of the task may run now or soon. */
@@ -184,8 +199,7 @@ test('with stop first, a slot never has two tasks wanted running, whatever happe
           await take(w, s);
           await w.decide();
         }
-        await w.settle();
-        await checkAtRest(w, 's');
+        await checkEnd(w);
       },
     ),
     { numRuns: 60, seed: 8 },
@@ -215,8 +229,7 @@ test('with start first, a slot has at most two wanted tasks, and one of them rep
         await take(w, s);
         await w.decide();
       }
-      await w.settle();
-      await checkAtRest(w, 's');
+      await checkEnd(w);
     }),
     { numRuns: 100, seed: 12 },
   );

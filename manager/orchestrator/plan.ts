@@ -43,6 +43,8 @@ export const STOPPED_FIRST: TaskError = {
   err: 'stopped first: its successor needs its place',
   reason_code: 'stopped_first',
 };
+/** Marks a task that ends because its service is stopped. It has no text, since that is no error. */
+export const SERVICE_STOPPED: TaskError = { err: '', reason_code: 'service_stopped' };
 /** Error in `service ps` of a task that stays on a node that is down. */
 const STRANDED: TaskError = { err: 'its node is down, and no other may run it', reason_code: 'node_down' };
 /** The same, while the task waits for the node with its volume, or while its job may still run on that node. */
@@ -70,6 +72,8 @@ export class Plan implements Context {
   wakeAt: Millis | undefined;
   /** If set, new tasks of the present version wait in the state `new`. */
   waits: Waits | undefined;
+  /** The service is starting again after a stop, and has not got past its dependencies yet. */
+  isResuming = false;
   /** Names of other services whose tasks may cause another decision. */
   readonly heeded: string[] = [];
   /** Every state change of the service's own tasks may cause another decision. */

@@ -6,7 +6,7 @@ import { runsReady } from '../../model/task/readiness.js';
 import type { Moment, Plan, Slot } from './plan.js';
 import { lastWithData } from './data-node.js';
 import { fillSlot, slotState, tendSlot } from './slot.js';
-import { endedByItself, isLost } from './task.js';
+import { endedByItself, endedWithService, isLost } from './task.js';
 
 /** Keeps as many slots at work as the service has replicas. Returns the slots that stay. */
 export function reconcileReplicated(plan: Plan, service: Service, replicas: number): Slot[] {
@@ -35,7 +35,10 @@ export function slotsOf({ view }: Moment, service: Service): NumberedSlot[] {
   return [...groups].map(([slot, tasks]) => ({ place: { slot }, tasks })).sort((a, b) => a.place.slot - b.place.slot);
 }
 
-/** Fills new slots, with the lowest free numbers. A number that was used before keeps its history. */
+/**
+ * Fills new slots: first those that were at work when the service was stopped, since they may have data, and then the
+ * lowest free numbers. A number that was used before keeps its history.
+ */
 function scaleUp(
   plan: Plan,
   service: Service,
@@ -44,12 +47,14 @@ function scaleUp(
   empty: Map<number, NumberedSlot>,
 ): void {
   const taken = new Set(working.map((slot) => slot.place.slot));
-  for (let number = 1, missing = replicas - taken.size; missing > 0 && !plan.full; number++) {
-    if (taken.has(number)) continue;
+  const hasRoom = (): boolean => taken.size < replicas && !plan.full;
+  const fill = (number: number): void => {
     fillSlot(plan, service, empty.get(number) ?? { place: { slot: number }, tasks: [] });
     empty.delete(number);
-    missing--;
-  }
+    taken.add(number);
+  };
+  for (const [number, { tasks }] of empty) if (hasRoom() && endedWithService(tasks.at(-1))) fill(number);
+  for (let number = 1; hasRoom(); number++) if (!taken.has(number)) fill(number);
 }
 
 /**
@@ -74,14 +79,18 @@ function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[
 
 const compare = (a: number, b: number): number => (a === b ? 0 : a < b ? -1 : 1); // Infinity - Infinity is NaN
 
-/**
- * Removes the tasks of an unneeded slot, except the one that shows where its data is, since the service may be scaled
- * up again. Two kinds of task are never kept. One that ended by itself would mean that its slot has finished. One that
- * was stopped first would mean that its successor is about to start.
- */
 function vacate(plan: Plan, service: Service, { place, tasks }: NumberedSlot): void {
   const canaries = [...plan.view.tasks.bySlot(service.id, place.slot)].filter((task) => task.canary);
   removeAll(plan, canaries);
+  clearSlot(plan, service, tasks);
+}
+
+/**
+ * Removes the tasks of a slot, except the one that shows where its data is, since the service may be scaled
+ * up again. Two kinds of task are never kept. One that ended by itself would mean that its slot has finished. One that
+ * was stopped first would mean that its successor is about to start.
+ */
+export function clearSlot(plan: Plan, service: Service, tasks: readonly Task[]): void {
   const last = lastWithData(tasks, service);
   const tells = (task: Task): boolean => !endedByItself(task) && taskReason(task.status) !== 'stopped_first';
   const kept = last && last.desired_state !== 'remove' && tells(last) ? last : undefined;

@@ -7,6 +7,7 @@
  * - relocate.ts: moves to other nodes
  * - canary.ts: a new version beside the stable one
  * - update.ts: rolling updates
+ * - stopped.ts: services that a user has stopped
  */
 import { rfc3339 } from '../../lib/clock.js';
 import { isOnTrial } from '../../model/service/canary.js';
@@ -17,12 +18,14 @@ import { beginCanaries, settleCanaries, tryCanaries } from './canary.js';
 import { admit, hasBeenPastNew, waitsForDependents, waitsOf } from './dependencies.js';
 import { isGlobal, isJob } from './jobs.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
+import { isResuming } from './outage.js';
 import { Plan, type Context, type Waits } from './plan.js';
 import { reconcileGlobal } from './reconcile-global.js';
 import { endEarlierRuns, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { carryOver, endRun, followSchedule, isBetweenRuns } from './schedule.js';
+import { reconcileStopped } from './stopped.js';
 import { isDirty } from './task.js';
 import { dateUpdate, forgetPreviousSpec, turnsTaken, updateService } from './update.js';
 import { noteZoneWarning, type ZoneWarning } from './zone-check.js';
@@ -39,6 +42,11 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
     return plan;
   }
   if (noteZoneWarning(plan, service, zoneWarning)) return plan;
+  if (service.stopped) {
+    reconcileStopped(plan, service);
+    return plan;
+  }
+  plan.isResuming = isResuming(service, view);
   plan.waits = waitsOf(plan, service);
   if (plan.waits) plan.heeded.push(...service.spec.depends_on.map((dependency) => dependency.service));
   if (isJob(service)) reconcileJob(plan, service);

@@ -82,6 +82,23 @@ export function endRun(plan: Plan, job: Service): void {
     plan.updateService({ ...job, schedule_status: { ...status, ended_run: currentIteration(job) } });
 }
 
+/**
+ * Ends the present run of a stopped job, and forgets how far its schedule was followed. So no time is made up for after
+ * the start. Returns true if it changes the job.
+ */
+export function suspendSchedule(plan: Plan, job: Service): boolean {
+  if (job.spec.schedule === '' || (job.schedule_status?.schedule === '' && isBetweenRuns(job))) return false;
+  const schedule_status = {
+    schedule: '',
+    settled: '',
+    skipped: '',
+    ended_run: currentIteration(job),
+    overlapped_run: 0,
+  };
+  plan.updateService({ ...job, schedule_status });
+  return true;
+}
+
 /** Whether the present run is over, or the first one has not begun yet. */
 export const isBetweenRuns = (job: Service): boolean => (job.schedule_status?.ended_run ?? 0) === currentIteration(job);
 

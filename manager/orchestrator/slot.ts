@@ -79,7 +79,7 @@ export function fillSlot(plan: Plan, asked: Service, { place, tasks }: Slot, sta
   // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
   // already be stopping.
   const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
-  const isRestart = tasks.length > 0 && !old;
+  const isRestart = (tasks.length > 0 || plan.isResuming) && !old;
   const waits =
     (service === asked ? plan.waits : undefined) ??
     (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);

@@ -25,6 +25,10 @@ export function endedByItself({ status: { state, unheard } }: Task): boolean {
   return !unheard && isOwnEnd(state);
 }
 
+/** Whether the task was told to stop because a user has stopped its service. */
+export const endedWithService = (task: Task | undefined): boolean =>
+  task?.desired_state === 'shutdown' && taskReason(task.status) === 'service_stopped';
+
 /**
  * Whether there is no room for the task at present: the scheduler found no node, or the allocator no address. A hold of
  * a volume is no refusal, since it ends by itself.

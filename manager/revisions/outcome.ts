@@ -12,6 +12,7 @@ type Outcome = ServiceRevision['outcome'];
 
 /** Judges a version that gets no more time, since it is replaced or its tasks are stopped. A task that runs counts. */
 export function lastOutcomeOf(moment: Moment, service: Service): Outcome {
+  if (service.stopped && isUpdating(service)) return 'untried'; // its update was cut short
   if (service.run_skipped) return 'well';
   const record = recordOf(moment, service);
   return record === 'well' && isUpdating(service) && hasEarlierTasks(moment, service) ? 'untried' : record;

@@ -9,6 +9,7 @@ import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.j
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, sameMessage } from '../../proto/objects.js';
 import { isNewRun, isOneOffJob } from '../../model/service/mode.js';
+import { joinsStoppedStack } from '../../model/service/stopped.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { hasEnded } from '../orchestrator/task.js';
 import { sharesCopy, startsBesideOld } from '../orchestrator/volumes.js';
@@ -132,7 +133,8 @@ function wishedService(view: StoreView, spec: ServiceSpec, at: number): Service 
   const version = { index: view.index + 1 };
   const job_status = isNewRun(spec, stored?.spec) ? { job_iteration: version } : (stored?.job_status ?? null);
   if (stored) return { ...makeService({ ...stored, job_status, spec }), spec, version, spec_version: version };
-  return makeService({ id: `preview-${at + 1}`, spec, version, spec_version: version, job_status });
+  const stopped = joinsStoppedStack(spec, view.services.values());
+  return makeService({ id: `preview-${at + 1}`, spec, stopped, version, spec_version: version, job_status });
 }
 
 function removalOf(service: Service, view: StoreView): Succession {

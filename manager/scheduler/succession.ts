@@ -26,7 +26,7 @@ export interface Succession {
 /** `service`: as it would be stored. */
 export function successionOf(service: Service, view: StoreView, now: Millis): Succession {
   const isForLater = service.spec.schedule !== '' && !service.job_status;
-  if (isForLater) return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
+  if (isForLater || service.stopped) return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
   switch (modeOf(service.spec)) {
     case 'replicated':
       return ofReplicas(service, view, now);

@@ -11,6 +11,7 @@ import type { Service, Task, TaskState } from '../../proto/types.js';
 import { allocateAll } from './allocator.js';
 import { changeOf, rollbackOf } from '../control/service-changes.js';
 import { withRevision, type Origin } from '../revisions/service-history.js';
+import { setStopped } from '../control/stop-start.js';
 import { localStore } from './store.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { MemoryStore } from '../store/memory-store.js';
@@ -95,6 +96,9 @@ export class World {
   async rollBack(id: string): Promise<void> {
     const old = this.service(id);
     await this.#change(old, rollbackOf(this.#moment, old), 'rolled_back');
+  }
+  async setStopped(stopped: boolean, ...refs: string[]): Promise<void> {
+    await setStopped(this, { refs, stopped });
   }
   async #change(old: Service, change: Partial<Service> | undefined, cause: Origin['cause']): Promise<void> {
     if (change) await this.write(...withRevision(this.#moment, old, { ...old, ...change }, { cause }));

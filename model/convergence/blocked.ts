@@ -44,7 +44,25 @@ function passOn(
 }
 
 const failBlocked = (seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] =>
-  passOn('awaits_promotion', seen, serviceIds, passOn('failed', seen, serviceIds, verdicts));
+  passOn(
+    'awaits_promotion',
+    seen,
+    serviceIds,
+    passOn('failed', seen, serviceIds, failBehindStopped(seen, serviceIds, verdicts)),
+  );
+
+/** Fails the services that wait for a stopped one, since only a user can end that wait. */
+function failBehindStopped(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
+  const stopped = new Set([...seen.services.values()].filter(({ stopped }) => stopped).map(({ spec }) => spec.name));
+  return verdicts.map((verdict, i) => {
+    const service = seen.services.get(serviceIds[i] ?? '');
+    if (verdict.phase !== 'waiting' || !service || service.stopped || stopped.size === 0) return verdict;
+    const cause = waitedFor(seen, service).find((name) => stopped.has(name));
+    if (cause === undefined) return verdict;
+    const message = `it waits for service ${cause}, which is stopped. Use "swarm service start ${cause}"`;
+    return { ...verdict, phase: 'failed', message };
+  });
+}
 
 /**
  * A service whose tasks fail repeatedly has failed once there is nothing else to wait for. As long as another service

@@ -16,12 +16,14 @@ import { nextSteps } from './paused.js';
 import { assessJob } from './job.js';
 import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type Verdict } from './observed.js';
 import { pauseOf } from './pause.js';
+import { assessStop } from './stop.js';
 
 /** Returns the progress of a service. `rollback`: the user requested one, so its completion is a success. */
 export function assess(seen: Observed, serviceId: string, rollback = false): Verdict {
   const none = { running: 0, wanted: 0, rollingBack: false, slots: [], message: '' };
   const service = seen.services.get(serviceId);
   if (!service) return { ...none, phase: seen.synced ? 'removed' : 'waiting' };
+  if (service.stopped) return assessStop(seen, service);
   if (isJob(service.spec)) return assessJob(seen, service);
   const all = [...(seen.tasks.get(serviceId)?.values() ?? [])];
   const reachable = all.filter((task) => !isLost(seen, task));

@@ -1,7 +1,7 @@
 /** Judges services for the length of one wait. Commands use it, and so does the leader when it carries out a deploy. */
 import type { Clock, Millis, Nanos } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
-import type { ServiceSpec } from '../../proto/types.js';
+import type { Service, ServiceSpec } from '../../proto/types.js';
 import { hasVersion } from '../revision/stack-history.js';
 import { failLooping } from './blocked.js';
 import { assess, slotErrors } from './converge.js';
@@ -9,6 +9,7 @@ import { assessSchedule } from './job.js';
 import type { Observed, Verdict } from './observed.js';
 import { watchPauseOf } from './pause.js';
 import { Probation } from './probation.js';
+import { assessStart } from './start.js';
 import { LEAST_MS, Steadiness } from './steadiness.js';
 
 export interface Case {
@@ -20,6 +21,8 @@ export interface Case {
    * starts no job that has a schedule, so the runs of such jobs do not count.
    */
   deployed?: readonly ServiceSpec[];
+  /** For a start of stopped services: these, as they were before it. */
+  started?: readonly Service[];
 }
 
 export interface Judgement {
@@ -60,11 +63,13 @@ export class Judge {
   }
 
   #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis } {
-    const { rollback = false, deployed } = this.#case;
+    const { rollback = false, deployed, started } = this.#case;
     const service = seen.services.get(id);
-    if (service?.spec.schedule && deployed) return { verdict: assessSchedule(service) };
+    const before = started?.find((one) => one.id === id);
+    if (service?.stopped) return { verdict: assess(seen, id) };
+    if (service?.spec.schedule && (deployed ?? before)) return { verdict: assessSchedule(service) };
     const isBack = service?.update_status?.state === 'rollback_completed' && hasVersion(deployed ?? [], service.spec);
-    const verdict = assess(seen, id, rollback || isBack);
+    const verdict = before ? assessStart(seen, before) : assess(seen, id, rollback || isBack);
     if (!service) return { verdict };
     const tasks = [...(seen.tasks.get(id)?.values() ?? [])];
     this.#probation.note(seen, tasks);

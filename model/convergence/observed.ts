@@ -40,6 +40,8 @@ export interface Verdict {
   isSkipped?: true;
   /** The tasks that are counted are canaries. */
   ofCanaries?: true;
+  /** Set if the service is stopped. `unreachable`: its tasks on nodes that are down, which may still run there. */
+  stopped?: { unreachable: number };
   rollingBack: boolean;
   slots: SlotProgress[];
   /**

@@ -1,5 +1,6 @@
 /** Whether a service wants tasks at present. Its specification alone does not tell: a user may have stopped it. */
-import type { Service } from '../../proto/types.js';
+import type { Service, ServiceSpec } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
 
 type Stoppable = Pick<Service, 'spec' | 'stopped'>;
 
@@ -11,3 +12,20 @@ export function wantedReplicas({ spec, stopped }: Stoppable): number | undefined
 
 /** Whether the service is stopped, or scaled to 0. */
 export const wantsNoTasks = (service: Stoppable): boolean => service.stopped || wantedReplicas(service) === 0;
+
+/**
+ * Whether a new service begins as stopped, because all others of its stack are. Otherwise a deploy would run it, such as
+ * a new migration, without the services that it needs.
+ */
+export function joinsStoppedStack({ labels }: ServiceSpec, services: Iterable<Stoppable>): boolean {
+  const stack = labels[STACK_LABEL];
+  if (stack === undefined) return false;
+  const others = [...services].filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  return others.length > 0 && others.every(({ stopped }) => stopped);
+}
+
+/** Tells users that the services are stopped, and how to start them. */
+export function stoppedNote(names: readonly string[]): string {
+  const [subject, object] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  return `${names.join(', ')} ${subject} stopped. Use "swarm service start ${names.join(' ')}" to start ${object}`;
+}

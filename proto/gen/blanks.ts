@@ -113,6 +113,8 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "PromoteRequest": () => ({ promotions: [] }),
   "Promotion": () => ({ ref: "" }),
   "PromoteResponse": () => ({  }),
+  "SetStoppedRequest": () => ({ refs: [], stopped: false }),
+  "SetStoppedResponse": () => ({  }),
   "GetRevisionNeedsRequest": () => ({  }),
   "RevisionNeeds": () => ({ payloads: [], images: [] }),
   "RevisionNeeds.Payload": () => ({ revisions: [], id: "" }),

@@ -194,6 +194,8 @@ import type { ServicePreviewInput as _swarm_v1_ServicePreviewInput, ServicePrevi
 import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from './swarm/v1/ServiceRevision.js';
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from './swarm/v1/ServiceSpec.js';
 import type { ServiceStatusInput as _swarm_v1_ServiceStatusInput, ServiceStatus as _swarm_v1_ServiceStatus } from './swarm/v1/ServiceStatus.js';
+import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from './swarm/v1/SetStoppedRequest.js';
+import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from './swarm/v1/SetStoppedResponse.js';
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StackSelectorInput as _swarm_v1_StackSelectorInput, StackSelector as _swarm_v1_StackSelector } from './swarm/v1/StackSelector.js';
@@ -439,6 +441,8 @@ export interface ProtoGrpcType {
       ServiceRevision: MessageTypeDefinition<_swarm_v1_ServiceRevisionInput, _swarm_v1_ServiceRevision>
       ServiceSpec: MessageTypeDefinition<_swarm_v1_ServiceSpecInput, _swarm_v1_ServiceSpec>
       ServiceStatus: MessageTypeDefinition<_swarm_v1_ServiceStatusInput, _swarm_v1_ServiceStatus>
+      SetStoppedRequest: MessageTypeDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedRequest>
+      SetStoppedResponse: MessageTypeDefinition<_swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedResponse>
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StackSelector: MessageTypeDefinition<_swarm_v1_StackSelectorInput, _swarm_v1_StackSelector>

@@ -3201,6 +3201,22 @@ export const schema: object = {
       "PromoteResponse": {
        "fields": {}
       },
+      "SetStoppedRequest": {
+       "fields": {
+        "refs": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "stopped": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "SetStoppedResponse": {
+       "fields": {}
+      },
       "GetRevisionNeedsRequest": {
        "fields": {}
       },
@@ -3702,6 +3718,10 @@ export const schema: object = {
         "Promote": {
          "requestType": "PromoteRequest",
          "responseType": "PromoteResponse"
+        },
+        "SetStopped": {
+         "requestType": "SetStoppedRequest",
+         "responseType": "SetStoppedResponse"
         },
         "GetRevisionNeeds": {
          "requestType": "GetRevisionNeedsRequest",

@@ -57,6 +57,7 @@ const table: Record<string, Record<string, Row>> = {
     UpdateService: updates(USERS),
     RemoveService: removes(USERS),
     Promote: acts(USERS),
+    SetStopped: acts(USERS),
     GetRevisionNeeds: reads(USERS),
     ListServiceRevisions: reads(USERS),
     ListStackRevisions: reads(USERS),

@@ -1,14 +1,29 @@
 /** Warnings that only a plan can give. Those about services are in model/warnings/rules.ts. */
 import { optionWarnings } from '../../model/network/options.js';
+import { joinsStoppedStack, stoppedNote } from '../../model/service/stopped.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
 import type { NetworkOperation, Operation, Plan } from './operations.js';
 import { baseOf, isVersionOf, versionOf } from './objects.js';
 
 /** `services`: all current services of the cluster. */
-export function planWarnings({ operations }: Plan, services: readonly Service[]): string[] {
+export function planWarnings(plan: Plan, services: readonly Service[]): string[] {
+  const { operations } = plan;
   const ofNetworks = operations.flatMap((one) => (one.kind === 'network' ? networkWarnings(one) : []));
-  return [...ofNetworks, ...operations.flatMap((one) => versionWarnings(one, services))];
+  const ofVersions = operations.flatMap((one) => versionWarnings(one, services));
+  return [...stopWarnings(plan, services), ...ofNetworks, ...ofVersions];
+}
+
+/** A deploy starts no service that a user has stopped. */
+function stopWarnings({ stack, operations }: Plan, services: readonly Service[]): string[] {
+  const wanted = operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one] : []));
+  const stopped = wanted.filter(({ current, spec }) => current?.stopped ?? joinsStoppedStack(spec, services));
+  if (stopped.length === 0) return [];
+  const note =
+    stopped.length === wanted.length
+      ? `stack ${stack} is stopped. Use "swarm stack start ${stack}" to start it`
+      : stoppedNote(stopped.map(({ name }) => name));
+  return [`${note}. A deploy only stores the changes`];
 }
 
 /** Names the other services that use an earlier version of a secret or config. This deploy does not change them. */

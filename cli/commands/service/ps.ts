@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { stoppedNote } from '../../../model/service/stopped.js';
 import { engineWarnings } from '../../../model/warnings/engine.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -39,14 +40,21 @@ export const addCommand: AddCommand = (command, app) => {
         services.push(await getService(app, ref));
       });
       if (services.length > 0) {
-        const service = services.map(({ id }) => id);
-        await printTasks(app, await listTasks(app, listRequest(options, { service })), options);
-        noteProblems(app, services, options);
+        await printTasksOf(app, services, options);
       }
       return code;
     }),
   );
 };
+
+/** Prints the tasks of the services, and what the table does not show about these. */
+export async function printTasksOf(app: App, services: readonly Service[], options: PsOptions): Promise<void> {
+  const service = services.map(({ id }) => id);
+  await printTasks(app, await listTasks(app, listRequest(options, { service })), options);
+  noteProblems(app, services, options);
+  const stopped = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
+  if (stopped.length > 0 && options.format === undefined && !options.quiet) app.io.err(`${stoppedNote(stopped)}.\n`);
+}
 
 export async function printTasks(app: App, tasks: readonly Task[], options: PsOptions): Promise<void> {
   const nodes = await nodeNames(app, options.resolve);

@@ -73,6 +73,8 @@ import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret }
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from '../../swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, ServiceLogsResponse as _swarm_v1_ServiceLogsResponse } from '../../swarm/v1/ServiceLogsResponse.js';
+import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
+import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from '../../swarm/v1/UpdateBackupTargetRequest.js';
 import type { UpdateClusterRequestInput as _swarm_v1_UpdateClusterRequestInput, UpdateClusterRequest as _swarm_v1_UpdateClusterRequest } from '../../swarm/v1/UpdateClusterRequest.js';
@@ -535,6 +537,15 @@ export interface ControlClient extends grpc.Client {
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   
+  SetStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  SetStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  SetStopped(argument: _swarm_v1_SetStoppedRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  SetStopped(argument: _swarm_v1_SetStoppedRequestInput, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  setStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  setStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  setStopped(argument: _swarm_v1_SetStoppedRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  setStopped(argument: _swarm_v1_SetStoppedRequestInput, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
+  
   StreamConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
   StreamConfigs(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
   streamConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListConfigsResponse>;
@@ -745,6 +756,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ServiceLogs: grpc.handleServerStreamingCall<_swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponseInput>;
   
+  SetStopped: grpc.handleUnaryCall<_swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponseInput>;
+  
   StreamConfigs: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListConfigsResponseInput>;
   
   StreamNetworks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListNetworksResponseInput>;
@@ -828,6 +841,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
+  SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>
   StreamConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
   StreamNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
   StreamNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>

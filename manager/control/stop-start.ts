@@ -1,0 +1,48 @@
+/** Stops services, and starts them again. The orchestrator does the rest (orchestrator/stopped.ts). */
+import type { Clock } from '../../lib/clock.js';
+import { isJob } from '../../model/service/mode.js';
+import { wantsNoTasks } from '../../model/service/stopped.js';
+import type { SetStoppedRequest } from '../../proto/gen/swarm/v1/SetStoppedRequest.js';
+import type { Service } from '../../proto/types.js';
+import { startedWithCanaries } from '../orchestrator/canary.js';
+import type { Moment } from '../orchestrator/plan.js';
+import { isDirty } from '../orchestrator/task.js';
+import { resolveService } from '../resolve.js';
+import { fitTransaction } from '../store/transaction.js';
+import type { Store } from '../store/types.js';
+import { begun } from './service-changes.js';
+
+/** Uses as few transactions as possible. Throws NOT_FOUND before it changes anything. */
+export async function setStopped(
+  { store, clock }: { store: Store; clock: Clock },
+  { refs, stopped }: SetStoppedRequest,
+): Promise<void> {
+  let rest = [...new Set(refs.map((ref) => resolveService(store.view, ref).id))];
+  while (rest.length > 0) {
+    let unwritten: string[] = [];
+    await store.update((view) => {
+      const due = rest.flatMap((id) => view.services.get(id) ?? []).filter((service) => service.stopped !== stopped);
+      const next = due.map((service) =>
+        stopped ? { ...service, stopped } : started({ view, now: clock.now() }, service),
+      );
+      const changes = fitTransaction(next.map((object) => ({ action: 'update', kind: 'service', object })));
+      unwritten = due.slice(changes.length).map(({ id }) => id);
+      return changes;
+    });
+    rest = unwritten;
+  }
+}
+
+/**
+ * If the service was changed while it was stopped, its start is an update. No task is left to replace, but only an update
+ * has canaries and a `failure_action`.
+ */
+function started(moment: Moment, stored: Service): Service {
+  const { view } = moment;
+  const service = { ...stored, stopped: false };
+  if (wantsNoTasks(service) || isJob(service.spec) || service.update_status) return service;
+  const last = [...view.tasks.byService(service.id)].findLast((task) => !task.canary);
+  if (!last || !isDirty(last, service, view)) return service;
+  const update_status = begun(moment, 'updating', 'update in progress');
+  return startedWithCanaries(moment, { ...service, update_status }, last);
+}
