@@ -2,6 +2,8 @@
 export const STACK_LABEL = 'com.docker.stack.namespace';
 /** The image as the stack file names it. The service itself may name it with a digest. */
 export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
+/** Marks the job that stands for `x-pre-deploy`. The value is the name of the service with that key. */
+export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 /** A service with this label and the value "off" allows no access to its containers through the managers. */
 export const EXEC_LABEL = 'swarm.exec';
 

@@ -30,12 +30,12 @@ export function stackRevisionColumns(now: Millis, trunc: boolean): readonly Colu
   return [
     { key: 'Revision', header: 'REVISION', value: ({ revision }) => String(revision.number) },
     {
-      key: 'CreatedAt',
+      key: 'CreatedSince',
       header: 'CREATED',
-      value: ({ revision }) => revision.created_at,
-      cell: ({ revision }) => `${humanDuration(now - parseTime(revision.created_at))} ago`,
+      value: ({ revision }) => `${humanDuration(now - parseTime(revision.created_at))} ago`,
     },
-    { key: 'EndedAt', header: 'ENDED', value: ({ revision }) => revision.ended_at, extra: true },
+    { key: 'CreatedAt', header: 'CREATED AT', value: ({ revision }) => revision.created_at, extra: true },
+    { key: 'EndedAt', header: 'ENDED AT', value: ({ revision }) => revision.ended_at, extra: true },
     { key: 'Author', header: 'AUTHOR', value: ({ revision }) => revision.author },
     { key: 'Cause', header: 'CAUSE', value: ({ revision }) => causeOf(revision) },
     { key: 'State', header: 'STATE', value: ({ revision }) => revision.state },

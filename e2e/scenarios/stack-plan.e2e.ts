@@ -76,7 +76,7 @@ secrets: {key: {file: ./key.txt}}
   write('key.txt', 'third');
   await stack('deploy');
   assert.equal(await content(), 'third');
-  assert.deepEqual(await secrets(), ['shop_key.v2', 'shop_key.v3'], 'what nothing can go back to is gone');
+  assert.deepEqual(await secrets(), ['shop_key', 'shop_key.v2', 'shop_key.v3'], 'kept revisions have them all');
 
   await cluster.swarm('stack', 'rm', '--detach=false', 'shop');
   assert.deepEqual(await secrets(), []);

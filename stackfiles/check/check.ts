@@ -3,6 +3,7 @@ import { suggestion } from '../../lib/suggestion.js';
 import { checkForManagers } from './managers.js';
 import { checkNetworks, defineIt } from './networks.js';
 import { checkVolumePolicies } from './volume-policies.js';
+import { preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
 import type { Position, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
@@ -37,6 +38,7 @@ export function checkProject(project: Project, context: CheckContext): void {
     checkMounts(project, service, check);
     checkGrants(project, service, check);
     checkDependencies(project, service, check);
+    checkPreDeploy(project, name, check);
     if (service.healthcheck?.disable && service.healthcheck.test?.length) {
       const message = `${path}.healthcheck: "test" and "disable: true" exclude each other`;
       check.problem('VALUE', check.at('healthcheck', 'disable'), message);
@@ -203,6 +205,15 @@ function checkDependencies(project: Project, service: ServiceConfig, { path, at,
       : `there is no such service${meant || ': remove it here, or add the file that defines it with -c'}`;
     problem('REFERENCE', at('depends_on', name), `${path}.depends_on: "${name}" cannot be waited for: ${why}`);
   }
+}
+
+function checkPreDeploy({ services }: Project, key: string, { path, at, problem }: Check): void {
+  const { 'x-pre-deploy': command, deploy } = services[key] ?? {};
+  if (!command) return;
+  const refuse = (why: string): void => problem('VALUE', at('x-pre-deploy'), `${path}.x-pre-deploy: ${why}`);
+  const job = preDeployName(key);
+  if (Object.hasOwn(services, job)) refuse(`its job is named "${job}", like another service: rename that one`);
+  if (deploy?.['x-auto-update']) refuse('"x-auto-update" would start new images without it: remove one of the two');
 }
 
 /** Refuses circular dependencies, because such services would wait for each other for ever. */

@@ -9,6 +9,7 @@ import { checkContainerTemplate } from '../../model/template/template.js';
 import { readyProblem } from '../../model/service/ready-check.js';
 import { meshlessNetwork, networkKeysOf, networkName } from '../convert/networks.js';
 import { convertReady } from '../convert/ready.js';
+import { preDeployName } from '../convert/pre-deploy.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -22,6 +23,10 @@ export function checkForManagers(project: Project, stack: string, problem: Probl
   for (const [key, service] of Object.entries(services)) {
     const path = `services.${key}`;
     checkServiceName(key, stack, (message) => problem('VALUE', path, message));
+    if (service['x-pre-deploy'])
+      checkLength(preDeployName(`${stack}_${key}`), 'service', (message) =>
+        problem('VALUE', `${path}.x-pre-deploy`, message),
+      );
     checkOnlyNetwork(project, service, path, problem);
     checkCapabilities(service, path, problem);
     checkMemory(service, path, problem);

@@ -368,6 +368,7 @@ const rules: ReadonlyMap<string, Rule> = new Map([
     tmpfs: matched(keyOf('target', (text) => cleanTarget(text.split(':')[0] ?? ''))),
     ulimits: keyed(/(?!)/),
     volumes: matched(mountPlace, (item) => mountTarget(item) ?? ''),
+    'x-pre-deploy': replace,
     'x-ready': mergeReady,
   }).map(([key, rule]): [string, Rule] => [`${servicePath}.${key}`, rule]),
 ]);

@@ -17,6 +17,7 @@ import { convertConfigs, convertSecrets } from './objects.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { Project } from '../project.js';
 import { convertReady } from './ready.js';
+import { withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -32,9 +33,10 @@ export function convert(project: Project, stack: string): StackSpecs {
   const once = servicesThatRunOnce(project);
   const names = otherNames(project);
   return {
-    services: Object.entries(project.services).map(([key, service]) => {
+    services: Object.entries(project.services).flatMap(([key, service]) => {
       const spec = convertService(service, { key, otherNames: names.get(key) }, project, stack);
-      return once.has(key) ? runningOnce(spec, service) : spec;
+      const whole = once.has(key) ? runningOnce(spec, service) : spec;
+      return service['x-pre-deploy'] ? withPreDeploy(whole, service['x-pre-deploy']) : [whole];
     }),
     networks: convertNetworks(project, stack),
     secrets: convertSecrets(project, stack),

@@ -1,5 +1,8 @@
 /** Gathers the input of a plan from the cluster, and makes the plan. Changes nothing. */
+import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
+import { assessJob } from '../../model/convergence/job.js';
+import { emptyObserved } from '../../model/convergence/observed.js';
 import { isImageOf } from '../../model/image/reference.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Config, Service, Task } from '../../proto/types.js';
@@ -7,6 +10,7 @@ import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
 import { secretsToMatch } from '../plan/objects.js';
 import type { Plan } from '../plan/operations.js';
 import { plan } from '../plan/plan.js';
+import { preDeployOf } from '../plan/pre-deploy.js';
 import type { ResolvedImages } from '../plan/services.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { Context, Report } from './context.js';
@@ -43,13 +47,27 @@ export async function makePlan(context: Context, request: DeployRequest, report:
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
   const configs = await withData(context, listedConfigs, request);
   const hasPayloads = secrets.length + configs.length > 0;
-  const [sameSecrets, tasks, ofRevisions, images] = await Promise.all([
+  const [sameSecrets, tasks, ofRevisions, images, failedJobs] = await Promise.all([
     matchSecrets(context, secretsToMatch(wanted, stack, secrets)),
     hasPayloads ? liveTasks(context, stack, services) : [],
     hasPayloads && history.unavailable === undefined ? payloadsOfRevisions(context) : undefined,
     resolveImages(context, request, services, report),
+    failedPreDeploys(context, stack, services),
   ]);
-  const input = { stack, wanted, services, networks, secrets, configs, sameSecrets, tasks, ofRevisions, images, prune };
+  const input = {
+    stack,
+    wanted,
+    services,
+    networks,
+    secrets,
+    configs,
+    sameSecrets,
+    tasks,
+    ofRevisions,
+    images,
+    failedJobs,
+    prune,
+  };
   return { plan: plan(input), services, history, credentials };
 }
 
@@ -98,6 +116,20 @@ async function liveTasks({ cluster, call }: Context, stack: string, services: re
   if (ids.length === 0) return [];
   const filters = { service: { values: ids }, 'desired-state': { values: ['running', 'ready'] } };
   return collect((await cluster.listTasks({ filters }, call)).tasks);
+}
+
+async function failedPreDeploys(
+  { cluster, call }: Context,
+  stack: string,
+  services: readonly Service[],
+): Promise<Set<string>> {
+  const jobs = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack && preDeployOf(spec) !== undefined);
+  if (jobs.length === 0) return new Set();
+  const seen = { ...emptyObserved(), synced: true };
+  const { tasks } = await cluster.listTasks({ filters: { service: { values: jobs.map(({ id }) => id) } } }, call);
+  for (const [id, own] of groupBy(await collect(tasks), ({ service_id }) => service_id))
+    seen.tasks.set(id, new Map(own.map((task) => [task.id, task])));
+  return new Set(jobs.filter((job) => assessJob(seen, job).phase === 'failed').map(({ spec }) => spec.name));
 }
 
 /** Queries each image once. If a registry does not resolve one, reports that and leaves the image as it is. */

@@ -12,6 +12,7 @@ import { changesBetween, type Change } from './diff.js';
 import { noChanges, type ServiceOperation } from './operations.js';
 import { serviceDifferences } from '../words/differences.js';
 import { withNetworkNames, type NetworkPlanner } from './networks.js';
+import { jobFor, preDeployOf } from './pre-deploy.js';
 import type { ObjectPlanner } from './objects.js';
 import { portsFreedFirst } from '../../model/stack/port-order.js';
 
@@ -29,6 +30,7 @@ interface Input {
   secrets: ObjectPlanner<'secret'>;
   configs: ObjectPlanner<'config'>;
   images: ResolvedImages;
+  failedJobs?: ReadonlySet<string>;
   prune: boolean;
 }
 
@@ -38,7 +40,7 @@ interface Input {
  * always comes before the one that takes it over. Throws an error for any problem, before anything is done.
  */
 export function planServices(input: Input): ServiceOperation[] {
-  const { stack, wanted, services, networks, secrets, configs, images, prune } = input;
+  const { stack, wanted, services, networks, secrets, configs, images, failedJobs = new Set(), prune } = input;
   const own = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
   const byName = new Map(own.map((service) => [service.spec.name, service]));
   const specs = wanted.services.map((service) => {
@@ -46,10 +48,25 @@ export function planServices(input: Input): ServiceOperation[] {
     const spec = keepLive(makeServiceSpec(keepScale(service, current)), current, images);
     return { current, spec: networks.withReferences(withReferences(spec, secrets, configs)) };
   });
-  const names = new Set(specs.map(({ spec }) => spec.name));
-  const surplus = prune ? own.filter(({ spec }) => !names.has(spec.name)) : [];
-  const changes = inOrder(specs).map(({ current, spec }) => changeTo(current, spec, networks.stored));
+  const planned = new Map(specs.map(({ spec }) => [spec.name, spec]));
+  const serviceOf = (job: ServiceSpec): ServiceSpec | undefined => planned.get(preDeployOf(job) ?? '');
+  const pairs = specs.map(({ current, spec }) => {
+    const service = serviceOf(spec);
+    return { current, spec: service ? jobFor(service, spec, failedJobs.has(spec.name)) : spec };
+  });
+  // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
+  const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
+  const changes = inOrder(pairs).map(({ current, spec }) => ({
+    ...changeTo(current, spec, networks.stored),
+    why: whyOf(spec, failedJobs),
+  }));
   return [...removal(surplus), ...changes.map(takingUpAgain)];
+}
+
+function whyOf(spec: ServiceSpec, failedJobs: ReadonlySet<string>): string {
+  const service = preDeployOf(spec);
+  if (service === undefined) return '';
+  return `x-pre-deploy of ${service}${failedJobs.has(spec.name) ? ', whose last run has failed' : ''}`;
 }
 
 export const removal = (services: readonly Service[]): ServiceOperation[] =>

@@ -31,6 +31,7 @@ import { networkMode, serviceNetworks } from './networks.js';
 import { grant } from './objects.js';
 import { ready } from './ready.js';
 import { plainValue } from '../yaml/parse.js';
+import { preDeploy } from './pre-deploy.js';
 import { ports } from './ports.js';
 import { anything, scalar, withFields, words } from './form.js';
 import {
@@ -241,6 +242,10 @@ const serviceFields = {
   runtime: field(text, 'The container runtime, by the name that the engine has for it.'),
   scale: field(withZero(whole), 'The same as `deploy.replicas`.'),
   storage_opt: field(mapOf(textOrNumber), 'Options of the storage driver for the container, such as `size`.'),
+  'x-pre-deploy': field(
+    preDeploy,
+    'Runs once in each new version, in place of `command`. The tasks change only after it has succeeded.',
+  ),
   'x-ready': field(ready, 'How to tell whether a task may get connections. One that is not ready is not replaced.'),
 
   blkio_config: tuning,

@@ -47,6 +47,19 @@ test('differences have the keys and units of the stack file', () => {
     ['', 'depends_on: [db]', 'depends_on.st_db: unset -> service_started'],
     ['', 'deploy: {labels: {a.b: c}}', 'deploy.labels[a.b]: unset -> c'],
     ['', 'deploy: {update_config: {order: start-first}}', 'deploy.update_config.order: unset -> start-first'],
+    [
+      '',
+      'x-ready: {path: /up, port: 80, interval: 1s}',
+      'x-ready.interval: unset -> 1s',
+      'x-ready.path: unset -> /up',
+      'x-ready.port: unset -> 80',
+    ],
+    [
+      'deploy: {x-canary: {tasks: 1}}',
+      'deploy: {x-canary: {tasks: 2, promote: 5m}}',
+      'deploy.x-canary.tasks: 1 -> 2',
+      'deploy.x-canary.promote: manual -> 5m0s',
+    ],
     ['deploy: {replicas: 2}', 'deploy: {replicas: 0}', 'deploy.replicas: 2 -> 0'],
     ['', 'stop_grace_period: 0s, init: false', 'stop_grace_period: unset -> 0s', 'init: unset -> false'],
   ];

@@ -1,6 +1,6 @@
 /** The settings of a service in the words of a stack file: the opposite of convert/convert.ts. */
 import { formatSize } from '../../lib/units.js';
-import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
+import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { BackupPolicy } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { NetworkAttachmentConfig } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
 import type { Placement } from '../../proto/gen/swarm/v1/Placement.js';
@@ -67,6 +67,14 @@ const networks: Row<readonly NetworkAttachmentConfig[]> = (all) => [
 
 export const task = message<TaskSpec>({
   container_spec: container,
+  ready: at(
+    'x-ready',
+    message({
+      interval: at('interval', duration),
+      timeout: at('timeout', duration),
+      start_period: at('start_period', duration),
+    }),
+  ),
   networks: at('networks', networks),
   log_driver: at('logging', driver('options')),
   resources,
@@ -131,13 +139,13 @@ const policy = message<VolumePolicy>({
   backup: at('x-backup', backup),
 });
 
-/** All but the name and the template of the tasks. */
 const canary = message<Canary>({
   tasks: at('tasks', (tasks) => always(tasks || 'all')),
   traffic: at('traffic', (share) => said(`${share}%`)),
   promote_after: at('promote', (after) => (after === 0 ? said('manual') : duration(after))),
 });
 
+/** All but the name and the template of the tasks. */
 export const service = message<ServiceSpec>({
   name: hidden,
   task_template: hidden,
@@ -150,7 +158,7 @@ export const service = message<ServiceSpec>({
     'depends_on',
     named(({ service }) => service, dependency),
   ),
-  labels: at('deploy.labels', mapping(STACK_LABEL, STACK_IMAGE_LABEL)),
+  labels: at('deploy.labels', mapping(STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL)),
   update_config: at('deploy.update_config', rollout),
   rollback_config: at('deploy.rollback_config', rollout),
   rebalance: at(

@@ -7,11 +7,13 @@ import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
 let docker: Server;
+let ofRevisions: string[];
 /** Answers of the daemon, by "GET /path" without the query. Every other request gets 404. */
 let answers: Record<string, string>;
 
 beforeEach(async () => {
-  fake = await FakeSwarm.start();
+  ofRevisions = [];
+  fake = await FakeSwarm.start({ GetRevisionNeeds: () => ({ images: ofRevisions }) });
   answers = {
     'GET /images/web%3A7/json': '{"Id":"sha256:0123abcd","RepoTags":["web:7"]}',
     'GET /images/0123/json': '{"Id":"sha256:0123abcd","RepoTags":["web:7"]}',
@@ -101,6 +103,19 @@ test('image prune: images that no node can pull again stay', async () => {
   docker.on('request', ({ url }) => kept.push(new URL(url ?? '', 'http://x').searchParams.getAll('keep')));
   for (const all of [['--all'], []]) await fake.swarm(['image', 'prune', '--force', ...all]);
   assert.deepEqual(kept, [['web:7', 'web:6'], []]);
+});
+
+test('image prune: images of kept revisions stay, unless --revisions is given', async () => {
+  ofRevisions = ['web:6@sha256:6', 'not-on-this-node'];
+  answers['GET /node/n1/images/web%3A6%40sha256%3A6/json'] = '{"Id":"sha256:0123456789abcdef"}';
+  answers['POST /node/n1/images/prune'] = '{"SpaceReclaimed":1024}';
+  const kept: string[][] = [];
+  docker.on('request', ({ method, url = '' }) => {
+    if (method === 'POST') kept.push(new URL(url, 'http://x').searchParams.getAll('keep'));
+  });
+  for (const flags of [[], ['--all'], ['--all', '--revisions']])
+    await fake.swarm(['image', 'prune', '--force', ...flags]);
+  assert.deepEqual(kept, [['0123456789ab'], ['0123456789ab'], []]);
 });
 
 test('image push: a node with another processor gets no copy, unless the image has a build for it', async () => {

@@ -1,0 +1,39 @@
+/** `x-pre-deploy` is short for a job with the settings of its service, and a `depends_on` that waits for the job. */
+import { EXEC_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+
+/** Returns the name of the job. It works for keys and for full names. */
+export const preDeployName = (service: string): string => `${service}-pre-deploy`;
+
+/** Other labels of a service may tell a proxy to send requests to it. */
+const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_LABEL];
+
+/**
+ * Returns the service and its job. The job runs when its specification changes, so it gets nothing that changes without
+ * a new version, such as the number of replicas.
+ */
+export function withPreDeploy(service: ServiceSpecInput, command: string[]): ServiceSpecInput[] {
+  const { name = '', labels = {}, depends_on = [] } = service;
+  const { container_spec, resources, placement, log_driver = null, networks = [] } = service.task_template ?? {};
+  const shared = Object.entries(labels).filter(([key]) => SHARED_LABELS.includes(key));
+  const job = {
+    name: preDeployName(name),
+    labels: { ...Object.fromEntries(shared), [PRE_DEPLOY_LABEL]: name },
+    mode: { replicated_job: {} },
+    depends_on,
+    task_template: {
+      container_spec: { ...container_spec, args: command, healthcheck: { test: ['NONE'] } },
+      // The old tasks still hold their reservations, so a full cluster would have no room for the job.
+      resources: { ...resources, reservations: null },
+      restart_policy: { condition: 'none' },
+      placement: { constraints: placement?.constraints ?? [], platforms: placement?.platforms ?? [] },
+      log_driver,
+      // With the aliases, it would get connections that are meant for the service.
+      networks: networks.map((network) => ({ ...network, aliases: [] })),
+    },
+  } satisfies ServiceSpecInput;
+  return [
+    { ...service, depends_on: [...depends_on, { service: job.name, condition: 'completed', required: true }] },
+    job,
+  ];
+}
