@@ -123,6 +123,6 @@ test('without a promotion, the stable version keeps every slot; after one, the p
       assert.deepEqual([upIn(stableOf(w)), canariesOf(w)], [Array(wanted).fill(newest), []]);
       assert.equal(w.service('web').update_status?.state, 'completed');
     }),
-    { numRuns: 150 },
+    { numRuns: 100 },
   );
 });

@@ -222,6 +222,39 @@ test('a failure within the ratio restarts the canary and the time, and the reape
   assert.deepEqual([picture(w), state(w)], ['v1 v1 v1', 'paused']);
 });
 
+test('with the failure action continue, canaries restart, and the update pauses only if none may', async () => {
+  const w = await holding({ tasks: 1 }, { update_config: { failure_action: 'continue' } });
+  await w.report(canariesOf(w)[0]!, 'failed');
+  await pass(w, MINUTE);
+  assert.deepEqual([picture(w), phaseOf(w)], ['v1 v1 v1 v2*', 'holding']);
+  failsOn(w, 'v3');
+  await w.setService('web', {
+    task_template: { container_spec: { image: 'v3' }, restart_policy: { max_attempts: 2 } },
+  });
+  await pass(w, HOUR);
+  assert.deepEqual([picture(w), state(w)], ['v1 v1 v1', 'paused']);
+});
+
+test('a canary that is not ready is not promoted, and fails after its start period', async () => {
+  const ready = { command: ['true'], start_period: 3 * MINUTE * 1e6 };
+  const w = await canaryWorld(3, TIMED);
+  await w.setService('web', { task_template: { container_spec: { image: 'v2' }, ready } });
+  const setReady = (isReady: boolean): Promise<void> => {
+    const task = canariesOf(w)[0]!;
+    const status = { ...task.status, not_ready: !isReady, err: isReady ? '' : 'not ready' };
+    return w.write({ action: 'update', kind: 'task', object: { ...task, status } });
+  };
+  await pass(w, 4 * MINUTE);
+  await setReady(false);
+  await pass(w, 2 * MINUTE);
+  await setReady(true);
+  await pass(w, 4 * MINUTE);
+  assert.equal(phaseOf(w), 'holding');
+  await setReady(false);
+  await pass(w, 3 * MINUTE);
+  assert.match(messageOf(w), /^update paused since task \w+ is not ready$/);
+});
+
 test('blue-green: one commit changes who serves, and the old tasks stay for the time of monitor', async () => {
   const w = await holding(BLUE_GREEN, { update_config: { monitor: MINUTE * 1e6 } });
   await scale(w, 4);

@@ -122,8 +122,9 @@ export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[
   if (status.phase === 'switched' && isOver(plan, status, rulesOf(service).monitor)) return retireStable(plan, trial);
   for (const slot of trial.canaries) if (!plan.full) tendCanary(plan, service, slot);
   if (plan.changes.length > 0) return;
-  const all = [...stable, ...trial.canaries];
-  relocateService(plan, service, all, () => turnsTaken(plan, service, all));
+  const busy = (): number =>
+    turnsTaken(plan, stableVersion(service, plan.view) ?? service, stable) + turnsTaken(plan, service, trial.canaries);
+  relocateService(plan, service, [...stable, ...trial.canaries], busy);
   if (plan.changes.length === 0 && status.phase !== 'switched') hold(plan, trial);
 }
 
@@ -170,13 +171,15 @@ function isGivenUp({ view, now }: Plan, service: Service, { tasks }: Slot): bool
 /** Returns why the version has failed. Unlike in a rolling update, a failure counts however late it comes. */
 function judge(plan: Plan, { service, canaries }: Trial): Failure | undefined {
   const { failureAction, maxFailureRatio } = rulesOf(service);
-  if (failureAction === 'continue') return undefined;
+  // Without any canary left, nothing could ever be promoted.
+  const isHopeless = canaries.every((slot) => isGivenUp(plan, service, slot));
+  if (failureAction === 'continue' && !isHopeless) return undefined;
   const failures = canaries.flatMap((slot) => {
     const tried = slot.tasks.filter((task) => isOfTrial(task, service, plan.view));
     const failed = tried.findLast(endedByItself) ?? (awaitsReadiness(plan, slot) ? undefined : overdueOf(plan, slot));
     return (failed ? failureOf(failed) : lateOf(plan, tried)) ?? [];
   });
-  return failures.length > maxFailureRatio * canaries.length ? failures.at(-1) : undefined;
+  return isHopeless || failures.length > maxFailureRatio * canaries.length ? failures.at(-1) : undefined;
 }
 
 /** Returns the failure of a canary that has not begun to serve in time, as when no node has room for it. */

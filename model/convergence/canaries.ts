@@ -5,7 +5,7 @@ import { STACK_LABEL } from '../labels.js';
 import { awaitsUser, isOnTrial, isUp } from '../service/canary.js';
 import { apparentState } from '../task/readiness.js';
 import { isWanted } from '../task/state.js';
-import { waitsFor, type SlotProgress, type Verdict } from './observed.js';
+import { loopOf, slotOf, waitsFor, type SlotProgress, type Verdict } from './observed.js';
 
 /** `tasks`: those of the service on nodes that are up. */
 export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): Verdict {
@@ -22,12 +22,19 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
   const verdict = { running, wanted, slots, ofCanaries: true, rollingBack: false } as const;
   // The command may have scaled the service. It does not wait for old tasks that fail: the canaries may be the cure.
   const isStarting = (task: Task): boolean => !isUp(task) && task.crashes === 0 && task.status.err === '';
-  const isScaled = isSynced && stable.length === replicas && !stable.some(isStarting);
+  const filled = new Set(tasks.filter((task) => !task.canary && task.desired_state !== 'remove').map(slotOf));
+  const isScaled = isSynced && stable.length <= replicas && filled.size >= replicas && !stable.some(isStarting);
   const isOnHold = replicas === 0 || (awaitsUser(service) && running >= canaries.length && running > 0);
   if (isScaled && isOnHold) return { ...verdict, phase: 'awaits_promotion', message: waysOn(service) };
   const message = service.update_status?.message ?? '';
   const isTimed = service.update_status?.canary?.phase !== 'starting' && !awaitsUser(service);
-  return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }) };
+  const [loop] = canaries.flatMap((task) => {
+    const tried = tasks.filter(({ slot, canary }) => canary && slot === task.slot);
+    return (
+      loopOf(tried, task, tried.findLast(({ status }) => status.err !== '')?.status.err ?? task.status.state) ?? []
+    );
+  });
+  return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }), ...(loop && { loop }) };
 }
 
 /** Returns the task of each slot that is nearest to serving, by the number of the slot. */

@@ -100,6 +100,16 @@ test('deploy: an unknown key that looks like one of ours gives a warning', () =>
   assert.deepEqual(warnings('deploy: {x-autoscale: {max: 5, cpu: 70}, x-auto: 1, x-team: a}'), []);
 });
 
+test('deploy: x-canary has words for all tasks and for a promotion by hand', () => {
+  const canary = (keys: string) => {
+    const { tasks, traffic, promote_after } = spec(`deploy: {x-canary: {${keys}}}`).canary!;
+    return [tasks, traffic, promote_after];
+  };
+  assert.deepEqual(canary(''), [1, undefined, 0]);
+  assert.deepEqual(canary('tasks: 2, promote: 5m'), [2, undefined, 300e9]);
+  assert.deepEqual(canary('tasks: All, traffic: 0%, promote: manual'), [0, 0, 0]);
+});
+
 test('deploy: x-sticky keeps clients with their tasks', () => {
   assert.deepEqual([spec('deploy: {x-sticky: true}').sticky, spec('deploy: {}').sticky], [true, false]);
 });
@@ -180,6 +190,14 @@ const refused: [keys: string, message: string][] = [
   [
     'deploy: {replicas: 2, x-autoscale: {max: 5, cpu: 70}}',
     'a.yml:2:27: services.web: leave out the number of replicas, since "x-autoscale" chooses it',
+  ],
+  [
+    'deploy: {x-canary: {tasks: 0}}',
+    'a.yml:2:45: services.web.deploy.x-canary.tasks: "0" is neither "all" nor a number from 1 up',
+  ],
+  [
+    'deploy: {x-canary: {promote: auto}}',
+    'a.yml:2:47: services.web.deploy.x-canary.promote: "auto" is neither "manual" nor a duration such as 5m',
   ],
   ['deploy: {x-rebalance: always}', 'a.yml:2:40: services.web.deploy.x-rebalance: "always" is not one of off, on-join'],
   [
