@@ -35,7 +35,7 @@ function holding(name: string): Service {
 }
 const promotions = () =>
   (fake.sent('Promote') as PromoteRequest[]).map((request) =>
-    request.promotions.map((each) => `${each.ref.slice(0, 3)} ${each.meant} ${each.meant && each[each.meant]}`),
+    request.promotions.map(({ ref, ...meant }) => `${ref.slice(0, 3)} ${Object.entries(meant).flat().join(' ')}`),
   );
 
 test('--canary reads the words of the stack file', () => {
