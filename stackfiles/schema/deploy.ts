@@ -280,7 +280,10 @@ const deployKeys = record({
   'x-autoscale': field(autoscale, 'Lets the number of tasks follow their use of CPU, instead of `replicas`.'),
   'x-pre-deploy': unsupported('write it beside "deploy", like "command"'),
   'x-ready': unsupported('write it beside "deploy", like "healthcheck"'),
-  'x-canary': field(withZero(canary), 'Tries each new version beside the old one, and holds the update until it is promoted.'),
+  'x-canary': field(
+    withZero(canary),
+    'Tries each new version beside the old one, and holds the update until it is promoted.',
+  ),
   'x-rebalance': field(
     oneOf('off', 'on-join'),
     'With `on-join`, tasks are spread again when a node joins or returns. Default: `off`.',
