@@ -17,6 +17,10 @@ import type { Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
 import type { BackupTarget as BackupTargetMessage } from './gen/swarm/v1/BackupTarget.js';
 import type { ServiceRevision as ServiceRevisionMessage } from './gen/swarm/v1/ServiceRevision.js';
 import type { StackRevision as StackRevisionMessage } from './gen/swarm/v1/StackRevision.js';
+import type { Incident as IncidentMessage } from './gen/swarm/v1/Incident.js';
+import type { Notice as NoticeMessage } from './gen/swarm/v1/Notice.js';
+import type { Silence as SilenceMessage } from './gen/swarm/v1/Silence.js';
+import type { AlertChannel as AlertChannelMessage } from './gen/swarm/v1/AlertChannel.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
 import type { Platform } from './gen/swarm/v1/Platform.js';
 import type { EngineDescription } from './gen/swarm/v1/EngineDescription.js';
@@ -51,6 +55,10 @@ export type Volume = Always<VolumeMessage, 'version' | 'policy' | 'backup_status
 export type BackupTarget = Always<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
 export type ServiceRevision = With<Always<ServiceRevisionMessage, 'version' | 'spec_version'>, { spec: ServiceSpec }>;
 export type StackRevision = With<Always<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
+export type Incident = Always<IncidentMessage, 'version'>;
+export type Notice = Always<NoticeMessage, 'version'>;
+export type Silence = Always<SilenceMessage, 'version'>;
+export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec'>;
 
 export type { ContainerSpec, Resources, Platform, EngineDescription };
 export type { ConfigReference } from './gen/swarm/v1/ConfigReference.js';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeVolumePolicy } from '../proto/blank.js';
-import { changesBetween } from './plan/diff.js';
+import { changesBetween } from '../model/words/field-changes.js';
 import { renderPlan } from './plan/format.js';
-import { serviceDifferences } from './words/differences.js';
+import { serviceDifferences } from '../model/words/differences.js';
 import { renderConfig } from './render.js';
 import { loadFiles, refusal, serviceSpec } from './testing/files.js';
 

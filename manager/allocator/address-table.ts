@@ -48,6 +48,10 @@ export class AddressTable {
       case 'backup_target':
       case 'service_revision':
       case 'stack_revision':
+      case 'incident':
+      case 'notice':
+      case 'silence':
+      case 'alert_channel':
         return false;
     }
   }

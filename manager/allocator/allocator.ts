@@ -144,6 +144,10 @@ export class Allocator extends KeyedLoop {
         return this.mark(EVERYTHING);
       case 'service_revision':
       case 'stack_revision':
+      case 'incident':
+      case 'notice':
+      case 'silence':
+      case 'alert_channel':
       case 'secret':
       case 'config':
         return;

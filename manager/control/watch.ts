@@ -185,6 +185,10 @@ function toMessage(event: StoreEvent, { kinds, services }: Scope): Unsent | unde
     case 'backup_target':
     case 'service_revision':
     case 'stack_revision':
+    case 'incident':
+    case 'notice':
+    case 'silence':
+    case 'alert_channel':
       return undefined;
   }
 }

@@ -101,6 +101,10 @@ export class Orchestrator extends KeyedLoop {
       case 'backup_target':
       case 'service_revision':
       case 'stack_revision':
+      case 'incident':
+      case 'notice':
+      case 'silence':
+      case 'alert_channel':
         return;
     }
   }

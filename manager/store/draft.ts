@@ -85,6 +85,10 @@ export class Draft implements StoreView {
   readonly backupTargets: StoreView['backupTargets'];
   readonly serviceRevisions: StoreView['serviceRevisions'];
   readonly stackRevisions: StoreView['stackRevisions'];
+  readonly incidents: StoreView['incidents'];
+  readonly notices: StoreView['notices'];
+  readonly silences: StoreView['silences'];
+  readonly alertChannels: StoreView['alertChannels'];
   readonly #cluster: Cluster | undefined;
 
   constructor(view: StoreView) {
@@ -100,6 +104,10 @@ export class Draft implements StoreView {
     this.backupTargets = view.backupTargets;
     this.serviceRevisions = view.serviceRevisions;
     this.stackRevisions = view.stackRevisions;
+    this.incidents = view.incidents;
+    this.notices = view.notices;
+    this.silences = view.silences;
+    this.alertChannels = view.alertChannels;
     this.#cluster = view.cluster();
   }
   cluster(): Cluster | undefined {

@@ -14,14 +14,18 @@ import { codec } from '../../proto/messages.js';
 import { sameMessage } from '../../proto/objects.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type {
+  AlertChannel,
   BackupTarget,
   Cluster,
   Config,
+  Incident,
   Network,
   Node,
+  Notice,
   Secret,
   Service,
   ServiceRevision,
+  Silence,
   StackRevision,
   Task,
   Volume,
@@ -137,6 +141,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   snapshot(): Uint8Array {
     const { index, clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
     const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
+    const { incidents, notices, silences, alertChannels } = this.#tables;
     return snapshotCodec.encode({
       index,
       clusters: [...clusters.values()],
@@ -150,6 +155,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       backup_targets: [...backupTargets.values()],
       service_revisions: [...serviceRevisions.values()],
       stack_revisions: [...stackRevisions.values()],
+      incidents: [...incidents.values()],
+      notices: [...notices.values()],
+      silences: [...silences.values()],
+      alert_channels: [...alertChannels.values()],
     });
   }
   restore(index: number, snapshot: Uint8Array): void {
@@ -157,6 +166,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     assert(stored.index <= index, `a snapshot of index ${stored.index} restored as ${index}`);
     const { clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
     const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
+    const { incidents, notices, silences, alertChannels } = this.#tables;
     this.#tables.clear();
     this.#tables.index = stored.index;
     // Only complete objects were ever stored, see proto/objects.ts.
@@ -171,6 +181,10 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     for (const target of stored.backup_targets) backupTargets.put(frozen(target as BackupTarget));
     for (const revision of stored.service_revisions) serviceRevisions.put(frozen(revision as ServiceRevision));
     for (const revision of stored.stack_revisions) stackRevisions.put(frozen(revision as StackRevision));
+    for (const incident of stored.incidents) incidents.put(frozen(incident as Incident));
+    for (const notice of stored.notices) notices.put(frozen(notice as Notice));
+    for (const silence of stored.silences) silences.put(frozen(silence as Silence));
+    for (const channel of stored.alert_channels) alertChannels.put(frozen(channel as AlertChannel));
     this.#emit({ index: stored.index, events: [], reset: true });
   }
 
@@ -201,6 +215,14 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       }
       case 'stack_revision':
         return write(tables.stackRevisions, change, index);
+      case 'incident':
+        return write(tables.incidents, change, index);
+      case 'notice':
+        return write(tables.notices, change, index);
+      case 'silence':
+        return write(tables.silences, change, index);
+      case 'alert_channel':
+        return write(tables.alertChannels, change, index);
     }
   }
   #emit(commit: Commit): void {

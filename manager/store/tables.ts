@@ -1,14 +1,18 @@
 import { must } from '../../lib/assert.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type {
+  AlertChannel,
   BackupTarget,
   Cluster,
   Config,
+  Incident,
   Network,
   Node,
+  Notice,
   Secret,
   Service,
   ServiceRevision,
+  Silence,
   StackRevision,
   Task,
   Volume,
@@ -231,6 +235,10 @@ export class Tables implements StoreView {
   readonly backupTargets = new NamedTable<BackupTarget>();
   readonly serviceRevisions = new ServiceRevisionTable();
   readonly stackRevisions = new StackRevisionTable();
+  readonly incidents = new ObjectTable<Incident>();
+  readonly notices = new ObjectTable<Notice>();
+  readonly silences = new ObjectTable<Silence>();
+  readonly alertChannels = new NamedTable<AlertChannel>();
 
   cluster(): Cluster | undefined {
     for (const cluster of this.clusters.values()) return cluster;

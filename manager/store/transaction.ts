@@ -30,6 +30,10 @@ const KINDS = [
   'backup_target',
   'service_revision',
   'stack_revision',
+  'incident',
+  'notice',
+  'silence',
+  'alert_channel',
 ] as const satisfies readonly Kind[];
 
 /**
@@ -183,13 +187,24 @@ const tables: { [P in Kind]: (view: StoreView) => Pick<ObjectTable<ObjectOf[P]>,
   backup_target: (view) => view.backupTargets,
   service_revision: (view) => view.serviceRevisions,
   stack_revision: (view) => view.stackRevisions,
+  incident: (view) => view.incidents,
+  notice: (view) => view.notices,
+  silence: (view) => view.silences,
+  alert_channel: (view) => view.alertChannels,
 };
 
 export function tableOf<K extends Kind>(view: StoreView, kind: K): Pick<ObjectTable<ObjectOf[K]>, 'get'> {
   return tables[kind](view);
 }
 
-const NAMED = ['service', 'secret', 'config', 'network', 'backup_target'] as const satisfies readonly Kind[];
+const NAMED = [
+  'service',
+  'secret',
+  'config',
+  'network',
+  'backup_target',
+  'alert_channel',
+] as const satisfies readonly Kind[];
 type NamedKind = (typeof NAMED)[number];
 type NamedChange = Extract<LoggedChange, { kind: NamedKind }>;
 
@@ -267,7 +282,10 @@ class Overlay implements Lookup {
     const { kind, object, action } = change;
     if (action === 'remove') {
       const name = tableOf(this.#view, kind).get(object.id)?.spec.name ?? object.id; // the log contains only the id
-      const user = kind === 'service' || kind === 'backup_target' ? undefined : userOf(this, kind, object.id);
+      const user =
+        kind === 'service' || kind === 'backup_target' || kind === 'alert_channel'
+          ? undefined
+          : userOf(this, kind, object.id);
       if (user) return swarmError('IN_USE', { kind, name, users: `service: ${user.spec.name}` });
       return kind === 'network' ? this.#refusalOfMeshless(object.id) : undefined;
     }
@@ -297,8 +315,9 @@ class Overlay implements Lookup {
   }
   #isNameTaken(kind: NamedKind, id: string, name: string): boolean {
     if (this.#names.has(`${kind} ${name}`)) return true;
-    const { services: service, secrets: secret, configs: config, networks: network, backupTargets } = this.#view;
-    const holder = { service, secret, config, network, backup_target: backupTargets }[kind].byName(name);
+    const { services: service, secrets: secret, configs: config, networks: network } = this.#view;
+    const { backupTargets: backup_target, alertChannels: alert_channel } = this.#view;
+    const holder = { service, secret, config, network, backup_target, alert_channel }[kind].byName(name);
     return holder !== undefined && holder.id !== id && !this.#named.has(`${kind} ${holder.id}`);
   }
 }

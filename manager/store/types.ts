@@ -1,14 +1,18 @@
 import type { Cancel } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
 import type {
+  AlertChannel,
   BackupTarget,
   Cluster,
   Config,
+  Incident,
   Network,
   Node,
+  Notice,
   Secret,
   Service,
   ServiceRevision,
+  Silence,
   StackRevision,
   Task,
   Volume,
@@ -27,6 +31,10 @@ export interface ObjectOf {
   backup_target: BackupTarget;
   service_revision: ServiceRevision;
   stack_revision: StackRevision;
+  incident: Incident;
+  notice: Notice;
+  silence: Silence;
+  alert_channel: AlertChannel;
 }
 export type Kind = keyof ObjectOf;
 
@@ -94,6 +102,10 @@ export interface StoreView {
   /** Both return the oldest first. */
   readonly serviceRevisions: Table<ServiceRevision> & { byService(serviceId: string): ServiceRevision[] };
   readonly stackRevisions: Table<StackRevision> & { byStack(stack: string): StackRevision[] };
+  readonly incidents: Table<Incident>;
+  readonly notices: Table<Notice>;
+  readonly silences: Table<Silence>;
+  readonly alertChannels: Table<AlertChannel> & { byName(name: string): AlertChannel | undefined };
   /** Returns the only cluster object, or undefined before there is one. */
   cluster(): Cluster | undefined;
 }

@@ -31,9 +31,12 @@ export const FEATURES: readonly Feature[] = [
   { name: 'stopped services', level: 3, marks: ['Service.stopped'] },
   { name: 'x-ready', level: 3, marks: ['TaskSpec.ready'] },
   { name: 'x-canary', level: 3, marks: ['ServiceSpec.canary'] },
+  { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
 export const VOLUMES_LEVEL = 2;
 /** From this level on, services and stacks have revisions, and the leader carries out deploys. */
 export const REVISIONS_LEVEL = 3;
+/** From this level on, the store has incidents, and all managers keep the timeline and the history of resource use. */
+export const MONITORING_LEVEL = 3;

@@ -122,6 +122,11 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ServiceRevision": () => ({ id: "", version: null, created_at: "", updated_at: "", service_id: "", number: 0, spec: null, spec_version: null, cause: "found", author: "", restores: 0, stack_revision: 0, outcome: "untried" }),
   "StackRevision": () => ({ services: [], steps: [], logins: {}, former_logins: {}, id: "", version: null, created_at: "", updated_at: "", stack: "", number: 0, cause: "found", author: "", restores: 0, state: "applying", message: "", ended_at: "", request_id: "", steps_done: 0, rollback_on_failure: false, timeout: 0, deadline: "" }),
   "StackRevision.Step": () => ({ dependents: [], service: "", removes: false, service_id: "", keeps_replicas: false }),
+  "Incident": () => ({ labels: {}, id: "", version: null, created_at: "", updated_at: "", rule: "", severity: "warning", since: "", title: "", text: "" }),
+  "Notice": () => ({ channel_ids: [], labels: {}, id: "", version: null, created_at: "", updated_at: "", kind: "firing", incident_id: "", rule: "", severity: "warning", since: "", title: "", text: "" }),
+  "Silence": () => ({ id: "", version: null, created_at: "", updated_at: "" }),
+  "AlertChannel": () => ({ id: "", version: null, created_at: "", updated_at: "", spec: null }),
+  "AlertChannelSpec": () => ({ name: "" }),
   "CreateBackupTargetRequest": () => ({ spec: null, node: "" }),
   "UpdateBackupTargetRequest": () => ({ ref: "", version: 0, spec: null, node: "" }),
   "CheckBackupTargetRequest": () => ({ ref: "", node: "", init: false }),
@@ -284,5 +289,5 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "RaftForwardReply.Answer": () => ({ number: 0, index: 0, code: "", message: "" }),
   "Change": () => ({ action: "create", expected_version: 0 }),
   "Transaction": () => ({ changes: [] }),
-  "StoreSnapshot": () => ({ clusters: [], nodes: [], services: [], tasks: [], secrets: [], configs: [], networks: [], volumes: [], backup_targets: [], service_revisions: [], stack_revisions: [], index: 0 }),
+  "StoreSnapshot": () => ({ clusters: [], nodes: [], services: [], tasks: [], secrets: [], configs: [], networks: [], volumes: [], backup_targets: [], service_revisions: [], stack_revisions: [], incidents: [], notices: [], silences: [], alert_channels: [], index: 0 }),
 };

@@ -3483,6 +3483,175 @@ export const schema: object = {
         }
        }
       },
+      "Incident": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "rule": {
+         "type": "string",
+         "id": 5
+        },
+        "severity": {
+         "type": "Severity",
+         "id": 6
+        },
+        "labels": {
+         "keyType": "string",
+         "type": "string",
+         "id": 7
+        },
+        "since": {
+         "type": "string",
+         "id": 8
+        },
+        "title": {
+         "type": "string",
+         "id": 9
+        },
+        "text": {
+         "type": "string",
+         "id": 10
+        }
+       }
+      },
+      "Severity": {
+       "values": {
+        "warning": 0,
+        "critical": 1
+       }
+      },
+      "Notice": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "kind": {
+         "type": "Kind",
+         "id": 5
+        },
+        "incident_id": {
+         "type": "string",
+         "id": 6
+        },
+        "rule": {
+         "type": "string",
+         "id": 7
+        },
+        "severity": {
+         "type": "Severity",
+         "id": 8
+        },
+        "labels": {
+         "keyType": "string",
+         "type": "string",
+         "id": 9
+        },
+        "since": {
+         "type": "string",
+         "id": 10
+        },
+        "title": {
+         "type": "string",
+         "id": 11
+        },
+        "text": {
+         "type": "string",
+         "id": 12
+        },
+        "channel_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 13
+        }
+       },
+       "nested": {
+        "Kind": {
+         "values": {
+          "firing": 0,
+          "resolved": 1
+         }
+        }
+       }
+      },
+      "Silence": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "AlertChannel": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "spec": {
+         "type": "AlertChannelSpec",
+         "id": 5
+        }
+       }
+      },
+      "AlertChannelSpec": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
       "CreateBackupTargetRequest": {
        "fields": {
         "spec": {
@@ -6629,7 +6798,11 @@ export const schema: object = {
           "volume",
           "backup_target",
           "service_revision",
-          "stack_revision"
+          "stack_revision",
+          "incident",
+          "notice",
+          "silence",
+          "alert_channel"
          ]
         }
        },
@@ -6689,6 +6862,22 @@ export const schema: object = {
         "stack_revision": {
          "type": "StackRevision",
          "id": 14
+        },
+        "incident": {
+         "type": "Incident",
+         "id": 15
+        },
+        "notice": {
+         "type": "Notice",
+         "id": 16
+        },
+        "silence": {
+         "type": "Silence",
+         "id": 17
+        },
+        "alert_channel": {
+         "type": "AlertChannel",
+         "id": 18
         }
        },
        "nested": {
@@ -6770,6 +6959,26 @@ export const schema: object = {
          "rule": "repeated",
          "type": "StackRevision",
          "id": 12
+        },
+        "incidents": {
+         "rule": "repeated",
+         "type": "Incident",
+         "id": 13
+        },
+        "notices": {
+         "rule": "repeated",
+         "type": "Notice",
+         "id": 14
+        },
+        "silences": {
+         "rule": "repeated",
+         "type": "Silence",
+         "id": 15
+        },
+        "alert_channels": {
+         "rule": "repeated",
+         "type": "AlertChannel",
+         "id": 16
         }
        }
       }

@@ -2,8 +2,8 @@
 import { meaningOf } from '../../model/task/meaning.js';
 import type { Network, ServiceSpec } from '../../proto/types.js';
 import { compareText } from '../schema/read.js';
-import { serviceDifferences } from '../words/differences.js';
-import { changesBetween } from './diff.js';
+import { serviceDifferences } from '../../model/words/differences.js';
+import { changesBetween } from '../../model/words/field-changes.js';
 import { withNetworkNames } from './networks.js';
 import { noChanges, type Step } from './operations.js';
 

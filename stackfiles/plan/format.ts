@@ -4,7 +4,7 @@
  */
 import { isOneOffJob } from '../../model/service/mode.js';
 import type { ServiceDiff } from './compare.js';
-import { describeDifference, type Difference } from '../words/differences.js';
+import { describeDifference, type Difference } from '../../model/words/differences.js';
 import { stepOf, type Action, type Operation, type Plan, type Step } from './operations.js';
 
 /** The managers' prediction of a plan's effects, with warnings. */

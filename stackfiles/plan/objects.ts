@@ -9,10 +9,10 @@ import { nameSuggestion } from '../../lib/suggestion.js';
 import { makeConfig, makeSecret, sameMessage } from '../../proto/objects.js';
 import type { Config, Secret } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
-import { changesBetween } from './diff.js';
+import { changesBetween } from '../../model/words/field-changes.js';
 import { noChanges, type ObjectKind, type ObjectOperation, type Objects } from './operations.js';
-import { differences } from '../words/differences.js';
-import { at, mapping, type Row } from '../words/rows.js';
+import { differences } from '../../model/words/differences.js';
+import { at, mapping, type Row } from '../../model/words/rows.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
 /** Labels of every version: the name of the first version, and the version's number. */

@@ -9,8 +9,8 @@ import type {
   Service,
   ServiceSpec,
 } from '../../proto/types.js';
-import type { Difference } from '../words/differences.js';
-import type { Change } from './diff.js';
+import type { Difference } from '../../model/words/differences.js';
+import type { Change } from '../../model/words/field-changes.js';
 
 export interface Plan {
   stack: string;

@@ -129,6 +129,10 @@ export class NetworkProjection {
       case 'backup_target':
       case 'service_revision':
       case 'stack_revision':
+      case 'incident':
+      case 'notice':
+      case 'silence':
+      case 'alert_channel':
         return;
     }
   }

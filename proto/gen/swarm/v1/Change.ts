@@ -11,6 +11,10 @@ import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume }
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from '../../swarm/v1/ServiceRevision.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from '../../swarm/v1/StackRevision.js';
+import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from '../../swarm/v1/Incident.js';
+import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from '../../swarm/v1/Notice.js';
+import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
+import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -46,7 +50,11 @@ export interface ChangeInput {
   'backup_target'?: (_swarm_v1_BackupTargetInput | null);
   'service_revision'?: (_swarm_v1_ServiceRevisionInput | null);
   'stack_revision'?: (_swarm_v1_StackRevisionInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision";
+  'incident'?: (_swarm_v1_IncidentInput | null);
+  'notice'?: (_swarm_v1_NoticeInput | null);
+  'silence'?: (_swarm_v1_SilenceInput | null);
+  'alert_channel'?: (_swarm_v1_AlertChannelInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel";
 }
 
 export interface Change {
@@ -64,4 +72,8 @@ export interface Change {
   'backup_target'?: (_swarm_v1_BackupTarget | null);
   'service_revision'?: (_swarm_v1_ServiceRevision | null);
   'stack_revision'?: (_swarm_v1_StackRevision | null);
+  'incident'?: (_swarm_v1_Incident | null);
+  'notice'?: (_swarm_v1_Notice | null);
+  'silence'?: (_swarm_v1_Silence | null);
+  'alert_channel'?: (_swarm_v1_AlertChannel | null);
 }

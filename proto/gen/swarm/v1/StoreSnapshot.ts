@@ -11,6 +11,10 @@ import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume }
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from '../../swarm/v1/ServiceRevision.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from '../../swarm/v1/StackRevision.js';
+import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from '../../swarm/v1/Incident.js';
+import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from '../../swarm/v1/Notice.js';
+import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
+import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -26,6 +30,10 @@ export interface StoreSnapshotInput {
   'backup_targets'?: (_swarm_v1_BackupTargetInput)[];
   'service_revisions'?: (_swarm_v1_ServiceRevisionInput)[];
   'stack_revisions'?: (_swarm_v1_StackRevisionInput)[];
+  'incidents'?: (_swarm_v1_IncidentInput)[];
+  'notices'?: (_swarm_v1_NoticeInput)[];
+  'silences'?: (_swarm_v1_SilenceInput)[];
+  'alert_channels'?: (_swarm_v1_AlertChannelInput)[];
 }
 
 export interface StoreSnapshot {
@@ -41,4 +49,8 @@ export interface StoreSnapshot {
   'backup_targets': (_swarm_v1_BackupTarget)[];
   'service_revisions': (_swarm_v1_ServiceRevision)[];
   'stack_revisions': (_swarm_v1_StackRevision)[];
+  'incidents': (_swarm_v1_Incident)[];
+  'notices': (_swarm_v1_Notice)[];
+  'silences': (_swarm_v1_Silence)[];
+  'alert_channels': (_swarm_v1_AlertChannel)[];
 }

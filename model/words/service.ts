@@ -1,6 +1,6 @@
-/** The settings of a service in the words of a stack file: the opposite of convert/convert.ts. */
+/** The settings of a service in the words of a stack file: the opposite of stackfiles/convert/. */
 import { formatSize } from '../../lib/units.js';
-import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
+import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
 import type { BackupPolicy } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { NetworkAttachmentConfig } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
 import type { Placement } from '../../proto/gen/swarm/v1/Placement.js';

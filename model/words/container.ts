@@ -1,5 +1,5 @@
 /** The settings of a container in the words of a stack file: the opposite of convert/container.ts. */
-import { STACK_LABEL } from '../../model/labels.js';
+import { STACK_LABEL } from '../labels.js';
 import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { ContainerSpec } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { Driver } from '../../proto/gen/swarm/v1/Driver.js';

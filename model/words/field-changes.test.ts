@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { changesBetween } from './diff.js';
+import { changesBetween } from './field-changes.js';
 
 const changes = (old: object | null, next: object | null): [string, unknown, unknown][] =>
   changesBetween(old, next).map(({ field, old, new: value }) => [field, old, value]);

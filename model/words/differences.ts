@@ -1,8 +1,8 @@
 /** Differences between two specifications for people: in the words and units of a stack file. */
-import { STACK_LABEL } from '../../model/labels.js';
-import { meaningOf } from '../../model/task/meaning.js';
+import { STACK_LABEL } from '../labels.js';
+import { meaningOf } from '../task/meaning.js';
 import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
-import { changesBetween } from '../plan/diff.js';
+import { changesBetween } from './field-changes.js';
 import { at, hidden, keyOf, mapping, message, UNSET, withDefault, always, type Row, type Setting } from './rows.js';
 import { service, task } from './service.js';
 

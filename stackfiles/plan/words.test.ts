@@ -5,7 +5,7 @@ import { fieldsOf, wordsOf } from '../../proto/messages.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { loadFiles, serviceSpec } from '../testing/files.js';
-import { describeDifference, serviceDifferences } from './differences.js';
+import { describeDifference, serviceDifferences } from '../../model/words/differences.js';
 
 const load = (text: string) => loadFiles({ 'a.yml': text });
 const lines = (old: ServiceSpec | null, next: ServiceSpec): string[] =>
