@@ -26,6 +26,7 @@ const TASK_REASONS = [
   'service_stopped', // it is stopped, since a user has stopped its service. This reason has no message
   'start_failed', // its container never ran
   'not_ready', // it starts or runs, and fails its readiness check
+  'never_ready', // it is stopped or has failed, since it has not passed that check within its start period
   'container_ended', // it is withdrawn until it is certain that the engine does not start its container again
 ] as const;
 

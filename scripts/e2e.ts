@@ -61,6 +61,7 @@ const LONG = [
   'never-stale',
   'overlay',
   'placement',
+  'ready',
   'rebalance',
   'recipes',
   'recipes-traefik',

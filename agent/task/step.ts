@@ -156,7 +156,8 @@ function nextOfStarted(view: TaskView, container: Container): Step {
     case 'exited':
       if (view.endedWithEngine) return { ...ended(container, cause || STOPPED), unheard: true };
       // Its end is reported only when it is certain. Otherwise a successor would run beside a container that returns.
-      if (!view.mayReturn) return ended(container, cause);
+      if (!view.mayReturn)
+        return { ...ended(container, cause), ...(view.reason === 'never_ready' && { reason_code: view.reason }) };
       return state === 'running' && !isWithdrawn ? { do: 'withdraw', ...ENDED } : { do: 'await-return' };
     default:
       return assertNever(container.state);
@@ -164,8 +165,12 @@ function nextOfStarted(view: TaskView, container: Container): Step {
 }
 
 /** A task runs once it is both healthy and ready. Everybody who waits for a task waits for that state. */
-function nextOfStarting({ readiness: { isReady, why }, note, reason, err }: TaskView, { health }: Container): Step {
+function nextOfStarting(
+  { readiness: { isReady, why, overdue }, note, reason, err }: TaskView,
+  { health }: Container,
+): Step {
   if (isReady && health !== 'starting') return report('running', `started${note}`);
+  if (overdue !== undefined) return { do: 'withdraw', err: overdue, reason_code: 'never_ready' };
   if (why === (reason === 'not_ready' ? err : '')) return { do: 'wait' };
   return { ...report('starting', 'starting', why), ...(why !== '' && { reason_code: 'not_ready' }) };
 }
@@ -177,9 +182,8 @@ function nextOfRunning({ readiness: { isReady, why }, isUnready, note, err }: Ta
   return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
 }
 
-function faultOf({ state, pid, reason, lostAddress, readiness }: TaskView, container: Container): string | undefined {
+function faultOf({ state, pid, reason, lostAddress }: TaskView, container: Container): string | undefined {
   if (container.health === 'unhealthy') return container.complaint ? `${UNHEALTHY}: ${container.complaint}` : UNHEALTHY;
-  if (state === 'starting' && readiness.overdue !== undefined) return readiness.overdue;
   // What the agent prepared for the first start, and what managers know about the container, is not valid after another
   // start.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;

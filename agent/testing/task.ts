@@ -32,9 +32,9 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     log: silentLog,
     ...ALONE,
   };
-  const run = (more: TaskInput = {}, isConfirmed = true) => {
+  const run = (more: TaskInput = {}, isConfirmed = true, containerId?: string) => {
     const task = assignedTask(more.id ?? 't1', more);
-    const start = { task, status: task.status, containerId: undefined, isConfirmed, isAwaited: false };
+    const start = { task, status: task.status, containerId, isConfirmed, isAwaited: false };
     return new TaskRunner({ ...deps, onStatus: statuses.add }, start);
   };
   return { clock, engine, statuses, checks, run };

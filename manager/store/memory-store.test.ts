@@ -258,6 +258,7 @@ test('an update of a task can change each field that may change, to any value an
         err: 'e',
         withdrawn: true,
         unheard: true,
+        not_ready: true,
       },
       container_status: { container_id: 'c', pid: 7, exit_code: 3 },
       port_status: [{ target_port: 80, published_port: 30_000 }],
@@ -276,6 +277,7 @@ test('an update of a task can change each field that may change, to any value an
     follows: 't9',
     expected_volumes: ['db'],
     excused: true,
+    not_ready_since: '2026-01-01T00:00:04Z',
   });
   for (const object of [full, blank]) {
     // Created from the same values, so that the log contains only what may change.

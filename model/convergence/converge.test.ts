@@ -4,7 +4,7 @@ import { rfc3339 } from '../../lib/clock.js';
 import type { ServiceInput } from '../../proto/gen/swarm/v1/Service.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
-import type { ServiceSpec, TaskState } from '../../proto/types.js';
+import type { ServiceSpec, TaskState, TaskStatus } from '../../proto/types.js';
 import { assess, slotErrors } from './converge.js';
 import { emptyObserved, hasEnded, observe, type Observed } from './observed.js';
 import { ending, plainLines, serviceLines, summaries, summaryLines } from '../../cli/progress/view.js';
@@ -45,6 +45,7 @@ class World {
       crashes?: number;
       template?: Partial<ServiceSpec['task_template']>;
       final?: boolean;
+      status?: Partial<TaskStatus>;
     } = {},
   ): this {
     const { version = 10, desired = 'running', node = 'n1', err = '' } = options;
@@ -58,7 +59,7 @@ class World {
         created_at: rfc3339(this.#age++),
         spec: { container_spec: { image: version === 10 ? 'v2' : 'v1' }, ...template },
         spec_version: { index: version },
-        status: { state, err, final },
+        status: { state, err, final, ...options.status },
         desired_state: desired,
         crashes,
       }),
@@ -312,6 +313,14 @@ test('a loop is also found while a task of the previous version keeps running', 
   world.task('old', 1, 'running', { version: 9 });
   world.task('new', 1, 'rejected', { crashes: 5, err: 'no such image' });
   assert.equal(world.verdict.loop, 'a task fails at every start: no such image');
+});
+
+test('a task that is not ready is waited for, but not a second one after one that never was', () => {
+  const world = new World().service(1).synced();
+  world.task('a', 1, 'running', { err: 'not ready: 503', status: { not_ready: true } });
+  assert.deepEqual([world.phase, slotErrors(world.verdict)], ['waiting', ['not ready: 503']]);
+  world.task('a', 1, 'failed', { desired: 'shutdown', err: '503', status: { reason_code: 'never_ready' } });
+  assert.equal(world.task('b', 1, 'ready').verdict.loop, 'a task does not become ready: 503');
 });
 
 test('a service whose tasks exit with 0 each time is in a loop too', () => {

@@ -119,6 +119,9 @@ const ENDINGS_MIN = 4;
 export function loopOf(tasks: readonly Task[], latest: Task, err: string): string | undefined {
   const { state } = latest.status;
   if (state === 'starting' || state === 'running') return undefined;
+  // Each of these attempts takes a whole start period, so one is enough.
+  const ended = tasks.findLast((task) => isTerminal(task.status.state));
+  if (ended && taskReason(ended.status) === 'never_ready') return `a task does not become ready: ${ended.status.err}`;
   if (latest.crashes >= CRASHES_MIN) return `a task fails at every start: ${err}`;
   const endings = tasks.filter((task) => task.status.state === 'complete').length;
   return endings >= ENDINGS_MIN ? 'a task ends after every start (exit code 0)' : undefined;

@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
 import { stoppedNote } from '../../../model/service/stopped.js';
 import { engineWarnings } from '../../../model/warnings/engine.js';
+import { readinessWarnings } from '../../../model/warnings/readiness.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { renderList } from '../../render/list.js';
 import { taskColumns, taskRows } from '../../render/task.js';
-import { exact } from '../../render/visible.js';
+import { asLines, exact } from '../../render/visible.js';
 import {
   addListOptions,
   forEach,
@@ -50,17 +51,19 @@ export const addCommand: AddCommand = (command, app) => {
 /** Prints the tasks of the services, and what the table does not show about these. */
 export async function printTasksOf(app: App, services: readonly Service[], options: PsOptions): Promise<void> {
   const service = services.map(({ id }) => id);
-  await printTasks(app, await listTasks(app, listRequest(options, { service })), options);
+  await printTasks(app, await listTasks(app, listRequest(options, { service })), options, !options.filter?.length);
   noteProblems(app, services, options);
   const stopped = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
   if (stopped.length > 0 && options.format === undefined && !options.quiet) app.io.err(`${stoppedNote(stopped)}.\n`);
 }
 
-export async function printTasks(app: App, tasks: readonly Task[], options: PsOptions): Promise<void> {
+/** `isAll`: the list has all tasks of their services. */
+export async function printTasks(app: App, tasks: readonly Task[], options: PsOptions, isAll = false): Promise<void> {
   const nodes = await nodeNames(app, options.resolve);
   const rows = taskRows(tasks, { resolve: options.resolve, nodes });
   const columns = taskColumns({ now: app.io.clock.now(), trunc: options.trunc && !options.quiet });
   app.io.out(exact(renderList(rows, columns, listFormat(options))));
   if (options.format !== undefined || options.quiet) return;
-  for (const line of engineWarnings(tasks, (id) => nodes.get(id) ?? id)) app.io.err(`Warning: ${line}\n`);
+  const warnings = [...engineWarnings(tasks, (id) => nodes.get(id) ?? id), ...readinessWarnings(tasks, isAll)];
+  app.io.err(asLines(warnings.map((line) => `Warning: ${line}`)));
 }

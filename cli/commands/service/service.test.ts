@@ -433,9 +433,10 @@ test('with rollbacks, a warning appears if a health check takes longer to fail t
   };
   const rollback = ['--update-failure-action', 'rollback'];
   assert.match(
-    await create(...rollback),
-    /web: its health check takes 1m30s to fail, but updates watch a new task only for 5s/,
+    await create(...rollback, '--update-monitor', '10s'),
+    /web: its health check takes 1m30s to fail, but updates watch a new task only for 10s/,
   );
+  assert.equal(await create(...rollback), '', 'the default covers it');
   assert.equal(await create(), '');
   assert.equal(await create(...rollback, '--update-monitor', '90s'), '');
   assert.equal(await create(...rollback, '--health-interval', '1s'), '');
