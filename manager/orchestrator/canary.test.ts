@@ -255,6 +255,14 @@ test('a canary that is not ready is not promoted, and fails after its start peri
   assert.match(messageOf(w), /^update paused since task \w+ is not ready$/);
 });
 
+test('a canary whose successor fails in a move keeps the hold from beginning, and the leader comes to rest', async () => {
+  const w = await holding({ tasks: 1 }, { update_config: { failure_action: 'continue', order: 'start_first' } });
+  w.rejects = (task) => task.canary;
+  await w.setNode(canariesOf(w)[0]!.node_id, { spec: { availability: 'drain' } });
+  await pass(w, MINUTE);
+  assert.equal(picture(w), 'v1 v1 v1 v2*');
+});
+
 test('blue-green: one commit changes who serves, and the old tasks stay for the time of monitor', async () => {
   const w = await holding(BLUE_GREEN, { update_config: { monitor: MINUTE * 1e6 } });
   await scale(w, 4);

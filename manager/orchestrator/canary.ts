@@ -116,9 +116,9 @@ export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[
   if (plan.changes.length > 0) return;
   const failure = judge(plan, trial);
   if (failure) return pauseOrRollBack(plan, service, failure);
-  const hasFaltered = wantedOf(trial.canaries).some((task) => endedByItself(task) || runsUnready(task));
   // That is within the limits, but the time for the promotion counts again.
-  if (status.phase === 'holding' && hasFaltered) return plan.updateService(inPhase(service, 'starting', plan.now));
+  if (status.phase === 'holding' && hasFaltered(trial.canaries))
+    return plan.updateService(inPhase(service, 'starting', plan.now));
   if (status.phase === 'switched' && isOver(plan, status, rulesOf(service).monitor)) return retireStable(plan, trial);
   for (const slot of trial.canaries) if (!plan.full) tendCanary(plan, service, slot);
   if (plan.changes.length > 0) return;
@@ -154,6 +154,9 @@ function isOfTrial(task: Task, service: Service, view: StoreView): boolean {
 const numberOf = ({ place }: Slot): number => ('slot' in place ? place.slot : 0);
 
 const wantedOf = (slots: readonly Slot[]): Task[] => slots.flatMap(({ tasks }) => tasks.filter(isWanted));
+
+const hasFaltered = (slots: readonly Slot[]): boolean =>
+  wantedOf(slots).some((task) => endedByItself(task) || runsUnready(task));
 
 function tendCanary(plan: Plan, service: Service, slot: Slot): void {
   if (slot.tasks.some(isWanted)) return tendSlot(plan, service, slot, true);
@@ -207,7 +210,7 @@ function hold(plan: Plan, { service, config, status, canaries }: Trial): void {
   const isServing = (task: Task): boolean => isWanted(task) && isUp(task) && !isLost(task, plan.view);
   const allServe = alive.length > 0 && alive.every(({ tasks }) => tasks.some(isServing));
   if (status.phase === 'starting') {
-    if (allServe) plan.updateService(inPhase(service, 'holding', plan.now));
+    if (allServe && !hasFaltered(canaries)) plan.updateService(inPhase(service, 'holding', plan.now));
   } else if (alive.length === 0) plan.updateService(inPhase(service, 'starting', plan.now));
   else if (config.promote_after > 0 && isOver(plan, status, nanosToMillis(config.promote_after)) && allServe)
     plan.updateService(promoted(service, plan.now));
@@ -225,7 +228,7 @@ function retireStable(plan: Plan, { service, stable, canaries }: Trial): void {
     if (plan.full) return;
     for (const task of next) plan.adopt(task);
     const old = wantedOf([slot]).filter((task) => isDirty(task, service, plan.view));
-    if (next.length > 0) for (const task of old) dismiss(plan, task);
+    if (next.some(isUp)) for (const task of old) dismiss(plan, task);
   }
   plan.updateService(inPhase(service, 'promoted', plan.now));
 }

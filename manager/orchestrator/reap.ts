@@ -42,12 +42,12 @@ export function reap(view: StoreView, ref: SlotRef): Task[] {
 
 /** Returns what later decisions need. They look at the canaries of a slot apart from its other tasks. */
 function neededBy(service: Service, tasks: readonly Task[], rest: readonly Task[], view: StoreView): Task[] {
-  return [rest.findLast((task) => !task.canary), rest.findLast((task) => task.canary && keepsStable(service))].flatMap(
-    (newest) =>
-      newest
-        ? [newest, ...attemptsOf(sideOf(newest, rest), service), ...evidenceOf(sideOf(newest, tasks), service, view)]
-        : [],
-  );
+  const ofSide = (canary: boolean): Task[] => {
+    const newest = rest.findLast((task) => task.canary === canary);
+    if (!newest) return [];
+    return [newest, ...attemptsOf(sideOf(newest, rest), service), ...evidenceOf(sideOf(newest, tasks), service, view)];
+  };
+  return keepsStable(service) ? [...ofSide(false), ...ofSide(true)] : ofSide(false);
 }
 
 /** Returns the canaries among the tasks of a slot, if `task` is one. Otherwise returns the others. */

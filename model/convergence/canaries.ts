@@ -28,12 +28,7 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
   if (isScaled && isOnHold) return { ...verdict, phase: 'awaits_promotion', message: waysOn(service) };
   const message = service.update_status?.message ?? '';
   const isTimed = service.update_status?.canary?.phase !== 'starting' && !awaitsUser(service);
-  const [loop] = canaries.flatMap((task) => {
-    const tried = tasks.filter(({ slot, canary }) => canary && slot === task.slot);
-    return (
-      loopOf(tried, task, tried.findLast(({ status }) => status.err !== '')?.status.err ?? task.status.state) ?? []
-    );
-  });
+  const loop = loopAmong(canaries, tasks);
   return { ...verdict, phase: 'waiting', message, ...(isTimed && { pause: message }), ...(loop && { loop }) };
 }
 
@@ -41,6 +36,18 @@ export function assessCanaries(service: Service, tasks: readonly Task[], isSynce
 function latestOf(tasks: readonly Task[]): Task[] {
   const slots = [...groupBy(tasks.filter(isWanted), (task) => task.slot).values()];
   return slots.flatMap((slot) => slot.find(isUp) ?? slot.slice(-1)).sort((a, b) => a.slot - b.slot);
+}
+
+/** Returns the message for a canary that fails at every start. */
+function loopAmong(canaries: readonly Task[], tasks: readonly Task[]): string | undefined {
+  const bySlot = groupBy(tasks, (task) => (task.canary ? task.slot : 0));
+  const loops = canaries.flatMap((task) => {
+    const tried =
+      bySlot.get(task.slot)?.filter(({ spec_version }) => spec_version.index === task.spec_version.index) ?? [];
+    const err = tried.findLast(({ status }) => status.err !== '')?.status.err;
+    return loopOf(tried, task, err ?? task.status.state) ?? [];
+  });
+  return loops[0];
 }
 
 function waysOn({ spec: { name, labels } }: Service): string {
