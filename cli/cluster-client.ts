@@ -1,4 +1,5 @@
 /** `ClusterApi` over the control socket, as far as the code in model/ and stackfiles/deploy/ needs it. */
+import { shellQuote } from '../lib/shell-quote.js';
 import type { Call, ClusterApi, Sink } from '../model/cluster-api.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { WatchEvent } from '../proto/gen/swarm/v1/WatchEvent.js';
@@ -55,6 +56,11 @@ function clusterClient(control: ControlClient): Pick<ClusterApi, DeployMethod> {
     listStackRevisions: async (request) => ({
       revisions: (await unary(control, 'ListStackRevisions', request)).revisions.map(makeStackRevision),
     }),
+    deployStack: async (request) => {
+      const shownBy = `swarm stack history ${shellQuote(request.stack)}`;
+      const { revision } = await unary(control, 'DeployStack', request, { shownBy });
+      return { revision: revision && makeStackRevision(revision) };
+    },
     preview: (request) => unary(control, 'Preview', request),
     resolveImage: (request) => unary(control, 'ResolveImage', request, { timeoutMs: RESOLVE_TIMEOUT_MS }),
 

@@ -50,6 +50,7 @@ assert(
   limits.raft_batch_bytes_max + limits.raft_append_bytes_max + limits.raft_entry_bytes_max < limits.message_bytes_max,
   'a batch, which may end with the largest append, fits into one message',
 );
+assert(3 * limits.stack_revision_bytes_max + 64 * 1024 < limits.raft_entry_bytes_max, 'a deploy can be stored');
 assert(2 * limits.service_spec_bytes_max + 64 * 1024 < limits.raft_entry_bytes_max, 'a service can be updated');
 assert(
   limits.config_bytes_max + limits.labels_bytes_max < limits.raft_entry_bytes_max,

@@ -1,6 +1,7 @@
 import { Allocator } from './allocator/allocator.js';
 import { NetworkRemover } from './cleanup/network-remover.js';
 import { PayloadRemover } from './cleanup/payload-remover.js';
+import { Deployer } from './deploys/deployer.js';
 import { LevelLoop } from './features/level-loop.js';
 import type { LoopOptions } from './keyed-loop.js';
 import { Orchestrator } from './orchestrator/orchestrator.js';
@@ -27,5 +28,6 @@ export const decidingLoops = (options: LoopOptions): LeaderLoop[] => [
   new Scheduler(options),
   new RebalanceOnJoin(options),
   new RevisionRecorder(options),
+  new Deployer(options),
   new LevelLoop(options),
 ];

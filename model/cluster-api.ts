@@ -16,6 +16,7 @@ import type { CreateConfigRequest } from '../proto/gen/swarm/v1/CreateConfigRequ
 import type { CreateNetworkRequest } from '../proto/gen/swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
+import type { DeployStackRequest } from '../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ExplainTaskResponse } from '../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { FindListenersRequest } from '../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../proto/gen/swarm/v1/FindListenersResponse.js';
@@ -172,6 +173,7 @@ export interface ClusterApi {
   listServiceRevisions: Method<GetRequest, { revisions: ServiceRevision[] }>;
 
   listStackRevisions: Method<ListStackRevisionsRequest, { revisions: StackRevision[] }>;
+  deployStack: Method<DeployStackRequest, { revision: StackRevision | null }>;
 
   listTasks: Method<ListRequest, { tasks: Listing<Task> }>;
   getTask: Method<GetRequest, Task>;

@@ -1,20 +1,21 @@
 /** Waits until services have converged, and shows their progress. */
 import { Option, type Command } from 'commander';
+import type { Nanos } from '../../lib/clock.js';
+import type { Case } from '../../model/convergence/judge.js';
 import { waitForServices, type WaitProgress } from '../../stackfiles/deploy/wait.js';
 import type { App } from '../app.js';
 import { contextOf } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
+import { parseDuration } from '../flags/units.js';
 import { PlainDisplay, TerminalDisplay, type Display } from '../progress/display.js';
-import { slotErrors } from '../../model/convergence/converge.js';
-import { hasSucceeded, type Case } from '../../model/convergence/judge.js';
-import type { Verdict } from '../../model/convergence/observed.js';
-import { ending, plainLines, serviceLines, summaries, withoutRepetition } from '../progress/view.js';
-import { WAITING_FOR } from '../progress/waiting.js';
+import { VerdictView } from '../progress/verdicts.js';
 import { exact } from '../render/visible.js';
 
 export interface WaitFlags {
   detach?: boolean;
   quiet?: boolean;
+  /** 0: no limit. */
+  timeout?: Nanos;
 }
 
 export function addWaitOptions(command: Command): Command {
@@ -22,67 +23,37 @@ export function addWaitOptions(command: Command): Command {
   return command.option('-q, --quiet', 'Suppress progress output');
 }
 
-interface Waiting {
+export function addTimeoutOption(
+  command: Command,
+  description = 'Fail if the service has not converged after this time; the change continues (default: no limit)',
+): Command {
+  return command.option('--timeout <duration>', description, (text) => parseDuration('--timeout', text));
+}
+
+interface Waiting extends Omit<Case, 'serviceIds'> {
   services: readonly { id: string; name: string }[];
   /** Command that shows the progress after Ctrl-C. */
   hint: string;
-  /** The user has requested a rollback. */
-  rollback?: boolean;
-  started?: Case['started'];
 }
 
 /** Shows progress until the services have converged, unless `--detach` is given. */
-export async function converge(
-  app: App,
-  { services, hint, rollback = false, started = [] }: Waiting,
-  flags: WaitFlags,
-): Promise<ExitCode> {
+export async function converge(app: App, { services, hint, ...which }: Waiting, flags: WaitFlags): Promise<ExitCode> {
   if (flags.detach || services.length === 0) return exitCodes.done;
-  const { io } = app;
-  const display = chooseDisplay(app, flags);
-  const wait = { serviceIds: services.map(({ id }) => id), rollback, started };
-  let shown: string[] = [];
-  const goesOn = (): void => io.err(`Operation continuing in background.\nUse \`${hint}\` to check progress.\n`);
-  const show = (now: readonly Verdict[]): void => {
-    const [only] = services.length === 1 ? now : [];
-    const names = services.map(({ name }) => name);
-    if (!io.terminalSize) shown = now.flatMap((verdict, i) => plainLines(names[i] ?? '', verdict));
-    else shown = only ? serviceLines(only) : summaries(names, now, io.terminalSize().rows);
-    display.show(shown);
-  };
+  const view = new VerdictView(app.io, chooseDisplay(app, flags), { ...flags, hint });
+  const names = services.map(({ name }) => name);
+  const wait = { ...which, serviceIds: services.map(({ id }) => id), timeout: flags.timeout ?? 0 };
   const report = (progress: WaitProgress): void =>
-    progress.type === 'verdicts' ? show(progress.verdicts) : display.show([WAITING_FOR[progress.obstacle], ...shown]);
-  const { interrupted, verdicts, warnings } = await waitForServices(contextOf(app), wait, report).catch(
-    (error: unknown) => {
-      goesOn(); // the change continues although this command ends
-      throw error;
-    },
-  );
-  if (interrupted) {
-    goesOn();
-    services.forEach(({ name }, i) => {
-      if (verdicts[i]?.noNode) io.err(`Use \`swarm task why ${name}\` to see why no node runs it.\n`);
-    });
-    return exitCodes.interrupted;
-  }
-  // The final message contains the full errors. In a pipe, the progress lines already do.
-  if (io.terminalSize) show(verdicts.map(withoutRepetition));
-  for (const line of warnings) io.err(`Warning: ${line}\n`);
-  const isWritten = !io.terminalSize && !flags.quiet;
-  let code: ExitCode = exitCodes.done;
-  verdicts.forEach((verdict, i) => {
-    const isOnHold = verdict.phase === 'awaits_promotion';
-    const failed = !hasSucceeded(verdict) && !isOnHold;
-    const name = services[i]?.name ?? '';
-    if (failed) io.err(`Error: ${name}: ${ending(name, verdict, isWritten ? slotErrors(verdict) : [])}\n`);
-    else if (isOnHold || !flags.quiet) io.err(`${ending(name, verdict)}\n`);
-    if (failed) code = exitCodes.failed;
-    else if (isOnHold && code === exitCodes.done) code = exitCodes.awaitsPromotion;
+    progress.type === 'verdicts' ? view.show({ names, ...progress }) : view.showObstacle(progress.obstacle);
+  const waited = await waitForServices(contextOf(app), wait, report).catch((error: unknown) => {
+    view.leave();
+    throw error;
   });
-  return code;
+  if (!waited.interrupted) return view.conclude({ names, ...waited });
+  view.leave({ names, ...waited });
+  return exitCodes.interrupted;
 }
 
-export function chooseDisplay({ io }: App, { quiet }: WaitFlags): Display {
+export function chooseDisplay({ io }: App, { quiet }: Pick<WaitFlags, 'quiet'>): Display {
   const write = (text: string): void => io.err(text);
   if (quiet) return { show: () => undefined };
   return io.terminalSize

@@ -12,6 +12,8 @@ export function printProgress(io: Io): Report {
         return warn(imageWarnings(progress.images, '"pull_policy: never"'));
       case 'checked':
         return warn(progress.warnings);
+      case 'no-revision':
+        return warn([`this deploy has no revision, and stops if the command does: ${progress.why}`]);
       case 'step': {
         const line = progressLine(progress.step);
         if (line !== undefined) io.out(`${line}\n`);

@@ -2,6 +2,15 @@ import { row } from './row.js';
 
 /** Errors of revisions, deploys and canaries. */
 export const releases = {
+  DEPLOY_OVERTAKEN: row(
+    'another deploy of stack {stack} came first: revision {number}{by}. This one has changed no service. Use "swarm stack history {stack}" to see it, and run the command again to deploy over it',
+    'ABORTED',
+  ),
+  STACK_TOO_LARGE: row(
+    'stack {stack} is too large for a revision: its services take {bytes} bytes, and the limit is {limit}. Split it into several stacks',
+    'RESOURCE_EXHAUSTED',
+  ),
+  DEPLOY_NEEDS_REVISION: row('cannot use {what}, since this deploy can have no revision: {why}', 'FAILED_PRECONDITION'),
   NO_CANARIES: row('{what} has no canaries that wait for a promotion', 'FAILED_PRECONDITION'),
   CANARIES_NOT_UP: row(
     'not all canaries of service {name} serve at present. Use "swarm service ps {name}" to see why, and promote them when they do',

@@ -2,6 +2,12 @@
 export const releases = {
   /** Revisions that are kept of each service and each stack, as in Helm. The last good one stays beyond that. */
   revisions_kept: 10,
+  /** One revision of a stack. A transaction may contain three: one that ends, one that was found, and the new one. */
+  stack_revision_bytes_max: 450_000,
+  /** How long a rollback, or a deploy that would be rolled back, may go without progress. As in Nomad. */
+  deploy_progress_ms: 600_000,
+  /** How long the removal of a stack's services waits for tasks to stop, beyond their grace period. */
+  stop_wait_ms: 60_000,
   /** The name of who made a revision. A longer one is cut. */
   author_bytes_max: 100,
   /** The range for the times of a readiness check. A shorter one means that its unit is wrong. */

@@ -129,6 +129,9 @@ export function clusterApi(options: Options): ClusterApi {
     listServiceRevisions: method('ListServiceRevisions', ({ ref }) => ({ revisions: services.revisions(ref) })),
 
     listStackRevisions: method('ListStackRevisions', (request) => ({ revisions: stacks.revisions(request) })),
+    deployStack: method('DeployStack', async (request, { author }) => ({
+      revision: await stacks.deploy(request, author),
+    })),
 
     listTasks: read('ListTasks', (request) => ({ tasks: tasks.list(request) })),
     getTask: read('GetTask', ({ ref }) => tasks.get(ref)),

@@ -28,6 +28,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     GetRevisionNeeds: unary(api.getRevisionNeeds),
     ListServiceRevisions: unary(api.listServiceRevisions),
     ListStackRevisions: unary(api.listStackRevisions),
+    DeployStack: unary(api.deployStack),
     ListTasks: wholeList('ListTasks', api.listTasks),
     StreamTasks: slicedList('ListTasks', api.listTasks),
     GetTask: unary(api.getTask),

@@ -1,5 +1,5 @@
 import type { Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
+import { hasCode, messageOf } from '../../lib/errors.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../proto/objects.js';
@@ -14,7 +14,7 @@ import { withEveryAddress } from './validate/endpoint.js';
 import { checkNameFree } from './validate/names.js';
 import { checkNetworkFree, validateNetworkSpec } from './validate/network-spec.js';
 import { checkPorts } from './validate/ports.js';
-import { problem } from './validate/problem.js';
+import { ofService, problem } from './validate/problem.js';
 import { validateSelf } from './validate/service-spec.js';
 import { checkTargetsExist } from './validate/volumes.js';
 
@@ -34,7 +34,8 @@ export function previewOf(view: StoreView, request: PreviewRequest, now: Millis)
       throw hasCode(error, 'INVALID_SPEC') ? problem(`network ${network.spec.name}: ${messageOf(error)}`) : error;
     }
   }
-  const named = <T>({ name }: ServiceSpec, check: () => T): T => (request.specs.length > 1 ? of(name, check) : check());
+  const named = <T>({ name }: ServiceSpec, check: () => T): T =>
+    request.specs.length > 1 ? ofService(name, check) : check();
   const specs = request.specs.map((input) => {
     const spec = withEveryAddress(makeServiceSpec(input));
     const checked = named(spec, () => {
@@ -64,14 +65,4 @@ export function previewOf(view: StoreView, request: PreviewRequest, now: Millis)
   }
   for (const spec of specs) checkDependencyCycle(spec, (name) => wanted.get(name) ?? view.services.byName(name)?.spec);
   return preview(view, { ...request, specs }, now);
-}
-
-/** Adds the service's name to a refusal, because a stack has many services. */
-function of<T>(name: string, check: () => T): T {
-  try {
-    return check();
-  } catch (error) {
-    if (!(error instanceof SwarmError)) throw error;
-    throw new SwarmError(error.code, `service ${name}: ${error.message}`, { cause: error });
-  }
 }

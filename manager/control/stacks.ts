@@ -1,21 +1,63 @@
+import type { Clock } from '../../lib/clock.js';
+import { newId } from '../../lib/id.js';
+import type { Random } from '../../lib/random.js';
 import { knownFeatures } from '../../model/features/features.js';
+import { isUnderWay } from '../../model/revision/stack-history.js';
+import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ListStackRevisionsRequest } from '../../proto/gen/swarm/v1/ListStackRevisionsRequest.js';
 import type { StackRevision } from '../../proto/types.js';
+import { accept } from '../deploys/request.js';
+import { changesOf, isChange } from '../deploys/steps.js';
 import { checkAvailable } from '../features/levels.js';
-import type { Store } from '../store/types.js';
+import type { Store, StoreView } from '../store/types.js';
 import { shownStackRevision, stackRevisionSummary } from './redact.js';
 
-/** Serves the users' requests for stacks. No answer shows credentials. */
+/** Serves the users' requests for stacks. It stores revisions, and manager/deploys carries them out. */
 export class StackApi {
   readonly #store: Store;
+  readonly #random: Random;
+  readonly #clock: Clock;
 
-  constructor(options: { store: Store }) {
+  constructor(options: { store: Store; random: Random; clock: Clock }) {
     this.#store = options.store;
+    this.#random = options.random;
+    this.#clock = options.clock;
   }
 
   revisions({ stack, with_services }: ListStackRevisionsRequest): StackRevision[] {
-    const { view } = this.#store;
-    checkAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
-    return view.stackRevisions.byStack(stack).map(with_services ? shownStackRevision : stackRevisionSummary);
+    return historyOf(this.#store.view, stack).map(with_services ? shownStackRevision : stackRevisionSummary);
   }
+
+  /** Returns the revision that carries out the request, without its specifications. Null: there is nothing to do. */
+  async deploy(request: DeployStackRequest, author = ''): Promise<StackRevision | null> {
+    const history = (): StackRevision[] => historyOf(this.#store.view, request.stack);
+    const own = (): StackRevision | undefined =>
+      history().find(({ request_id }) => request_id !== '' && request_id === request.id);
+    let needless: StackRevision | undefined;
+    await this.#store.update((view) => {
+      if (own()) return [];
+      const { changes, asked } = accept({ view, now: this.#clock.now() }, request, author);
+      needless = changes.length === 0 ? asked : undefined;
+      return changes;
+    });
+    const revision = own() ?? history().find(isUnderWay);
+    if (needless) await this.#storeLogins(needless);
+    return revision ? stackRevisionSummary(revision) : null;
+  }
+
+  /** Logins are never shown, so only the managers can tell whether they are new. */
+  async #storeLogins(asked: StackRevision): Promise<void> {
+    for (const step of asked.steps.filter(({ service }) => service in asked.logins)) {
+      await this.#store.update((view) => {
+        const occasion = { view, now: this.#clock.now(), newId: () => newId(this.#random) };
+        return isChange(occasion, asked, step) ? [] : changesOf(occasion, asked, step);
+      });
+    }
+  }
+}
+
+/** Throws FEATURE_UNAVAILABLE. */
+function historyOf(view: StoreView, stack: string): StackRevision[] {
+  checkAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
+  return view.stackRevisions.byStack(stack);
 }

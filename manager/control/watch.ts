@@ -1,4 +1,5 @@
 import type { Sink } from '../../model/cluster-api.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
@@ -7,7 +8,7 @@ import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isRemoved, type PayloadKind } from '../store/references.js';
 import type { Store, StoreEvent, StoreView } from '../store/types.js';
-import { shownService, shownTask, withoutData } from './redact.js';
+import { shownService, shownTask, stackRevisionSummary, withoutData } from './redact.js';
 
 export interface WatchSink extends Sink<WatchEventInput> {
   /** Ends the watch with `error`. */
@@ -141,14 +142,18 @@ interface Scope {
   kinds: ReadonlySet<string>;
   /** Empty: all. */
   services: ReadonlySet<string>;
+  /** "": all. */
+  stack: string;
 }
 
-function scopeOf({ kinds, nodes, service_ids }: WatchRequest): Scope {
+function scopeOf({ kinds, nodes, service_ids, stack = '' }: WatchRequest): Scope {
   const usual = ['service', 'task', ...(nodes ? ['node'] : [])];
-  return { kinds: new Set(kinds.length > 0 ? kinds : usual), services: new Set(service_ids) };
+  return { kinds: new Set(kinds.length > 0 ? kinds : usual), services: new Set(service_ids), stack };
 }
 
-function* present(view: StoreView, { kinds, services }: Scope): Iterable<Unsent> {
+const isIn = (stack: string, labels: Record<string, string>): boolean => stack === '' || labels[STACK_LABEL] === stack;
+
+function* present(view: StoreView, { kinds, services, stack }: Scope): Iterable<Unsent> {
   const action = 'create';
   if (kinds.has('node')) for (const node of view.nodes.values()) yield { action, node };
   if (kinds.has('secret'))
@@ -159,20 +164,26 @@ function* present(view: StoreView, { kinds, services }: Scope): Iterable<Unsent>
   const ids = services.size > 0 ? [...services] : [...view.services.values()].map((service) => service.id);
   for (const id of ids) {
     const service = view.services.get(id);
+    if (!isIn(stack, service?.spec.labels ?? {})) continue;
     if (service && kinds.has('service')) yield { action, service };
     if (kinds.has('task')) for (const task of view.tasks.byService(id)) yield { action, task };
   }
+  for (const revision of view.stackRevisions.byStack(stack))
+    yield { action, stack_revision: stackRevisionSummary(revision) };
 }
 
-function toMessage(event: StoreEvent, { kinds, services }: Scope): Unsent | undefined {
+function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent | undefined {
   const { action, kind, object } = event;
+  if (kind === 'stack_revision') {
+    return object.stack === stack ? { action, stack_revision: stackRevisionSummary(object) } : undefined;
+  }
   if (!kinds.has(kind)) return undefined;
   const isMeant = (serviceId: string): boolean => services.size === 0 || services.has(serviceId);
   switch (kind) {
     case 'service':
-      return isMeant(object.id) ? { action, service: object } : undefined;
+      return isMeant(object.id) && isIn(stack, object.spec.labels) ? { action, service: object } : undefined;
     case 'task':
-      return isMeant(object.service_id) ? { action, task: object } : undefined;
+      return isMeant(object.service_id) && isIn(stack, object.service_labels) ? { action, task: object } : undefined;
     case 'node':
       return { action, node: object };
     case 'secret':
@@ -184,7 +195,6 @@ function toMessage(event: StoreEvent, { kinds, services }: Scope): Unsent | unde
     case 'volume':
     case 'backup_target':
     case 'service_revision':
-    case 'stack_revision':
     case 'incident':
     case 'notice':
     case 'silence':

@@ -25,6 +25,7 @@ interface Replacing {
   spec?: object | null;
   rollback?: boolean;
   specs?: readonly { name: string }[];
+  services?: readonly { spec?: { name: string } | null }[];
 }
 
 const named = (kind: string, type: string, { spec }: { spec: { name: string } }): StoredSpec => ({
@@ -33,13 +34,20 @@ const named = (kind: string, type: string, { spec }: { spec: { name: string } })
   spec,
 });
 
+const storedSpecs = (view: StoreView, specs: readonly { name: string }[]): StoredSpec[] =>
+  specs.flatMap(({ name }) => view.services.byName(name) ?? []).map((each) => named('service', 'ServiceSpec', each));
+
 /** The stored specifications that a method of `Control` replaces by those in its request. */
 export const REPLACED: Readonly<Record<string, (view: StoreView, request: Replacing) => StoredSpec[]>> = {
   UpdateService: (view, { ref = '', rollback }) =>
     rollback ? [] : [named('service', 'ServiceSpec', resolveService(view, ref))],
   // A deploy begins with a preview, so it is refused before its first step.
-  Preview: (view, { specs = [] }) =>
-    specs.flatMap(({ name }) => view.services.byName(name) ?? []).map((each) => named('service', 'ServiceSpec', each)),
+  Preview: (view, { specs = [] }) => storedSpecs(view, specs),
+  DeployStack: (view, { services = [] }) =>
+    storedSpecs(
+      view,
+      services.flatMap(({ spec }) => spec ?? []),
+    ),
   UpdateSecret: (view, { ref = '' }) => [named('secret', 'SecretSpec', resolveSecret(view, ref))],
   UpdateConfig: (view, { ref = '' }) => [named('config', 'ConfigSpec', resolveConfig(view, ref))],
   UpdateBackupTarget: (view, { ref = '' }) => [

@@ -1,15 +1,17 @@
 /** The services, their tasks and the nodes that the events of Control.Watch describe, and the progress of a service. */
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
-import { makeNode, makeService, makeTask } from '../../proto/objects.js';
+import { makeNode, makeService, makeStackRevision, makeTask } from '../../proto/objects.js';
 import { taskReason } from '../reasons.js';
 import { isTerminal, isWanted } from '../task/state.js';
-import type { Node, Service, Task, TaskState } from '../../proto/types.js';
+import type { Node, Service, StackRevision, Task, TaskState } from '../../proto/types.js';
 
 export interface Observed {
   services: Map<string, Service>;
   /** Tasks by service, then by id, so that an event of one service costs nothing for the others. */
   tasks: Map<string, Map<string, Task>>;
   nodes: Map<string, Node>;
+  /** By number, if the watch is for a stack. */
+  revisions: Map<number, StackRevision>;
   synced: boolean;
   /** The tasks that were there at the beginning, with their states at that time. */
   first: ReadonlyMap<string, TaskState>;
@@ -58,7 +60,14 @@ export interface Verdict {
 }
 
 export function emptyObserved(): Observed {
-  return { services: new Map(), tasks: new Map(), nodes: new Map(), synced: false, first: new Map() };
+  return {
+    services: new Map(),
+    tasks: new Map(),
+    nodes: new Map(),
+    revisions: new Map(),
+    synced: false,
+    first: new Map(),
+  };
 }
 
 /** Applies one event. */
@@ -76,6 +85,9 @@ export function observe(seen: Observed, event: WatchEvent): void {
   } else if (event.node) {
     if (gone) seen.nodes.delete(event.node.id);
     else seen.nodes.set(event.node.id, makeNode(event.node));
+  } else if (event.stack_revision) {
+    if (gone) seen.revisions.delete(event.stack_revision.number);
+    else seen.revisions.set(event.stack_revision.number, makeStackRevision(event.stack_revision));
   } else if (event.synced) {
     seen.synced = true;
     const all = [...seen.tasks.values()].flatMap((tasks) => [...tasks.values()]);

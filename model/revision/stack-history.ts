@@ -9,9 +9,13 @@ export const isUnderWay = ({ state }: StackRevision): boolean => state === 'appl
 export const lastSucceeded = (history: History): StackRevision | undefined =>
   history.findLast(({ state }) => state === 'succeeded');
 
-/** Returns the id of the last request that stored a revision, or "". */
-export const lastRequestId = (history: History): string =>
-  history.findLast(({ request_id }) => request_id !== '')?.request_id ?? '';
+/** Returns the last revision that a user has asked for. */
+export const lastRequested = (history: History): StackRevision | undefined =>
+  history.findLast(({ request_id }) => request_id !== '');
+
+/** Returns the names of the services that the revision's steps have reached so far. Its end depends on these. */
+export const changedBy = ({ steps, steps_done }: StackRevision): string[] =>
+  steps.slice(0, steps_done).flatMap(({ service, removes }) => (removes ? [] : [service]));
 
 /**
  * Returns the revision that a rollback of the last one goes to. After a success, that is the last other version that
@@ -25,6 +29,10 @@ export function rollbackTarget(history: History): StackRevision | undefined {
     earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, present.services)),
   );
 }
+
+/** Whether a job of `target` has done its work with this version, so that a rollback need not run it. */
+export const hasDoneItsWork = (job: ServiceSpec, target: StackRevision, history: History): boolean =>
+  target.cause === 'found' || history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, job));
 
 /** Whether both have the same services in the same versions. */
 export function isSameStack(a: readonly ServiceSpec[], b: readonly ServiceSpec[]): boolean {

@@ -4,8 +4,9 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
+import { dependsOn } from './dependency-order.js';
 
-interface Changed {
+export interface Changed {
   current: Service | null;
   spec: ServiceSpec;
 }
@@ -48,8 +49,27 @@ export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
   return [...ordered];
 }
 
+/**
+ * While an update may roll back, its service keeps the ports that it gives up. So a service that takes one over waits
+ * until the update has ended, unless the update itself waits for this service. Returns by name for whom each of
+ * `ordered` waits.
+ */
+export function portGivers(ordered: readonly Changed[]): Map<string, string[]> {
+  const specs = new Map(ordered.map(({ spec }) => [spec.name, spec]));
+  const mayComeBack = ({ spec }: Changed): boolean => spec.update_config?.failure_action === 'rollback';
+  const givers = ordered.filter((one) => mayComeBack(one) && givenUp(one).length > 0);
+  const giversTo = (one: Changed, at: number): string[] =>
+    givers
+      .filter(
+        (giver) =>
+          ordered.indexOf(giver) < at && takesPortOf(one, giver) && !dependsOn(giver.spec, one.spec.name, specs),
+      )
+      .map(({ spec }) => spec.name);
+  return new Map(ordered.map((one, at) => [one.spec.name, giversTo(one, at)]));
+}
+
 /** Whether `one` will publish a port that `giver` releases. */
-export function takesPortOf(one: Changed, giver: Changed): boolean {
+function takesPortOf(one: Changed, giver: Changed): boolean {
   const freed = givenUp(giver);
   return freed.length > 0 && portsOf(one.spec).some((port) => freed.some((other) => exclude(port, other)));
 }

@@ -3478,6 +3478,15 @@ export const schema: object = {
            "rule": "repeated",
            "type": "string",
            "id": 5
+          },
+          "port_givers": {
+           "rule": "repeated",
+           "type": "string",
+           "id": 6
+          },
+          "replicas": {
+           "type": "uint64",
+           "id": 7
           }
          }
         }
@@ -3903,6 +3912,10 @@ export const schema: object = {
         "ListStackRevisions": {
          "requestType": "ListStackRevisionsRequest",
          "responseType": "ListStackRevisionsResponse"
+        },
+        "DeployStack": {
+         "requestType": "DeployStackRequest",
+         "responseType": "DeployStackResponse"
         },
         "ListTasks": {
          "requestType": "ListRequest",
@@ -4901,6 +4914,13 @@ export const schema: object = {
        }
       },
       "WatchRequest": {
+       "oneofs": {
+        "_stack": {
+         "oneof": [
+          "stack"
+         ]
+        }
+       },
        "fields": {
         "service_ids": {
          "rule": "repeated",
@@ -4915,6 +4935,13 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 3
+        },
+        "stack": {
+         "type": "string",
+         "id": 4,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },
@@ -4928,7 +4955,8 @@ export const schema: object = {
           "synced",
           "secret",
           "config",
-          "network"
+          "network",
+          "stack_revision"
          ]
         }
        },
@@ -4964,6 +4992,10 @@ export const schema: object = {
         "network": {
          "type": "Network",
          "id": 8
+        },
+        "stack_revision": {
+         "type": "StackRevision",
+         "id": 9
         }
        },
        "nested": {

@@ -61,6 +61,7 @@ const table: Record<string, Record<string, Row>> = {
     GetRevisionNeeds: reads(USERS),
     ListServiceRevisions: reads(USERS),
     ListStackRevisions: reads(USERS),
+    DeployStack: acts(USERS),
     ListTasks: reads(READERS),
     StreamTasks: reads(READERS),
     GetTask: reads(READERS),

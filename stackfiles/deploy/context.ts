@@ -12,6 +12,7 @@ export type DeployMethod =
   | `get${'Service' | 'Config' | 'RevisionNeeds'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | 'createNetwork'
+  | 'deployStack'
   | 'matchSecret'
   | 'resolveImage'
   | 'watch';
@@ -42,6 +43,8 @@ export type Progress =
   | { type: 'images-unresolved'; images: UnresolvedImage[] }
   /** The managers have accepted the plan, and nothing is changed yet. */
   | { type: 'checked'; warnings: readonly string[] }
+  /** The deploy gets no revision, so it stops if the command does. */
+  | { type: 'no-revision'; why: string }
   /** An operation of the plan begins. */
   | { type: 'step'; step: Step }
   /** The next service takes over a port, which a rollback of these services would need. */

@@ -1,10 +1,8 @@
+import { limits } from '../../lib/limits.js';
 import { graceOf } from '../../model/service/defaults.js';
 import type { Service } from '../../proto/types.js';
 import type { Context } from './context.js';
 import { waitForEnd } from './wait.js';
-
-/** How long to wait until tasks have stopped, beyond their grace period. */
-export const STOP_MS = 60_000;
 
 /**
  * Waits until those `removed` services that depend on `next` have no running tasks. They may need `next` for a clean
@@ -17,6 +15,6 @@ export async function waitForDependents(
 ): Promise<{ interrupted: boolean }> {
   const dependents = removed.filter(({ spec }) => spec.depends_on.some(({ service }) => service === next.spec.name));
   if (dependents.length === 0) return { interrupted: false };
-  const timeoutMs = STOP_MS + graceOf(dependents.map(({ spec }) => spec.task_template));
+  const timeoutMs = limits.stop_wait_ms + graceOf(dependents.map(({ spec }) => spec.task_template));
   return waitForEnd(context, { serviceIds: dependents.map(({ id }) => id), timeoutMs });
 }

@@ -71,9 +71,10 @@ test('a stack is deployed, followed until it runs, and pruned, with its progress
     const progress: Progress[] = [];
     const report = (each: Progress): void => void progress.push(each);
     const planned = await makePlan(context, { ...request, prune: true, resolveImage: 'changed' }, report);
-    const { services } = await deploy(context, planned, report);
+    const { revision } = await deploy(context, planned, {}, report);
+    const stored = await collect((await cluster.listServices({ filters: {} }, context.call)).services);
     const steps = progress.flatMap((each) => (each.type === 'step' ? [`${each.step.action} ${each.step.name}`] : []));
-    return { serviceIds: services.map(({ id }) => id), progress, steps };
+    return { revision, serviceIds: stored.map(({ service }) => service.id), progress, steps };
   };
 
   const { serviceIds, progress, steps } = await deployed(SHOP);

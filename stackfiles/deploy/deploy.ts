@@ -1,14 +1,111 @@
-import { apply, type Applied } from './apply.js';
+/** Carries out a plan, until all its services are stored. The caller then waits for their tasks. */
+import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import type { ServiceSpec, StackRevision } from '../../proto/types.js';
+import { stepOf, type ServiceOperation } from '../plan/operations.js';
 import type { Context, Report } from './context.js';
+import { followRevision, type FollowProgress } from './follow.js';
+import { handOver, type DeployOptions } from './hand-over.js';
 import type { Planned } from './make-plan.js';
+import { prepareObjects, removeUnused } from './objects.js';
 import { outlookOf } from './outlook.js';
+import { changeStepByStep } from './step-by-step.js';
 
-/**
- * Carries out a plan. The managers check the whole plan first, so that they refuse it before the first
- * change. Resolves when the changes are stored. `waitForServices` then follows the tasks.
- */
-export async function deploy(context: Context, planned: Planned, report: Report): Promise<Applied> {
+export type Deployed = {
+  /** The specifications of the plan, as they were sent. */
+  specs: ServiceSpec[];
+  /** A wait was interrupted. Without a revision, the rest of the plan is not done. */
+  interrupted: boolean;
+} & (
+  | {
+      /** The leader decides how the deploy ends: see `followRevision`. */
+      revision: StackRevision;
+      /** False if it has ended before that, or waits for a promotion. */
+      isStored: boolean;
+    }
+  | {
+      revision: null;
+      /** To be judged by `waitForServices`. */
+      services: { id: string; name: string }[];
+    }
+);
+
+/** The managers check the whole plan first, so that they refuse it before the first change. */
+export async function deploy(
+  context: Context,
+  planned: Planned,
+  options: DeployOptions,
+  report: Report,
+): Promise<Deployed> {
+  const { plan, history } = planned;
+  if (history.unavailable !== undefined) checkNeedsNoRevision(planned, options, history.unavailable);
   const { warnings } = await outlookOf(context, planned);
   report({ type: 'checked', warnings });
-  return apply(context, planned, report);
+  const operations = await prepareObjects(context, planned, report);
+  const deployed =
+    (history.unavailable === undefined ? await byLeader(context, planned, operations, options, report) : undefined) ??
+    (await byCommand(context, operations, report));
+  const isStored = deployed.revision ? deployed.isStored : !deployed.interrupted;
+  if (isStored) await removeUnused(context, plan, report);
+  return deployed;
+}
+
+function checkNeedsNoRevision({ plan }: Planned, { rollbackOnFailure }: DeployOptions, why: string): void {
+  if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
+  // The command could not keep an old migration from running.
+  if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
+}
+
+const specsOf = (operations: readonly ServiceOperation[]): ServiceSpec[] =>
+  operations.flatMap(({ spec }) => spec ?? []);
+
+async function byCommand(context: Context, operations: readonly ServiceOperation[], report: Report): Promise<Deployed> {
+  const services = await changeStepByStep(context, operations, report);
+  return { specs: specsOf(operations), interrupted: !services, revision: null, services: services ?? [] };
+}
+
+/** Returns undefined if the stack is too large for a revision. */
+async function byLeader(
+  context: Context,
+  planned: Planned,
+  operations: readonly ServiceOperation[],
+  options: DeployOptions,
+  report: Report,
+): Promise<Deployed | undefined> {
+  const handed = await handOver(context, planned, operations, options).catch((error: unknown) => {
+    if (!hasCode(error, 'STACK_TOO_LARGE')) throw error;
+    checkNeedsNoRevision(planned, options, messageOf(error));
+    report({ type: 'no-revision', why: messageOf(error) });
+  });
+  if (!handed) return undefined;
+  const { revision, isOwn } = handed;
+  const specs = specsOf(operations);
+  if (revision && isOwn) {
+    const following = { revision, until: 'stored', deployed: specs } as const;
+    const { revision: now, interrupted } = await followRevision(context, following, stepReporter(operations, report));
+    const isStored = !interrupted && now !== undefined && now.steps_done === now.steps.length;
+    return { specs, interrupted, revision, isStored };
+  }
+  for (const operation of operations) report({ type: 'step', step: stepOf(operation) });
+  if (revision) return { specs, interrupted: false, revision, isStored: true };
+  const services = operations.flatMap(({ name, spec, current }) => (spec && current ? [{ id: current.id, name }] : []));
+  return { specs, interrupted: false, revision, services };
+}
+
+/** Reports each operation when the leader has carried it out, and what the next one waits for. */
+function stepReporter(operations: readonly ServiceOperation[], report: Report): (progress: FollowProgress) => void {
+  let told = 0;
+  let toldWait = -1;
+  return (progress) => {
+    if (progress.type !== 'standing' || !progress.revision) return;
+    const { steps, steps_done: done, state } = progress.revision;
+    for (const { service, removes } of steps.slice(told, done)) {
+      const operation = operations.find(({ name, action }) => name === service && removes === (action === 'remove'));
+      if (operation) report({ type: 'step', step: stepOf(operation) });
+    }
+    told = Math.max(told, done);
+    const givers = steps[done]?.port_givers ?? [];
+    if (state !== 'applying' || givers.length === 0 || toldWait === done) return;
+    toldWait = done;
+    report({ type: 'waiting-for-port', services: givers });
+  };
 }

@@ -64,7 +64,7 @@ export async function waitForEnd(
   return { interrupted: (await watchUntil(context, { ...wait, judge })) === 'interrupted' };
 }
 
-function warningsIn({ services, tasks, nodes }: Observed): string[] {
+export function warningsIn({ services, tasks, nodes }: Observed): string[] {
   const all = [...tasks.values()].flatMap((ofService) => [...ofService.values()]);
   const ofZones = new Set([...services.values()].flatMap(({ zone_warning }) => zone_warning || []));
   const ofEngines = engineWarnings(all, (id) => {

@@ -13,7 +13,10 @@ const JUDGE_MS = 50;
 const TRIES_MAX = 12;
 
 interface Watch {
+  /** None: all services, or all of `stack`. */
   serviceIds: readonly string[];
+  /** Also follows the revisions of this stack. */
+  stack?: string;
   /** Returns how long the observed state must hold, or undefined if it is not the requested state yet. */
   judge: (seen: Observed) => Millis | undefined;
   timeoutMs?: Millis;
@@ -75,7 +78,7 @@ async function watchWithRetries(context: Context<'watch'>, watch: Watch, signal:
 
 function watchOnce(
   { cluster, call, clock }: Context<'watch'>,
-  { serviceIds, judge }: Watch,
+  { serviceIds, stack = '', judge }: Watch,
   signal: AbortSignal,
   onSynced: () => void,
 ): Promise<void> {
@@ -83,11 +86,11 @@ function watchOnce(
     const seen = emptyObserved();
     const over = new AbortController();
     let pending: Cancel | undefined;
-    let verify: Cancel | undefined;
+    let verify: { at: Millis; cancel: Cancel } | undefined;
     const finish = (settle: () => void): void => {
       signal.removeEventListener('abort', abort);
       pending?.();
-      verify?.();
+      verify?.cancel();
       over.abort();
       settle();
     };
@@ -96,15 +99,14 @@ function watchOnce(
     const judgeNow = (): void => {
       pending = undefined;
       const holdMs = judge(seen);
-      if (holdMs !== undefined) {
-        verify ??= clock.after(holdMs, () => {
-          verify = undefined;
-          if (judge(seen) !== undefined) finish(resolve); // events may have arrived since the last verdict
-        });
-      } else {
-        verify?.();
-        verify = undefined;
-      }
+      const at = clock.monotonic() + (holdMs ?? 0);
+      if (holdMs !== undefined && verify && verify.at <= at) return;
+      verify?.cancel();
+      verify = holdMs === undefined ? undefined : { at, cancel: clock.after(holdMs, verifyNow) };
+    };
+    const verifyNow = (): void => {
+      verify = undefined;
+      if (judge(seen) !== undefined) finish(resolve); // events may have arrived since the last verdict
     };
     const write = (event: WatchEventInput): boolean => {
       if (over.signal.aborted) return true;
@@ -114,7 +116,7 @@ function watchOnce(
       return true;
     };
     signal.addEventListener('abort', abort);
-    const request = { service_ids: [...serviceIds], nodes: true, kinds: [] };
+    const request = { service_ids: [...serviceIds], nodes: true, kinds: [], stack };
     cluster
       .watch(request, { ...call, signal: over.signal }, { write, onDrain: (listener) => listener() })
       .then(() => fail(swarmError('WATCH_RENEWED', { why: 'the manager has ended it' })), fail);

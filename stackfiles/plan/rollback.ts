@@ -2,12 +2,13 @@
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
-import { hasVersion } from '../../model/revision/stack-history.js';
+import { hasDoneItsWork, hasVersion } from '../../model/revision/stack-history.js';
 import { restoredSpec } from '../../model/revision/version.js';
 import { isOneOffJob, modeOf } from '../../model/service/mode.js';
+import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Plan, ServiceOperation } from './operations.js';
-import { changeTo, inOrder, removal } from './services.js';
+import { changeTo, removal } from './services.js';
 
 export interface RollbackInput {
   target: StackRevision;
@@ -42,7 +43,7 @@ export function planRollback(input: RollbackInput): Plan {
   }));
   const operations = [
     ...removal(added),
-    ...inOrder(restored).map(({ current, spec }) => changeTo(current, spec, networks)),
+    ...inDeployOrder(restored).map(({ current, spec }) => changeTo(current, spec, networks)),
   ];
   return {
     stack,
@@ -75,8 +76,7 @@ const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, an
 
 /** Otherwise, a "rollback" to a failed deploy would ship its code without its migration. */
 function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
-  if (!isOneOffJob(spec) || target.cause === 'found') return false;
-  return !revisions.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
+  return isOneOffJob(spec) && !hasDoneItsWork(spec, target, revisions);
 }
 
 /**

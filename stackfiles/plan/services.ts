@@ -7,14 +7,14 @@ import { modeOf } from '../../model/service/mode.js';
 import { meaningOf } from '../../model/task/meaning.js';
 import type { Network, Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
-import { byDependencies, dependentsFirst } from '../../model/stack/dependency-order.js';
+import { dependentsFirst } from '../../model/stack/dependency-order.js';
 import { changesBetween, type Change } from '../../model/words/field-changes.js';
 import { noChanges, type ServiceOperation } from './operations.js';
 import { serviceDifferences } from '../../model/words/differences.js';
 import { withNetworkNames, type NetworkPlanner } from './networks.js';
 import { jobFor, preDeployOf } from './pre-deploy.js';
 import type { ObjectPlanner } from './objects.js';
-import { portsFreedFirst } from '../../model/stack/port-order.js';
+import { inDeployOrder } from '../../model/stack/deploy-order.js';
 
 /**
  * Images that a registry has resolved, by their names in the specifications: each with its digest and platforms.
@@ -35,9 +35,8 @@ interface Input {
 }
 
 /**
- * Returns removals first, so that dependents stop before their dependencies. Then follow the other services, each after
- * those it depends on, and last those that are scaled to 0, in the opposite order. A service that gives up a port
- * always comes before the one that takes it over. Throws an error for any problem, before anything is done.
+ * Returns removals first, so that dependents stop before their dependencies. Then follow the other services, by
+ * `inDeployOrder`. Throws an error for any problem, before anything is done.
  */
 export function planServices(input: Input): ServiceOperation[] {
   const { stack, wanted, services, networks, secrets, configs, images, failedJobs = new Set(), prune } = input;
@@ -56,7 +55,7 @@ export function planServices(input: Input): ServiceOperation[] {
   });
   // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
   const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
-  const changes = inOrder(pairs).map(({ current, spec }) => ({
+  const changes = inDeployOrder(pairs).map(({ current, spec }) => ({
     ...changeTo(current, spec, networks.stored),
     why: whyOf(spec, failedJobs),
   }));
@@ -73,16 +72,6 @@ export const removal = (services: readonly Service[]): ServiceOperation[] =>
   dependentsFirst(services).map((current) => {
     return { kind: 'service', action: 'remove', name: current.spec.name, ...noChanges(), current, spec: null };
   });
-
-interface Pair {
-  current: Service | null;
-  spec: ServiceSpec;
-}
-
-export const inOrder = (pairs: readonly Pair[]): Pair[] =>
-  portsFreedFirst([...byDependencies(pairs.filter(runs)), ...dependentsFirst(pairs.filter((one) => !runs(one)))]);
-
-const runs = ({ spec }: Pair): boolean => spec.mode.replicated?.replicas !== 0;
 
 /** Returns the operation that gives a service this specification. `networks` supply the names for its description. */
 export function changeTo(current: Service | null, spec: ServiceSpec, networks: readonly Network[]): ServiceOperation {

@@ -17,7 +17,7 @@ import { checkAutoscaled, readMode, type ModeFlags } from '../../flags/mode.js';
 import { readEnvFile } from '../../flags/pairs.js';
 import { createLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
-import { addWaitOptions, type WaitFlags } from '../await-services.js';
+import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submit } from './submit.js';
@@ -40,7 +40,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--replicas <uint>', 'Number of tasks')
     .option('--max-concurrent <uint>', 'Number of job tasks to run concurrently (default equal to --replicas)')
     .option('--env-file <list>', 'Read in a file of environment variables', collect);
-  addWaitOptions(addImageOptions(addFlags(command, createFlags)));
+  addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, createFlags))));
   addLeftOut(command, ['credential-spec', 'isolation']);
   command.addHelpText(
     'after',

@@ -22,7 +22,7 @@ import { parseWords } from '../../flags/words.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { rollBack } from './rollback.js';
 import { submit } from './submit.js';
-import { addWaitOptions, type WaitFlags } from '../await-services.js';
+import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
 import { getService, type AddCommand } from '../shared.js';
 
 const image = text<Draft>('--image <string>', 'Image of the service', (draft, value) => {
@@ -59,7 +59,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<service>', 'name, id or the beginning of an id')
     .option('--rollback', 'Roll back to the previous specification');
-  addWaitOptions(addImageOptions(addFlags(command, updateFlags)));
+  addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, updateFlags))));
   addLeftOut(command, ['credential-spec', 'isolation']);
   withoutDefaults(command);
   command.addHelpText(

@@ -7,21 +7,40 @@ import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
-import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { awaitRevision } from './await-revision.js';
 
-export type DeployFlags = WaitFlags;
+export interface DeployFlags extends WaitFlags {
+  rollbackOnFailure?: boolean;
+}
 
 /** Adds the options that a deploy and a rollback share. */
-export const addDeployOptions = (command: Command): Command => addWaitOptions(command);
+export const addDeployOptions = (command: Command): Command =>
+  addTimeoutOption(addWaitOptions(command), 'Count it as failed if it is not done after this time, such as 5m');
 
 /** Has the managers check the plan, makes its changes, and waits for the end unless `--detach` is given. */
 export async function carryOut(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
+  const { io } = app;
   const { stack, restores } = planned.plan;
-  const { services, interrupted } = await deploy(contextOf(app), planned, printProgress(app.io));
+  const deployed = await deploy(contextOf(app), planned, flags, printProgress(io));
+  const { revision, interrupted, specs } = deployed;
   if (interrupted) {
-    app.io.err(`Stack ${stack} is not completely deployed: run the command again.\n`);
+    io.err(
+      revision
+        ? `The managers continue with revision ${revision.number}. Use \`swarm stack history ${shellQuote(stack)}\` to check progress.\n`
+        : `Stack ${stack} is not completely deployed: run the command again.\n`,
+    );
     return exitCodes.interrupted;
   }
-  const hint = `swarm stack ps ${shellQuote(stack)}`;
-  return converge(app, { services, hint, rollback: restores !== undefined }, flags);
+  if (!deployed.revision) {
+    const hint = `swarm stack ps ${shellQuote(stack)}`;
+    return converge(
+      app,
+      { services: deployed.services, hint, rollback: restores !== undefined, deployed: specs },
+      flags,
+    );
+  }
+  if (!flags.detach || !deployed.isStored) return awaitRevision(app, deployed.revision, specs, flags);
+  if (!flags.quiet) io.err(`The managers continue with revision ${deployed.revision.number} of stack ${stack}.\n`);
+  return exitCodes.done;
 }

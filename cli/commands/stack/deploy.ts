@@ -17,15 +17,19 @@ export const addCommand: AddCommand = (command, app) => {
   addPlanFormat(command, 'With --dry-run: format of the plan');
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
   addDeployOptions(command);
+  command.option('--rollback-on-failure', 'If the deploy fails, return the whole stack to its last good revision');
   command.addHelpText(
     'after',
     `
 Waits until every task runs what the file says. With --detach, the command does not wait.
 Deploying the same files again changes nothing, unless an image tag has a new digest.
+The managers finish a deploy even if this command is killed. With --rollback-on-failure, they
+also undo it: when a service fails, after --timeout, or else after 10 minutes without progress.
 
 Examples:
   swarm stack deploy -c shop.yml shop
   swarm stack deploy -c shop.yml -c shop.prod.yml --prune shop
+  swarm stack deploy -c shop.yml --rollback-on-failure --timeout 5m shop
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(

@@ -1,9 +1,10 @@
 import { Option } from 'commander';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import { makeConfig, makeNetwork, makeSecret } from '../../../proto/objects.js';
 import type { Service } from '../../../proto/types.js';
-import { STOP_MS, waitForDependents } from '../../../stackfiles/deploy/dependents.js';
+import { waitForDependents } from '../../../stackfiles/deploy/dependents.js';
 import { waitForEnd } from '../../../stackfiles/deploy/wait.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
@@ -100,7 +101,7 @@ async function everythingOf(app: App, stack: string): Promise<{ services: Servic
  */
 async function remove({ control, io }: App, { kind, id, name }: Removal, graceMs: Millis): Promise<boolean> {
   io.out(`Removing ${kind} ${name}\n`);
-  let tries = kind === 'network' ? Math.ceil((STOP_MS + graceMs) / RETRY_MS) : 1;
+  let tries = kind === 'network' ? Math.ceil((limits.stop_wait_ms + graceMs) / RETRY_MS) : 1;
   for (;;) {
     try {
       await unary(control, METHODS[kind], { ref: id });

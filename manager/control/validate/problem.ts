@@ -1,4 +1,4 @@
-import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import { swarmError, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 
 /** Creates a refusal in Docker's wording, which scripts may search for. */
@@ -7,6 +7,16 @@ export const problem = (text: string): SwarmError => swarmError('INVALID_SPEC', 
 /** Creates any other refusal, with the field, its value, and what would be valid. */
 export function invalid(field: string, value: string | number, expected: string): SwarmError {
   return swarmError('INVALID_FIELD', { field, value, expected });
+}
+
+/** Adds the service's name to a refusal, because a stack has many services. */
+export function ofService<T>(name: string, check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    throw new SwarmError(error.code, `service ${name}: ${error.message}`, { cause: error });
+  }
 }
 
 export function atLeastZero(field: string, value: number): void {

@@ -12,6 +12,8 @@ import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, Cr
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from '../../swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
+import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from '../../swarm/v1/DeployStackRequest.js';
+import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from '../../swarm/v1/DeployStackResponse.js';
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from '../../swarm/v1/ExplainTaskResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from '../../swarm/v1/FindListenersResponse.js';
@@ -162,6 +164,15 @@ export interface ControlClient extends grpc.Client {
   createService(argument: _swarm_v1_CreateServiceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   createService(argument: _swarm_v1_CreateServiceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   createService(argument: _swarm_v1_CreateServiceRequestInput, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
+  
+  DeployStack(argument: _swarm_v1_DeployStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  DeployStack(argument: _swarm_v1_DeployStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  DeployStack(argument: _swarm_v1_DeployStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  DeployStack(argument: _swarm_v1_DeployStackRequestInput, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  deployStack(argument: _swarm_v1_DeployStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  deployStack(argument: _swarm_v1_DeployStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  deployStack(argument: _swarm_v1_DeployStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
+  deployStack(argument: _swarm_v1_DeployStackRequestInput, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
   
   ExplainTask(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
   ExplainTask(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
@@ -672,6 +683,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CreateService: grpc.handleUnaryCall<_swarm_v1_CreateServiceRequest, _swarm_v1_ServiceInput>;
   
+  DeployStack: grpc.handleUnaryCall<_swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponseInput>;
+  
   ExplainTask: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponseInput>;
   
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
@@ -799,6 +812,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
   CreateSecret: MethodDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_CreateSecretRequest, _swarm_v1_Secret>
   CreateService: MethodDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_CreateServiceRequest, _swarm_v1_Service>
+  DeployStack: MethodDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponse>
   ExplainTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ExplainTaskResponseInput, _swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>

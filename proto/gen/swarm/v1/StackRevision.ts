@@ -52,6 +52,8 @@ export interface _swarm_v1_StackRevision_StepInput {
   'service_id'?: (string);
   'keeps_replicas'?: (boolean);
   'dependents'?: (string)[];
+  'port_givers'?: (string)[];
+  'replicas'?: (number | string | Long);
 }
 
 export interface _swarm_v1_StackRevision_Step {
@@ -60,6 +62,8 @@ export interface _swarm_v1_StackRevision_Step {
   'service_id': (string);
   'keeps_replicas': (boolean);
   'dependents': (string)[];
+  'port_givers': (string)[];
+  'replicas': (number);
 }
 
 export interface StackRevisionInput {

@@ -7,6 +7,7 @@ import type { SyncedInput as _swarm_v1_SyncedInput, Synced as _swarm_v1_Synced }
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from '../../swarm/v1/Secret.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
+import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from '../../swarm/v1/StackRevision.js';
 
 // Original file: proto/control.proto
 
@@ -35,7 +36,8 @@ export interface WatchEventInput {
   'secret'?: (_swarm_v1_SecretInput | null);
   'config'?: (_swarm_v1_ConfigInput | null);
   'network'?: (_swarm_v1_NetworkInput | null);
-  'event'?: "service"|"task"|"node"|"synced"|"secret"|"config"|"network";
+  'stack_revision'?: (_swarm_v1_StackRevisionInput | null);
+  'event'?: "service"|"task"|"node"|"synced"|"secret"|"config"|"network"|"stack_revision";
 }
 
 export interface WatchEvent {
@@ -47,4 +49,5 @@ export interface WatchEvent {
   'secret'?: (_swarm_v1_Secret | null);
   'config'?: (_swarm_v1_Config | null);
   'network'?: (_swarm_v1_Network | null);
+  'stack_revision'?: (_swarm_v1_StackRevision | null);
 }

@@ -1,0 +1,70 @@
+/** Waits until the leader has ended a revision of a stack, and its rollback if one follows. */
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
+import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
+import { followRevision, type FollowProgress } from '../../../stackfiles/deploy/follow.js';
+import type { App } from '../../app.js';
+import { contextOf } from '../../cluster-client.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { VerdictView } from '../../progress/verdicts.js';
+import { chooseDisplay, type WaitFlags } from '../await-services.js';
+
+/** `deployed`: the specifications that the revision wants, if they are known. */
+export async function awaitRevision(
+  app: App,
+  started: StackRevision,
+  deployed: readonly ServiceSpec[],
+  flags: WaitFlags,
+): Promise<ExitCode> {
+  const { io } = app;
+  const { stack, number } = started;
+  const view = new VerdictView(io, chooseDisplay(app, flags), {
+    ...flags,
+    hint: `swarm stack ps ${shellQuote(stack)}`,
+  });
+  const report = (progress: FollowProgress): void => {
+    if (progress.type === 'reconnecting') view.showObstacle(progress.obstacle);
+    else if (progress.revision && concernsServices(progress.revision)) view.show(progress);
+  };
+  const following = { revision: started, until: 'ended', deployed } as const;
+  const end = await followRevision(contextOf(app), following, report).catch((error: unknown) => {
+    view.leave();
+    throw error;
+  });
+  if (end.interrupted) {
+    view.leave(end);
+    return exitCodes.interrupted;
+  }
+  const { revision, rollback } = end;
+  const name = `revision ${number} of stack ${stack}`;
+  const fail = (text: string): ExitCode => {
+    io.err(`Error: ${text}\n`);
+    return exitCodes.failed;
+  };
+  if (!revision) return fail(`stack ${stack} was removed`);
+  if (revision.state === 'superseded') return fail(`${name} was superseded: ${revision.message}`);
+  if (rollback) {
+    fail(`${name} has failed: ${revision.message}`);
+    const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
+    io.err(`Rolling back stack ${stack}: ${target}\n`);
+    const code = await awaitRevision(app, rollback, [], flags);
+    return code === exitCodes.interrupted ? code : exitCodes.failed;
+  }
+  const code = view.conclude(end);
+  if (isUnderWay(revision)) return exitCodes.awaitsPromotion;
+  // The errors of services say more than the revision's message.
+  if (revision.state === 'failed')
+    return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
+  if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
+  return exitCodes.done;
+}
+
+/** Whether the services still are as this revision has made them. */
+const concernsServices = ({ state, rollback_on_failure }: StackRevision): boolean =>
+  state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
+
+function successOf({ stack, number, cause, restores }: StackRevision): string {
+  if (cause !== 'rolled_back') return `Stack ${stack} is deployed as revision ${number}`;
+  const state = restores === 0 ? 'has no services again' : `is back at revision ${restores}`;
+  return `Stack ${stack} ${state} (stored as revision ${number})`;
+}

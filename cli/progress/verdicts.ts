@@ -1,0 +1,73 @@
+/** Shows the verdicts on services: while a command waits for them, and at its end. */
+import { slotErrors } from '../../model/convergence/converge.js';
+import { hasSucceeded } from '../../model/convergence/judge.js';
+import type { Verdict } from '../../model/convergence/observed.js';
+import type { Obstacle } from '../../stackfiles/deploy/obstacle.js';
+import type { Io } from '../app.js';
+import { exitCodes, type ExitCode } from '../exit-codes.js';
+import type { Display } from './display.js';
+import { ending, plainLines, serviceLines, summaries, withoutRepetition } from './view.js';
+import { WAITING_FOR } from './waiting.js';
+
+/** Verdicts, and the names of their services in the same order. */
+export interface Named {
+  names: readonly string[];
+  verdicts: readonly Verdict[];
+}
+
+export class VerdictView {
+  readonly #io: Io;
+  readonly #display: Display;
+  readonly #isQuiet: boolean;
+  /** Command that shows the progress after this one has ended. */
+  readonly #hint: string;
+  #shown: string[] = [];
+
+  constructor(io: Io, display: Display, options: { quiet?: boolean | undefined; hint: string }) {
+    this.#io = io;
+    this.#display = display;
+    this.#isQuiet = options.quiet ?? false;
+    this.#hint = options.hint;
+  }
+
+  show({ names, verdicts }: Named): void {
+    const { terminalSize } = this.#io;
+    const [only] = verdicts.length === 1 ? verdicts : [];
+    if (!terminalSize) this.#shown = verdicts.flatMap((verdict, i) => plainLines(names[i] ?? '', verdict));
+    else this.#shown = only ? serviceLines(only) : summaries(names, verdicts, terminalSize().rows);
+    this.#display.show(this.#shown);
+  }
+
+  showObstacle(obstacle: Obstacle): void {
+    this.#display.show([WAITING_FOR[obstacle], ...this.#shown]);
+  }
+
+  /** Says that the change continues although the command ends. */
+  leave({ names, verdicts }: Named = { names: [], verdicts: [] }): void {
+    this.#io.err(`Operation continuing in background.\nUse \`${this.#hint}\` to check progress.\n`);
+    names.forEach((name, i) => {
+      if (verdicts[i]?.noNode) this.#io.err(`Use \`swarm task why ${name}\` to see why no node runs it.\n`);
+    });
+  }
+
+  /** Writes how each service has ended, and returns the exit code for that. Those that still wait get no line. */
+  conclude({ names, verdicts, warnings }: Named & { warnings: readonly string[] }): ExitCode {
+    const io = this.#io;
+    // The final message contains the full errors. In a pipe, the progress lines already do.
+    if (io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepetition) });
+    for (const line of warnings) io.err(`Warning: ${line}\n`);
+    const isWritten = !io.terminalSize && !this.#isQuiet;
+    let code: ExitCode = exitCodes.done;
+    verdicts.forEach((verdict, i) => {
+      if (verdict.phase === 'waiting') return;
+      const isOnHold = verdict.phase === 'awaits_promotion';
+      const failed = !hasSucceeded(verdict) && !isOnHold;
+      const name = names[i] ?? '';
+      if (failed) io.err(`Error: ${name}: ${ending(name, verdict, isWritten ? slotErrors(verdict) : [])}\n`);
+      else if (isOnHold || !this.#isQuiet) io.err(`${ending(name, verdict)}\n`);
+      if (failed) code = exitCodes.failed;
+      else if (isOnHold && code === exitCodes.done) code = exitCodes.awaitsPromotion;
+    });
+    return code;
+  }
+}

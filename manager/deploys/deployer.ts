@@ -1,0 +1,75 @@
+/**
+ * Carries out the deploys of stacks, so that they do not depend on the command that began them.
+ *
+ * - Owns: the state of each stack's last revision; which revisions of stacks are kept.
+ * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks.
+ * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
+ * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
+ */
+import { newId } from '../../lib/id.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { isUnderWay } from '../../model/revision/stack-history.js';
+import { KeyedLoop } from '../keyed-loop.js';
+import type { StoreEvent } from '../store/types.js';
+import { decide } from './decide.js';
+import { Observer, type Finding } from './observer.js';
+
+/** Each look goes through all tasks of the stack, and their events come in bursts. */
+const LOOK_MS = 200;
+
+export class Deployer extends KeyedLoop {
+  readonly name = 'deployer';
+  /** By the stacks whose last revision is under way. */
+  readonly #observers = new Map<string, Observer>();
+
+  protected async reconcile(stack: string): Promise<void> {
+    const { store, clock, random } = this.options;
+    const { index } = store.view;
+    const finding = this.#look(stack);
+    if (finding.againMs !== undefined) this.markAfter(stack, finding.againMs);
+    let again: number | undefined;
+    await store.update((view) => {
+      // After a refused write, the finding is out of date.
+      const decision =
+        view.index === index
+          ? decide({ view, now: clock.now(), newId: () => newId(random) }, stack, finding)
+          : { changes: [], again: clock.now() };
+      ({ again } = decision);
+      return decision.changes;
+    });
+    if (again !== undefined) this.markAfter(stack, again - clock.now());
+  }
+
+  #look(stack: string): Finding {
+    const { store, clock } = this.options;
+    const last = store.view.stackRevisions.byStack(stack).at(-1);
+    if (!last || !isUnderWay(last)) {
+      this.#observers.delete(stack);
+      return {};
+    }
+    const known = this.#observers.get(stack);
+    const observer = known?.follows(last) ? known : new Observer(clock, last);
+    this.#observers.set(stack, observer);
+    return observer.look(store.view, last);
+  }
+
+  protected markAll(): void {
+    this.#observers.clear();
+    for (const { stack } of this.options.store.view.stackRevisions.values()) this.mark(stack);
+  }
+
+  protected take(event: StoreEvent): void {
+    if (event.kind === 'stack_revision') return this.mark(event.object.stack);
+    if (event.kind === 'node') return this.#observers.forEach((_, stack) => this.markAfter(stack, LOOK_MS));
+    const stack = labelsOf(event)?.[STACK_LABEL];
+    if (stack === undefined) return;
+    const mayEndHistory = event.action === 'remove' && event.kind !== 'task';
+    if (mayEndHistory || this.#observers.has(stack)) this.markAfter(stack, LOOK_MS);
+  }
+}
+
+function labelsOf({ kind, object }: StoreEvent): Record<string, string> | undefined {
+  if (kind === 'task') return object.service_labels;
+  const isOfStacks = kind === 'service' || kind === 'network' || kind === 'secret' || kind === 'config';
+  return isOfStacks ? object.spec.labels : undefined;
+}

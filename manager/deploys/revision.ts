@@ -1,0 +1,74 @@
+/** Makes the revisions of a stack, and ends them. Pure. */
+import { rfc3339 } from '../../lib/clock.js';
+import { portGivers } from '../../model/stack/port-order.js';
+import { makeStackRevision } from '../../proto/objects.js';
+import type { Service, ServiceSpec, StackRevision } from '../../proto/types.js';
+import type { Moment } from '../orchestrator/plan.js';
+import type { StoreChange } from '../store/types.js';
+import { withLogin } from './stack.js';
+
+export type Step = StackRevision['steps'][number];
+
+/** What a deploy does, each list in its order. */
+export interface Work {
+  removed: readonly Service[];
+  changed: readonly { current: Service | null; spec: ServiceSpec; keepsReplicas?: boolean }[];
+}
+
+export const revisionOf = (stack: string, number: number, more: Partial<StackRevision>): StackRevision =>
+  makeStackRevision({ id: `${stack}.${number}`, stack, number, ...more });
+
+/** Returns the parts of a revision that describe the work. `live`: all services of the stack. */
+export function contentOf(
+  { removed, changed }: Work,
+  live: readonly Service[],
+  cause: 'deployed' | 'rolled_back',
+): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps'> {
+  const blank = { removes: false, keeps_replicas: false, replicas: 0, dependents: [], port_givers: [] };
+  const removals = removed.map(({ id, spec }, at): Step => {
+    const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);
+    const dependents = removed.slice(0, at).filter(isDependent);
+    const replicas = spec.mode.replicated?.replicas ?? 0;
+    return {
+      ...blank,
+      service: spec.name,
+      service_id: id,
+      removes: true,
+      replicas,
+      dependents: dependents.map((one) => one.id),
+    };
+  });
+  // A rollback is never rolled back, so it keeps no ports.
+  const givers = portGivers(cause === 'deployed' ? changed : []);
+  const changes = changed.map(({ current, spec: { name }, keepsReplicas = false }): Step => ({
+    ...blank,
+    service: name,
+    service_id: current?.id ?? '',
+    keeps_replicas: keepsReplicas,
+    port_givers: givers.get(name) ?? [],
+  }));
+  const steps = [...removals, ...changes];
+  const named = new Set(steps.map(({ service }) => service));
+  const all = [...changed, ...live.filter(({ spec }) => !named.has(spec.name))];
+  return { cause, state: 'applying', services: all.map(({ spec }) => withLogin(spec, '')), steps };
+}
+
+export interface End {
+  state: 'succeeded' | 'failed' | 'superseded';
+  message: string;
+}
+
+export const ended = ({ now }: Moment, revision: StackRevision, end: End): StackRevision => ({
+  ...revision,
+  ...end,
+  ended_at: rfc3339(now),
+  deadline: '',
+  logins: {},
+  former_logins: {},
+});
+
+export const write = (action: StoreChange['action'], object: StackRevision): StoreChange => ({
+  action,
+  kind: 'stack_revision',
+  object,
+});

@@ -1,0 +1,13 @@
+import type { ServiceSpec } from '../../proto/types.js';
+import { byDependencies, dependentsFirst } from './dependency-order.js';
+import { portsFreedFirst, type Changed } from './port-order.js';
+
+/**
+ * Sorts each service after those it depends on. Those that are scaled to 0 come last, in the opposite order. A service
+ * that gives up a port always comes before the one that takes it over. Throws PORTS_SWAPPED.
+ */
+export function inDeployOrder<T extends Changed>(all: readonly T[]): T[] {
+  return portsFreedFirst([...byDependencies(all.filter(runs)), ...dependentsFirst(all.filter((one) => !runs(one)))]);
+}
+
+const runs = ({ spec }: { spec: ServiceSpec }): boolean => spec.mode.replicated?.replicas !== 0;

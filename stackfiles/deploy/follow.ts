@@ -1,0 +1,69 @@
+/** Follows a revision that the leader carries out. Changes nothing. */
+import type { Millis } from '../../lib/clock.js';
+import { Judge } from '../../model/convergence/judge.js';
+import { emptyObserved, type Observed, type Verdict } from '../../model/convergence/observed.js';
+import { changedBy, isUnderWay } from '../../model/revision/stack-history.js';
+import type { ServiceSpec, StackRevision } from '../../proto/types.js';
+import type { Context } from './context.js';
+import type { Obstacle } from './obstacle.js';
+import { warningsIn, type Waited } from './wait.js';
+import { watchUntil } from './watch.js';
+
+/** How far a revision is. */
+export interface Standing {
+  /** Undefined: the stack was removed, and its history with it. */
+  revision: StackRevision | undefined;
+  /** The revision that rolls it back after its failure. */
+  rollback: StackRevision | undefined;
+  /** The services that it has changed so far, and their verdicts in the same order. */
+  names: string[];
+  verdicts: Verdict[];
+}
+
+export type FollowProgress = ({ type: 'standing' } & Standing) | { type: 'reconnecting'; obstacle: Obstacle };
+
+interface Following {
+  revision: Pick<StackRevision, 'stack' | 'number' | 'created_at'>;
+  /** `stored`: only until all services have their specifications. */
+  until: 'stored' | 'ended';
+  /** As in `Case`. */
+  deployed?: readonly ServiceSpec[];
+}
+
+/**
+ * Waits for the revision. The leader decides how it ends; the verdicts show why. The wait also ends when canaries wait
+ * for a promotion, while the revision stays under way.
+ */
+export async function followRevision(
+  context: Context<'watch'>,
+  { revision: { stack, number, created_at }, until, deployed = [] }: Following,
+  report: (progress: FollowProgress) => void,
+): Promise<Waited & Standing> {
+  let standing: Standing = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
+  let last = emptyObserved();
+  let judging: { key: string; judge: Judge } | undefined;
+  const judge = (seen: Observed): Millis | undefined => {
+    last = seen;
+    // A stack that was removed and deployed again counts from 1 again.
+    const stored = seen.revisions.get(number);
+    const revision = stored?.created_at === created_at ? stored : undefined;
+    const next = seen.revisions.get(number + 1);
+    const ids = new Map([...seen.services.values()].map(({ id, spec }) => [spec.name, id]));
+    const names = revision ? changedBy(revision) : [];
+    const serviceIds = names.map((name) => ids.get(name) ?? '');
+    const key = serviceIds.join();
+    const rollback = revision?.cause === 'rolled_back';
+    if (judging?.key !== key) judging = { key, judge: new Judge(context.clock, { serviceIds, rollback, deployed }) };
+    const { verdicts, holdMs } = judging.judge.judge(seen);
+    const isUndone = revision?.state === 'failed' && revision.rollback_on_failure;
+    standing = { revision, rollback: isUndone ? next : undefined, names, verdicts };
+    report({ type: 'standing', ...standing });
+    if (isUndone && !next) return undefined; // it comes with the same commit
+    if (!revision || !isUnderWay(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
+    const phases = new Set(verdicts.map(({ phase }) => phase));
+    return phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
+  };
+  const onBreak = (obstacle: Obstacle): void => report({ type: 'reconnecting', obstacle });
+  const end = await watchUntil(context, { serviceIds: [], stack, judge, onBreak });
+  return { ...standing, interrupted: end === 'interrupted', warnings: warningsIn(last) };
+}

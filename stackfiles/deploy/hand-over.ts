@@ -1,0 +1,74 @@
+/** Hands the changes of a plan's services to the managers, in one request. */
+import { Backoff } from '../../lib/backoff.js';
+import { sleep, type Nanos } from '../../lib/clock.js';
+import { hasCode } from '../../lib/errors.js';
+import { newId } from '../../lib/id.js';
+import { isUnderWay, lastRequested } from '../../model/revision/stack-history.js';
+import { checkStackSize } from '../../model/revision/stack-size.js';
+import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { StackRevision } from '../../proto/types.js';
+import type { ServiceOperation } from '../plan/operations.js';
+import type { Context } from './context.js';
+import type { Planned } from './make-plan.js';
+import { obstacleOf } from './obstacle.js';
+
+export interface DeployOptions {
+  rollbackOnFailure?: boolean;
+  /** The deploy fails if it is not done after this time. 0: no limit. */
+  timeout?: Nanos;
+}
+
+/** The pauses between them add up to more than a restart of the daemon and an election take. */
+const TRIES_MAX = 12;
+
+/**
+ * Returns the revision that carries out the plan, or null if nothing is to do. `isOwn`: it was made for this plan, and
+ * is not an equal one that was under way. Throws STACK_TOO_LARGE, DEPLOY_OVERTAKEN and other refusals.
+ */
+export async function handOver(
+  context: Context<'deployStack'>,
+  { plan, history: { revisions } }: Planned,
+  operations: readonly ServiceOperation[],
+  { rollbackOnFailure = false, timeout = 0 }: DeployOptions,
+): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
+  const wanted = operations.filter((one) => one.action !== 'remove');
+  checkStackSize({ stack: plan.stack, services: wanted.map(({ spec }) => spec) });
+  // The leader may have changed services for an earlier deploy since they were read. That is no reason to refuse.
+  const wasQuiet = !revisions.some(isUnderWay);
+  const request: DeployStackRequest = {
+    stack: plan.stack,
+    id: newId(context.random),
+    follows: lastRequested(revisions)?.request_id ?? '',
+    remove_services: operations.filter(({ action }) => action === 'remove').map(({ name }) => name),
+    services: wanted.map(({ spec, current }) => ({
+      spec,
+      version: current && wasQuiet ? current.version.index : 0,
+      keeps_replicas: current !== null && current.spec.autoscale !== null && sameMessage(spec.mode, current.spec.mode),
+    })),
+    restores: plan.restores ?? 0,
+    rollback_on_failure: rollbackOnFailure,
+    timeout,
+  };
+  const revision = await send(context, request);
+  return { revision, isOwn: revision?.request_id === request.id };
+}
+
+/** Repeats a request that got no answer. Its id keeps it from taking effect twice. */
+async function send(
+  { cluster, call, clock, random }: Context<'deployStack'>,
+  request: DeployStackRequest,
+): Promise<StackRevision | null> {
+  const backoff = new Backoff({ first: 200, most: 2_000, random });
+  let unknown: unknown;
+  for (let tries = 1; ; tries++) {
+    try {
+      return (await cluster.deployStack(request, call)).revision;
+    } catch (error) {
+      if (hasCode(error, 'OUTCOME_UNKNOWN') || hasCode(error, 'RAFT_OUTCOME_UNKNOWN')) unknown = error;
+      else if (unknown === undefined || hasCode(error, 'OUT_OF_DATE') || !obstacleOf(error)) throw error;
+      if (tries >= TRIES_MAX) throw unknown;
+    }
+    await sleep(clock, backoff.next(), call.signal);
+  }
+}

@@ -1,0 +1,96 @@
+/** Carries out the operations on networks, secrets and configs. They do no harm if the rest of the plan never follows. */
+import { hasCode, messageOf } from '../../lib/errors.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { stepOf, type ObjectOperation, type Plan, type ServiceOperation } from '../plan/operations.js';
+import { withIds } from '../plan/plan.js';
+import type { Context, Report } from './context.js';
+import { createNetwork } from './create-network.js';
+import { readRevisionNeeds } from './history.js';
+import type { Credentials, Planned } from './make-plan.js';
+
+type PayloadOperation = ObjectOperation<'secret'> | ObjectOperation<'config'>;
+
+/** Makes the objects that services need. Returns the operations on services, with the objects' ids and with logins. */
+export async function prepareObjects(
+  context: Context,
+  { plan, credentials }: Planned,
+  report: Report,
+): Promise<ServiceOperation[]> {
+  const ids = new Map<string, string>();
+  for (const operation of plan.operations) {
+    if (operation.kind === 'service' || operation.action === 'remove') continue;
+    report({ type: 'step', step: stepOf(operation) });
+    const id =
+      operation.kind === 'network'
+        ? (operation.current?.id ?? (await createNetwork(context, operation.spec, report)))
+        : await performOnPayload(context, operation, report);
+    ids.set(`${operation.kind} ${operation.name}`, id);
+  }
+  const services: ServiceOperation[] = [];
+  for (const operation of plan.operations.filter((one) => one.kind === 'service')) {
+    if (operation.action === 'remove') services.push(operation);
+    else {
+      const spec = withIds(await withCredentials(operation.spec, credentials), (kind, name) =>
+        ids.get(`${kind} ${name}`),
+      );
+      services.push({ ...operation, spec });
+    }
+  }
+  return services;
+}
+
+/**
+ * Removes the secrets and configs that the plan has found unused. Those of kept revisions stay. The plan could not know
+ * all of them: the managers may have stored the state before this deploy only since.
+ */
+export async function removeUnused(context: Context, { operations }: Plan, report: Report): Promise<void> {
+  const removals = operations.filter(
+    (one): one is PayloadOperation => one.kind !== 'service' && one.action === 'remove',
+  );
+  if (removals.length === 0) return;
+  const kept = new Set((await readRevisionNeeds(context)).payloads.map(({ id }) => id));
+  for (const operation of removals.filter(({ current }) => !kept.has(current?.id ?? ''))) {
+    report({ type: 'step', step: stepOf(operation) });
+    await performOnPayload(context, operation, report);
+  }
+}
+
+/** Returns the id of the secret or config. */
+async function performOnPayload(context: Context, operation: PayloadOperation, report: Report): Promise<string> {
+  const { cluster, call } = context;
+  const { kind, name } = operation;
+  switch (operation.action) {
+    case 'create':
+      return operation.kind === 'secret'
+        ? (await cluster.createSecret({ spec: operation.spec }, call)).id
+        : (await cluster.createConfig({ spec: operation.spec }, call)).id;
+    case 'update': {
+      const read = { ref: operation.current.id, version: operation.current.version.index };
+      return operation.kind === 'secret'
+        ? (await cluster.updateSecret({ ...read, spec: operation.spec }, call)).id
+        : (await cluster.updateConfig({ ...read, spec: operation.spec }, call)).id;
+    }
+    case 'unchanged':
+      return operation.current.id;
+    case 'remove': {
+      const request = { ref: operation.current.id, when_unused: false };
+      // If a service has started to use it meanwhile, it stays until the next deploy.
+      await cluster[kind === 'secret' ? 'removeSecret' : 'removeConfig'](request, call).catch((error: unknown) => {
+        if (hasCode(error, 'NOT_FOUND')) return;
+        const isUnknown = hasCode(error, 'OUTCOME_UNKNOWN');
+        report({ type: 'not-removed', kind, name, why: messageOf(error), isUnknown });
+      });
+      return request.ref;
+    }
+  }
+}
+
+async function withCredentials(spec: ServiceSpec, credentials: Credentials): Promise<ServiceSpec> {
+  const container = spec.task_template.container_spec;
+  const registry_auth = await credentials(container.image);
+  if (registry_auth === '') return spec;
+  return {
+    ...spec,
+    task_template: { ...spec.task_template, container_spec: { ...container, pull_options: { registry_auth } } },
+  };
+}

@@ -1,0 +1,72 @@
+/**
+ * Changes the services of a plan one after the other, from the command. That is the way for a deploy that can have no
+ * revision. Otherwise the leader does the same (manager/deploys/steps.ts).
+ */
+import { hasCode } from '../../lib/errors.js';
+import { isJob } from '../../model/service/mode.js';
+import { portGivers } from '../../model/stack/port-order.js';
+import type { Service } from '../../proto/types.js';
+import { stepOf, type ServiceOperation } from '../plan/operations.js';
+import { changeService } from './change-service.js';
+import type { Context, Report } from './context.js';
+import { waitForDependents } from './dependents.js';
+import { waitForServices } from './wait.js';
+
+/**
+ * Returns the services that the stack has afterwards, or undefined if a wait was interrupted. Throws the first error of
+ * the managers. What was done before it stays, and another deploy does the rest.
+ */
+export async function changeStepByStep(
+  context: Context,
+  operations: readonly ServiceOperation[],
+  report: Report,
+): Promise<{ id: string; name: string }[] | undefined> {
+  const givers = portGivers(operations.filter((one) => one.action !== 'remove'));
+  const services: { id: string; name: string }[] = [];
+  const removed: Service[] = [];
+  for (const operation of operations) {
+    const awaited = services.filter(({ name }) => givers.get(operation.name)?.includes(name));
+    const { interrupted } =
+      operation.action === 'remove'
+        ? await waitForDependents(context, removed, operation.current)
+        : await waitForPorts(context, awaited, report);
+    if (interrupted) return undefined;
+    report({ type: 'step', step: stepOf(operation) });
+    const id = await perform(context, operation);
+    if (operation.action === 'remove') removed.push(operation.current);
+    else services.push({ id, name: operation.name });
+  }
+  return services;
+}
+
+async function waitForPorts(
+  context: Context,
+  givers: readonly { id: string; name: string }[],
+  report: Report,
+): Promise<{ interrupted: boolean }> {
+  if (givers.length === 0) return { interrupted: false };
+  report({ type: 'waiting-for-port', services: givers.map(({ name }) => name) });
+  return waitForServices(context, { serviceIds: givers.map(({ id }) => id) });
+}
+
+/** Returns the id of the service. */
+async function perform(context: Context, operation: ServiceOperation): Promise<string> {
+  const { cluster, call } = context;
+  if (operation.action === 'create') return (await cluster.createService({ spec: operation.spec }, call)).id;
+  const { id } = operation.current;
+  if (operation.action === 'remove') {
+    await cluster.removeService({ ref: id }, call).catch(unlessGone);
+    return id;
+  }
+  const { spec } = operation;
+  // Credentials are never shown, so only the managers can tell whether they are new. No task restarts for them, but a
+  // job would run again.
+  const hasCredentials = spec.task_template.container_spec.pull_options !== null && !isJob(spec);
+  if (operation.action === 'update' || hasCredentials) await changeService(context, operation.current, spec);
+  return id;
+}
+
+/** Ignores that another user has already removed the object. */
+function unlessGone(error: unknown): void {
+  if (!hasCode(error, 'NOT_FOUND')) throw error;
+}
