@@ -17,6 +17,7 @@ import { makeCluster } from '../proto/objects.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import { createRoot, issue, issueForApi, type Root } from '../manager/ca/issue.js';
 import type { ClusterApi } from '../model/cluster-api.js';
+import { callOf } from '../api/call.js';
 import { routes } from '../api/routes/table.js';
 import { TlsListener } from '../api/tls-listener.js';
 
@@ -59,7 +60,9 @@ async function started(t: test.TestContext, managers: Managers, names = () => ['
   let server: Server | undefined;
   const options = { at: { host: '127.0.0.1', port: 0 }, cluster: managers.api, names };
   const listener = new TlsListener({ ...options, clock, log }, (made) => {
-    server = made.on('request', (_, response) => response.end('hello'));
+    server = made.on('request', ({ url }, response) =>
+      response.end(url === '/author' ? callOf(response).author : 'hello'),
+    );
   });
   listener.start();
   if (managers.isThere) {
@@ -78,6 +81,12 @@ async function started(t: test.TestContext, managers: Managers, names = () => ['
     });
   return { clock, listener, ask, server: server as Server };
 }
+
+test('TLS listener: the name in the certificate of a client is the author of its changes', async (t) => {
+  const managers = new Managers();
+  const { ask } = await started(t, managers);
+  assert.equal(await ask(await managers.client(), { path: '/author' }), 'laptop (Docker API)');
+});
 
 test('TLS listener: every route refuses every wrong identity', async (t) => {
   const managers = new Managers();

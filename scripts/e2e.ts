@@ -46,6 +46,7 @@ const LONG = [
   'flushed',
   'full-disk',
   'graceful',
+  'history',
   'images',
   'installed',
   'ipv6-only',

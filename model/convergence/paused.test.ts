@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { UpdateStatusInput } from '../../proto/gen/swarm/v1/UpdateStatus.js';
 import { makeService } from '../../proto/objects.js';
-import { nextSteps } from './paused.js';
+import { nextSteps, wayBack } from './paused.js';
 
 const steps = (update_status: UpdateStatusInput, previous_spec: object | null = {}) =>
   nextSteps(makeService({ spec: { name: 'web' }, previous_spec, update_status }));
@@ -29,4 +29,14 @@ test('for a service of a stack, the advice is to change the stack file', () => {
     nextSteps(makeService({ spec, previous_spec, update_status: { state: 'paused' } }));
   assert.match(stepsOf(null) ?? '', /to see why\. Then correct the stack file and deploy stack shop again$/);
   assert.match(stepsOf({}) ?? '', /deploy stack shop again, or use "swarm service rollback shop_web"/);
+});
+
+test('after a deploy, the way back is that of the stack, and never the rollback of a migration', () => {
+  const labels = { 'com.docker.stack.namespace': 'shop' };
+  const wayOf = (spec: object, stack_revision = 0) =>
+    wayBack(makeService({ spec: { name: 'shop_x', labels, ...spec }, previous_spec: {}, stack_revision }));
+  const job = { mode: { replicated_job: {} } };
+  for (const spec of [{}, job]) assert.match(wayOf(spec, 2) ?? '', /^"swarm stack rollback shop"/);
+  assert.deepEqual([wayOf(job), wayOf(job, 1), wayOf({ ...job, labels: {} })], [undefined, undefined, undefined]);
+  assert.match(wayOf({ ...job, schedule: '@daily' }) ?? '', /^"swarm service rollback shop_x"/);
 });
