@@ -45,6 +45,8 @@ import type { ResolveImageResponse } from '../proto/gen/swarm/v1/ResolveImageRes
 import type { SetStoppedRequest } from '../proto/gen/swarm/v1/SetStoppedRequest.js';
 import type { ServiceLogsRequest } from '../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput } from '../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import type { TimelineRequest } from '../proto/gen/swarm/v1/TimelineRequest.js';
+import type { TimelineResponse } from '../proto/gen/swarm/v1/TimelineResponse.js';
 import type { UpdateClusterRequest } from '../proto/gen/swarm/v1/UpdateClusterRequest.js';
 import type { UpdateConfigRequest } from '../proto/gen/swarm/v1/UpdateConfigRequest.js';
 import type { UpdateNodeRequest } from '../proto/gen/swarm/v1/UpdateNodeRequest.js';
@@ -223,6 +225,7 @@ export interface ClusterApi {
 
   watch: Stream<WatchRequest, WatchEventInput>;
   serviceLogs: Stream<ServiceLogsRequest, ServiceLogsResponseInput>;
+  timeline: Stream<Partial<TimelineRequest>, TimelineResponse>;
 }
 
 /** The methods that a worker serves too, if it may read. There, `getCluster` returns only the root certificates. */
@@ -233,5 +236,6 @@ export type ClusterReads = Pick<
   | `get${'Node' | 'Service' | 'Task' | 'Secret' | 'Config' | 'Network'}`
   | 'watch'
   | 'serviceLogs'
+  | 'timeline'
 > &
   Partial<Pick<ClusterApi, 'containers'>>;

@@ -1,6 +1,7 @@
 import type { Call, ClusterApi, TaskContainers } from '../../model/cluster-api.js';
 import { knownFeatures, type Features } from '../../model/features/features.js';
 import type { Clock } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
@@ -190,6 +191,7 @@ export function clusterApi(options: Options): ClusterApi {
       await upToDate(call, 'readers');
       await whileAllowed(store, call, (signal) => serveWatch({ store, barrier, clock }, request, sink, signal));
     },
+    timeline: () => Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'this manager', method: 'Timeline' })),
     serviceLogs: async (request, call, sink) => {
       await upToDate(call, 'readers');
       await whileAllowed(store, call, (signal) => {

@@ -75,6 +75,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     CancelVolumeOperation: unary(api.cancelVolumeOperation),
     Watch: streaming(api.watch),
     ServiceLogs: streaming(api.serviceLogs),
+    Timeline: streaming(api.timeline),
   };
 }
 

@@ -12,6 +12,7 @@ import { limits } from '../../lib/limits.js';
 import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
 import { codec } from '../../proto/messages.js';
 import { sameMessage } from '../../proto/objects.js';
+import { MONITORING_LEVEL } from '../../model/features/table.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type {
   AlertChannel,
@@ -51,6 +52,7 @@ import type {
   StoreChange,
   StoreEvent,
   StoreView,
+  WriteOptions,
 } from './types.js';
 
 const snapshotCodec = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
@@ -90,34 +92,36 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     return {
       view: this.#tables,
       watch: (listener) => this.watch(listener),
-      update: (decide) => {
+      update: (decide, options = {}) => {
         const inOffice = (view: StoreView): readonly StoreChange[] => {
           assertInOffice();
           return decide(view);
         };
-        return this.#update(inOffice, { asLeader: true });
+        return this.#update(inOffice, options, { asLeader: true });
       },
     };
   }
 
   /** See Store.update. Rejects with the refusal, LIMIT_REACHED, RAFT_ENTRY_TOO_LARGE, or the proposer's error. */
-  update(decide: (view: StoreView) => readonly StoreChange[]): Promise<void> {
-    return this.#update(decide, { asLeader: false });
+  update(decide: (view: StoreView) => readonly StoreChange[], options: WriteOptions = {}): Promise<void> {
+    return this.#update(decide, options, { asLeader: false });
   }
 
   async #update(
     decide: (view: StoreView) => readonly StoreChange[],
-    options: { readonly asLeader: boolean },
+    options: WriteOptions,
+    role: { readonly asLeader: boolean },
   ): Promise<void> {
     const proposer = must(this.#proposer, 'the proposer of the store');
     for (let attempt = 1; ; attempt++) {
       const decidedAt = this.#tables.index;
       const changes = decide(this.#tables);
-      if (changes.length === 0) return;
+      const told = (this.#tables.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL ? options : undefined;
+      if (changes.length === 0 && !told?.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
       const result = await proposer.propose(
-        encodeTransaction(changes, rfc3339(this.#clock.now()), this.#tables),
-        options,
+        encodeTransaction(changes, rfc3339(this.#clock.now()), this.#tables, told),
+        role,
       );
       if (result.applied) return;
       // Nothing was written in between, so another decision would be the same.
@@ -130,11 +134,15 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   }
   apply(index: number, data: Uint8Array): ApplyResult {
     assert(index > this.#tables.index, `raft entry ${index} applied after ${this.#tables.index}`);
-    const changes = decodeTransaction(data);
+    const { changes, origin, notes } = decodeTransaction(data);
     const refusal = refusalOf(changes, this.#tables);
     if (refusal) return { applied: false, refusal };
     this.#tables.index = index;
-    this.#emit({ index, events: changes.map((change) => this.#write(change, index)) });
+    this.#emit({
+      index,
+      events: changes.map((change) => this.#write(change, index)),
+      ...(origin && { origin, notes }),
+    });
     return { applied: true };
   }
 

@@ -14,10 +14,12 @@ import { usesMesh } from '../../model/network/needs.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
 import { danglingReference, ingressOf, userOf, type Lookup } from './references.js';
 import type { ObjectTable } from './tables.js';
-import type { Kind, ObjectOf, StoreChange, StoreView } from './types.js';
+import type { Kind, ObjectOf, StoreChange, StoreView, WriteOptions } from './types.js';
 
 const transactionCodec = codec<TransactionInput, Transaction>('Transaction');
 const changeCodec = codec<ChangeInput, Change>('Change');
+/** Room for the time and the name of a loop or a user. */
+const ORIGIN_BYTES = 1024;
 const KINDS = [
   'cluster',
   'node',
@@ -54,14 +56,25 @@ export type LoggedChange = StoreChange & {
  * changes were decided; what it already contains is left out of the bytes. Throws LIMIT_REACHED or RAFT_ENTRY_TOO_LARGE
  * if there are too many. A transaction is never split without its author's knowledge: see `fitTransaction`.
  */
-export function encodeTransaction(changes: readonly StoreChange[], now: string, view?: StoreView): Uint8Array {
+export function encodeTransaction(
+  changes: readonly StoreChange[],
+  now: string,
+  view?: StoreView,
+  told?: WriteOptions,
+): Uint8Array {
   if (changes.length > limits.transaction_changes_max) {
     throw swarmError('LIMIT_REACHED', {
       what: `the number of changes in one transaction (${changes.length})`,
       limit: limits.transaction_changes_max,
     });
   }
-  const bytes = transactionCodec.encode({ changes: toWireAll(changes, now, view) });
+  const bytes = transactionCodec.encode({
+    changes: toWireAll(changes, now, view),
+    ...(told && {
+      origin: { time: now, author: told.author ?? '', loop: told.loop ?? '' },
+      notes: [...(told.notes ?? [])],
+    }),
+  });
   if (bytes.length > limits.raft_entry_bytes_max) {
     throw swarmError('RAFT_ENTRY_TOO_LARGE', { bytes: bytes.length, limit: limits.raft_entry_bytes_max });
   }
@@ -76,7 +89,7 @@ export function fitTransaction(changes: readonly StoreChange[]): readonly StoreC
   const longestTime = '2000-01-01T00:00:00.000Z';
   const overhead = 8; // tag and length of a change inside its transaction
   const written = servicesIn(changes.slice(0, limits.transaction_changes_max));
-  let bytes = 0;
+  let bytes = ORIGIN_BYTES;
   let count = 0;
   for (const change of changes.slice(0, limits.transaction_changes_max)) {
     bytes +=
@@ -88,30 +101,33 @@ export function fitTransaction(changes: readonly StoreChange[]): readonly StoreC
   return changes.slice(0, count);
 }
 
-function changesIn(data: Uint8Array): Change[] {
+function transactionIn(data: Uint8Array): Transaction {
   try {
-    return transactionCodec.decode(data).changes;
+    return transactionCodec.decode(data);
   } catch (error) {
     throw new Error(`a change in the raft log cannot be read by this version: ${messageOf(error)}`, { cause: error });
   }
 }
 
-export function decodeTransaction(data: Uint8Array): LoggedChange[] {
-  return changesIn(data).map((change) => {
-    const { action, expected_version: expectedVersion, abridged_task: abridged } = change;
-    if (abridged) return { action, kind: 'task', object: abridged, expectedVersion, isAbridged: true } as LoggedChange;
-    for (const kind of KINDS) {
-      const object = change[kind];
-      if (object) return { action, kind, object, expectedVersion, isAbridged: false } as LoggedChange;
-    }
-    throw new Error('a change in the raft log holds no object that this version knows');
-  });
+export function decodeTransaction(data: Uint8Array): Omit<Transaction, 'changes'> & { changes: LoggedChange[] } {
+  const transaction = transactionIn(data);
+  return { ...transaction, changes: transaction.changes.map(loggedChange) };
+}
+
+function loggedChange(change: Change): LoggedChange {
+  const { action, expected_version: expectedVersion, abridged_task: abridged } = change;
+  if (abridged) return { action, kind: 'task', object: abridged, expectedVersion, isAbridged: true } as LoggedChange;
+  for (const kind of KINDS) {
+    const object = change[kind];
+    if (object) return { action, kind, object, expectedVersion, isAbridged: false } as LoggedChange;
+  }
+  throw new Error('a change in the raft log holds no object that this version knows');
 }
 
 /** Whether `decodeTransaction` can read the data, and `refusalOf` can check it. */
 export function isTransaction(data: Uint8Array): boolean {
   try {
-    return decodeTransaction(data).every(isSound);
+    return decodeTransaction(data).changes.every(isSound);
   } catch {
     return false; // the caller reports it
   }

@@ -1,5 +1,7 @@
 import type { Cancel } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
+import type { Note, TimelineEntry } from '../../model/timeline/types.js';
+import type { Origin } from '../../proto/gen/swarm/v1/Origin.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -63,6 +65,19 @@ export interface Commit {
   index: number;
   events: readonly StoreEvent[];
   reset?: boolean;
+  /** Both are missing below MONITORING_LEVEL. */
+  origin?: Origin;
+  notes?: readonly TimelineEntry[];
+}
+
+/** What a transaction tells the timeline. It is dropped below MONITORING_LEVEL, and the store does not keep it. */
+export interface WriteOptions {
+  /** The user who asks. */
+  author?: string;
+  /** The name of the leader's loop that decides. */
+  loop?: string;
+  /** Facts that no change shows. They are committed with the changes, and also if there are none. */
+  notes?: readonly Note[];
 }
 
 export interface Table<T> {
@@ -117,7 +132,7 @@ export interface Store {
    * this manager. If another write came first, it decides again, a limited number of times. Without changes, nothing is
    * proposed. `decide` must have no side effects. Its errors are passed on.
    */
-  update(decide: (view: StoreView) => readonly StoreChange[]): Promise<void>;
+  update(decide: (view: StoreView) => readonly StoreChange[], options?: WriteOptions): Promise<void>;
   /**
    * Calls `listener` after each applied transaction, synchronously and in order. It must not throw, and should only
    * record what happened.

@@ -3661,6 +3661,233 @@ export const schema: object = {
         }
        }
       },
+      "TimelineEntry": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "time": {
+         "type": "string",
+         "id": 2
+        },
+        "type": {
+         "type": "string",
+         "id": 3
+        },
+        "subject": {
+         "type": "Subject",
+         "id": 4
+        },
+        "stack": {
+         "type": "string",
+         "id": 5
+        },
+        "service": {
+         "type": "string",
+         "id": 6
+        },
+        "node": {
+         "type": "string",
+         "id": 7
+        },
+        "author": {
+         "type": "string",
+         "id": 8
+        },
+        "loop": {
+         "type": "string",
+         "id": 9
+        },
+        "deploy": {
+         "type": "uint64",
+         "id": 10
+        },
+        "revision": {
+         "type": "uint64",
+         "id": 11
+        },
+        "differences": {
+         "rule": "repeated",
+         "type": "Difference",
+         "id": 12
+        },
+        "facts": {
+         "keyType": "string",
+         "type": "string",
+         "id": 13
+        },
+        "log_lines": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 14
+        },
+        "repeats": {
+         "type": "uint64",
+         "id": 15
+        },
+        "last_time": {
+         "type": "string",
+         "id": 16
+        },
+        "event": {
+         "type": "Event",
+         "id": 17
+        }
+       },
+       "nested": {
+        "Subject": {
+         "fields": {
+          "kind": {
+           "type": "string",
+           "id": 1
+          },
+          "id": {
+           "type": "string",
+           "id": 2
+          },
+          "name": {
+           "type": "string",
+           "id": 3
+          }
+         }
+        },
+        "Difference": {
+         "oneofs": {
+          "_old": {
+           "oneof": [
+            "old"
+           ]
+          },
+          "_new": {
+           "oneof": [
+            "new"
+           ]
+          }
+         },
+         "fields": {
+          "key": {
+           "type": "string",
+           "id": 1
+          },
+          "old": {
+           "type": "string",
+           "id": 2,
+           "options": {
+            "proto3_optional": true
+           }
+          },
+          "new": {
+           "type": "string",
+           "id": 3,
+           "options": {
+            "proto3_optional": true
+           }
+          }
+         }
+        },
+        "Event": {
+         "fields": {
+          "type": {
+           "type": "string",
+           "id": 1
+          },
+          "action": {
+           "type": "string",
+           "id": 2
+          },
+          "id": {
+           "type": "string",
+           "id": 3
+          },
+          "attributes": {
+           "keyType": "string",
+           "type": "string",
+           "id": 4
+          }
+         }
+        }
+       }
+      },
+      "Origin": {
+       "fields": {
+        "time": {
+         "type": "string",
+         "id": 1
+        },
+        "author": {
+         "type": "string",
+         "id": 2
+        },
+        "loop": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "TimelineRequest": {
+       "fields": {
+        "since": {
+         "type": "string",
+         "id": 1
+        },
+        "until": {
+         "type": "string",
+         "id": 2
+        },
+        "subjects": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "types": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "limit": {
+         "type": "uint32",
+         "id": 5
+        },
+        "follow": {
+         "type": "bool",
+         "id": 6
+        },
+        "after": {
+         "type": "string",
+         "id": 7
+        },
+        "events": {
+         "type": "bool",
+         "id": 8
+        },
+        "only_new": {
+         "type": "bool",
+         "id": 9
+        }
+       }
+      },
+      "TimelineResponse": {
+       "fields": {
+        "entries": {
+         "rule": "repeated",
+         "type": "TimelineEntry",
+         "id": 1
+        },
+        "synced": {
+         "type": "bool",
+         "id": 2
+        },
+        "position": {
+         "type": "string",
+         "id": 3
+        },
+        "no_majority": {
+         "type": "bool",
+         "id": 4
+        }
+       }
+      },
       "CreateBackupTargetRequest": {
        "fields": {
         "spec": {
@@ -4115,6 +4342,11 @@ export const schema: object = {
         "ServiceLogs": {
          "requestType": "ServiceLogsRequest",
          "responseType": "ServiceLogsResponse",
+         "responseStream": true
+        },
+        "Timeline": {
+         "requestType": "TimelineRequest",
+         "responseType": "TimelineResponse",
          "responseStream": true
         }
        }
@@ -6928,6 +7160,15 @@ export const schema: object = {
          "rule": "repeated",
          "type": "Change",
          "id": 1
+        },
+        "origin": {
+         "type": "Origin",
+         "id": 2
+        },
+        "notes": {
+         "rule": "repeated",
+         "type": "TimelineEntry",
+         "id": 3
         }
        }
       },

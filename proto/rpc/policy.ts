@@ -108,6 +108,7 @@ const table: Record<string, Record<string, Row>> = {
     CancelVolumeOperation: acts(USERS),
     Watch: reads(READERS),
     ServiceLogs: reads(READERS),
+    Timeline: reads(READERS),
   },
   Dispatcher: {
     Session: acts(NODES),

@@ -78,6 +78,8 @@ import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, Se
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
+import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from '../../swarm/v1/TimelineRequest.js';
+import type { TimelineResponseInput as _swarm_v1_TimelineResponseInput, TimelineResponse as _swarm_v1_TimelineResponse } from '../../swarm/v1/TimelineResponse.js';
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from '../../swarm/v1/UpdateBackupTargetRequest.js';
 import type { UpdateClusterRequestInput as _swarm_v1_UpdateClusterRequestInput, UpdateClusterRequest as _swarm_v1_UpdateClusterRequest } from '../../swarm/v1/UpdateClusterRequest.js';
 import type { UpdateConfigRequestInput as _swarm_v1_UpdateConfigRequestInput, UpdateConfigRequest as _swarm_v1_UpdateConfigRequest } from '../../swarm/v1/UpdateConfigRequest.js';
@@ -587,6 +589,11 @@ export interface ControlClient extends grpc.Client {
   streamTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
   streamTasks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
   
+  Timeline(argument: _swarm_v1_TimelineRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
+  Timeline(argument: _swarm_v1_TimelineRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
+  timeline(argument: _swarm_v1_TimelineRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
+  timeline(argument: _swarm_v1_TimelineRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
+  
   UpdateBackupTarget(argument: _swarm_v1_UpdateBackupTargetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   UpdateBackupTarget(argument: _swarm_v1_UpdateBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   UpdateBackupTarget(argument: _swarm_v1_UpdateBackupTargetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
@@ -783,6 +790,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   StreamTasks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListTasksResponseInput>;
   
+  Timeline: grpc.handleServerStreamingCall<_swarm_v1_TimelineRequest, _swarm_v1_TimelineResponseInput>;
+  
   UpdateBackupTarget: grpc.handleUnaryCall<_swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
   UpdateCluster: grpc.handleUnaryCall<_swarm_v1_UpdateClusterRequest, _swarm_v1_ClusterInput>;
@@ -862,6 +871,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   StreamSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
   StreamServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
   StreamTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
+  Timeline: MethodDefinition<_swarm_v1_TimelineRequestInput, _swarm_v1_TimelineResponseInput, _swarm_v1_TimelineRequest, _swarm_v1_TimelineResponse>
   UpdateBackupTarget: MethodDefinition<_swarm_v1_UpdateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   UpdateCluster: MethodDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_UpdateClusterRequest, _swarm_v1_Cluster>
   UpdateConfig: MethodDefinition<_swarm_v1_UpdateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_UpdateConfigRequest, _swarm_v1_Config>

@@ -1,0 +1,94 @@
+/**
+ * The types of the timeline's entries, each with the keys of its `facts`. They are stored, and read by other versions:
+ * add new ones, and never rename one.
+ */
+import type { TimelineEntry as EntryMessage, TimelineEntryInput } from '../../proto/gen/swarm/v1/TimelineEntry.js';
+
+/** Rare, and kept long. An entry whose type ends in `created` or `updated` has `differences`. */
+const CHANGES = [
+  'service.created', // image
+  'service.updated', // cause: that of its revision, such as auto_updated or rolled_back; restores: a revision's number
+  'service.restarted', // an update that only forces new tasks
+  'service.scaled', // from, to
+  'service.stopped',
+  'service.started',
+  'service.removed',
+  'update.completed', // the subject of an update and of canaries is the service
+  'update.paused', // message, reason
+  'update.rollback_started', // message, reason
+  'update.rollback_paused', // message, reason
+  'update.rollback_completed',
+  'canary.holding',
+  'canary.switched',
+  'canary.promoted',
+  'deploy.started', // the subject is the stack. cause: deployed or rolled_back; restores; services: those it changes
+  'deploy.succeeded',
+  'deploy.failed', // message
+  'deploy.superseded', // message
+  'node.joined', // role
+  'node.down', // message, reason; left: "true" after `swarm leave`
+  'node.back', // down_since
+  'node.availability', // from, to
+  'node.role', // from, to
+  'node.updated', // its name, labels, or the version of swarmd or of the engine
+  'node.removed',
+  'manager.unreachable', // the subject is the node
+  'manager.reachable',
+  'leader.elected', // a note; the subject is the node
+  'secret.created',
+  'secret.updated',
+  'secret.removed',
+  'config.created',
+  'config.updated',
+  'config.removed',
+  'network.created',
+  'network.updated',
+  'network.removed',
+  'volume.started', // operation: move, backup, restore or test; automatic: "true"; to: the name of a node
+  'volume.succeeded', // the same, and message
+  'volume.failed',
+  'volume.cancelled',
+  'volume.relocated', // another copy has become the true one. from, to: names of nodes
+  'backup_target.created',
+  'backup_target.updated',
+  'backup_target.removed',
+  'managers_backup.succeeded', // the subject is the target
+  'managers_backup.failed', // message
+  'cluster.created',
+  'cluster.updated',
+  'cluster.rotated', // what: worker_token, manager_token, unlock_key or root
+  'cluster.recovered', // from a backup, or with --force-new-cluster
+  'incident.opened', // rule, severity, title
+  'incident.closed', // the same, and since
+  'silence.created',
+  'silence.removed',
+  'alert_channel.created',
+  'alert_channel.updated',
+  'alert_channel.removed',
+  'alert.sent', // a note
+  'task.visited', // a note: exec, attach, cp or port-forward
+] as const;
+
+/** May come by the thousand. They have a budget of their own, so that they cannot push out a change. */
+const ACTIVITY = [
+  'task.failed', // state: failed or rejected; exit_code, error, reason (model/reasons.ts)
+  'task.last_lines', // a note with `log_lines`
+  'job.started', // the subject is the service
+  'job.completed', // a task of a job has ended well
+  'service.autoscaled', // from, to, cpu_percent
+  'touched', // a write that only matters to clients of the Docker API
+] as const;
+
+/** `gap` has no subject, and is never stored: no manager has the entries between its `time` and its `last_time`. */
+export type EntryType = (typeof CHANGES)[number] | (typeof ACTIVITY)[number] | 'gap';
+
+export type TimelineEntry = EntryMessage;
+
+/** An entry before it has its key. The transaction gives it its time, and its author unless it names one. */
+export type Note = Omit<TimelineEntryInput, 'key' | 'time' | 'type'> & { type: EntryType };
+
+export type Budget = 'changes' | 'activity';
+
+const activity: ReadonlySet<string> = new Set(ACTIVITY);
+
+export const budgetOf = (type: string): Budget => (activity.has(type) ? 'activity' : 'changes');
