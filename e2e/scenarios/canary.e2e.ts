@@ -8,6 +8,7 @@ import { loadProbeImage } from '../load/probe-image.js';
 import { describe } from '../load/report.js';
 import { chapters } from './chapters.js';
 import { Cluster } from './cluster.js';
+import { folder } from './folder.js';
 import { addressIn, createProbe, differences, hostOf, HTTP, lookUp } from './probe.js';
 
 test('canary: blue-green gives the new version no connection before its promotion, and loses no request', async (t) => {
@@ -87,5 +88,39 @@ test('canary: blue-green gives the new version no connection before its promotio
         .filter(({ id, desired_state }) => old.includes(id) && desired_state === 'running');
       assert.deepEqual(left, []);
     });
+  });
+  await chapter('a deploy holds through a crash of the leader, and stack promote waits for its end', async () => {
+    await cluster.swarm('service', 'rm', 'web', 'client');
+    const write = folder(t);
+    const deploy = (version: number) => {
+      const common = `image: busybox, command: [sleep, 1d], init: true, environment: { V: ${version} }`;
+      const file = write(
+        'shop.yml',
+        'services:',
+        `  api: { ${common}, deploy: { replicas: 2, x-canary: { tasks: 1 } } }`,
+        `  front: { ${common}, depends_on: { api: { condition: service_healthy } } }`,
+      );
+      return cluster.trySwarm('stack', 'deploy', '--rollback-on-failure', '-c', file, 'shop');
+    };
+    const versions = (): string[] =>
+      ['shop_api', 'shop_front'].map((name) =>
+        cluster
+          .running(name)
+          .flatMap(({ spec }) => spec.container_spec.env)
+          .sort()
+          .join(' '),
+      );
+    const first = await deploy(1);
+    assert.deepEqual([first.code, /starts without canaries/.test(first.stderr)], [0, true], first.stderr);
+    const second = await deploy(2);
+    assert.deepEqual([second.code, /swarm stack promote shop/.test(second.stderr)], [3, true], second.stderr);
+    await cluster.lab.kill('h1', 'swarmd');
+    await cluster.lab.startSwarmd('h1');
+    const again = await deploy(2);
+    assert.equal(again.code, 3, again.stderr);
+    assert.deepEqual(versions(), ['V=1 V=1 V=2', 'V=1']);
+    const promoted = await cluster.trySwarm('stack', 'promote', '--revision', '2', 'shop');
+    assert.deepEqual([promoted.code, /is deployed as revision 2/.test(promoted.stderr)], [0, true], promoted.stderr);
+    assert.deepEqual(versions(), ['V=2 V=2', 'V=2']);
   });
 });

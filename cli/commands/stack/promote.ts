@@ -1,11 +1,15 @@
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
 import { isUpdating } from '../../../model/service/update-state.js';
+import { readHistory } from '../../../stackfiles/deploy/history.js';
+import { contextOf } from '../../cluster-client.js';
 import { parseCount } from '../../flags/units.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { promote } from '../service/promote.js';
 import type { AddCommand } from '../shared.js';
+import { awaitRevision } from './await-revision.js';
 import { checkStackName, existingStack } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -30,9 +34,11 @@ Examples:
       const all = await existingStack(app, stack);
       const waiting = all.filter(awaitsPromotion);
       if (waiting.length === 0) throw swarmError('NO_CANARIES', { what: `stack ${stack}` });
+      const deploy = (await readHistory(contextOf(app), stack)).revisions.findLast(isUnderWay);
       await promote(app, waiting, meant);
       for (const { spec } of waiting) app.io.out(`Promoting service ${spec.name}\n`);
-      // Services that waited for these continue now. The others are no part of the deploy any more.
+      if (deploy && !flags.detach) return awaitRevision(app, deploy, deploy.services, flags);
+      // The services were updated by hand, or by the docker command. Those that waited for them continue now.
       const services = all.filter(isUpdating).map(({ id, spec }) => ({ id, name: spec.name }));
       return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, flags);
     }),
