@@ -53,7 +53,13 @@ async function setUp(t: TestContext) {
 }
 
 const welcome: ManagerMessage = {
-  welcome: { session_id: 's', heartbeat_period: 5e9, answers_heartbeats: false, confirms_withdrawals: true },
+  welcome: {
+    session_id: 's',
+    heartbeat_period: 5e9,
+    answers_heartbeats: false,
+    confirms_withdrawals: true,
+    takes_samples: true,
+  },
 };
 const full = (tasks: Task[]): ManagerMessage => ({
   assignments: makeAssignments('full', 1, { update_tasks: tasks }),

@@ -37,6 +37,7 @@ import { Preparer } from './task/prepare.js';
 import type { Transport } from './transport.js';
 import { keepRoomForImages } from './room-for-images.js';
 import { Shortcomings } from './shortcomings.js';
+import type { Measured } from './usage/measured.js';
 import { Withdrawal } from './withdrawal.js';
 import { Worker } from './worker.js';
 
@@ -108,6 +109,7 @@ export class Agent {
   #networks: Networks | undefined;
   #sessions: Sessions | undefined;
   #withdrawal: Withdrawal | undefined;
+  #measured: Measured | undefined;
   #talking = Promise.resolve();
   #describe: () => void = () => undefined;
 
@@ -317,6 +319,11 @@ export class Agent {
   /** Whether the reason for its absence is that it cannot reach the managers. */
   get isCutOff(): boolean {
     return this.#sessions?.isCutOff ?? false;
+  }
+
+  /** What this node and its tasks use. Undefined before the first measurement. */
+  get measured(): Measured | undefined {
+    return this.#measured;
   }
 
   /** Sends a new description of this node, after a change of its certificate, its trusted roots or its notice. */

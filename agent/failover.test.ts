@@ -65,7 +65,13 @@ class Managers implements Transport {
       events.onConnected();
       if (manager === 'leads')
         events.onMessage({
-          welcome: { session_id: 's', heartbeat_period: 1e9, answers_heartbeats: false, confirms_withdrawals: true },
+          welcome: {
+            session_id: 's',
+            heartbeat_period: 1e9,
+            answers_heartbeats: false,
+            confirms_withdrawals: true,
+            takes_samples: true,
+          },
         });
       else if (manager !== 'silent') events.onEnd(swarmError('RAFT_NOT_LEADER', { hint: '' }, manager));
     };

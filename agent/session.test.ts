@@ -48,7 +48,13 @@ function setUp(addrs: readonly string[], facts = description) {
   return { clock, transport, events, reporter, sessions, end };
 }
 const welcome = {
-  welcome: { session_id: 's', heartbeat_period: PERIOD * 1e6, answers_heartbeats: false, confirms_withdrawals: true },
+  welcome: {
+    session_id: 's',
+    heartbeat_period: PERIOD * 1e6,
+    answers_heartbeats: false,
+    confirms_withdrawals: true,
+    takes_samples: true,
+  },
 };
 const assignments = (kind: 'full' | 'part' | 'increment', sequence: number) => ({
   assignments: makeAssignments(kind, sequence),

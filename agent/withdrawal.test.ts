@@ -63,7 +63,13 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
   const store = (): void => transport.receive({ status_ack: { sequence } });
   const welcome = (): void =>
     transport.receive({
-      welcome: { session_id: 's', heartbeat_period: 5e9, answers_heartbeats: false, confirms_withdrawals: confirms },
+      welcome: {
+        session_id: 's',
+        heartbeat_period: 5e9,
+        answers_heartbeats: false,
+        confirms_withdrawals: confirms,
+        takes_samples: true,
+      },
     });
   welcome();
   const web = assignedTask('web', { networks: [{ network_id: 'a', addresses: ['10.0.1.5/24'] }] });

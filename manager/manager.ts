@@ -69,6 +69,7 @@ import { MemoryStore } from './store/memory-store.js';
 import type { ApplyResult, Store } from './store/types.js';
 import { Tunnels } from './tunnels/tunnels.js';
 import { AuditEvents } from './tunnels/audit-events.js';
+import { RecentUse } from './usage/recent-use.js';
 import { volumeLoops } from './volumes/loops.js';
 import { nodeCalls } from './volumes/node-calls.js';
 
@@ -84,6 +85,8 @@ export class Manager {
    * have expired.
    */
   readonly renewCertificate: (csr: Buffer) => ReturnType<typeof renewOwnCertificate>;
+  /** What nodes and tasks have used in the last minutes. Empty while this manager does not lead. */
+  readonly recentUse: RecentUse;
   readonly #options: ManagerOptions;
   readonly #raft: RaftNode<ApplyResult>;
   readonly #transport: GrpcRaftTransport;
@@ -178,17 +181,20 @@ export class Manager {
     const term = new LeaderTerm();
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal };
     this.#members = { group: raft, store: asLeader.store, addressOf };
+    this.recentUse = new RecentUse({ view: store.view, clock });
     const dispatcher = new Dispatcher({
       ...asLeader,
       managers: () => managerAddrs(store.view, raft.status().leader),
       leader: { other: leaderAddr, onChange: (listener) => raft.onLeader(listener) },
       delay: () => raft.delay,
       barrier: () => raft.readBarrier(),
+      onSample: (nodeId, sample) => this.recentUse.take(nodeId, sample),
     });
     const dial: TaskContainers['dial'] = (nodeId, signal) => this.#tunnels.dial(nodeId, signal);
     const callNode = nodeCalls({ dial, view: store.view, clock });
     this.#leadership = new Leadership(
       [
+        this.recentUse,
         ...decidingLoops(asLeader),
         new AutoUpdater({
           ...asLeader,

@@ -1,5 +1,7 @@
 /** Limits of nodes and their sessions with the managers. */
 export const sessions = {
+  /** Tasks in one sample of a node: far more containers than a host runs, and a message of under 1 MB. */
+  sample_tasks_max: 5_000,
   /**
    * Nodes of one cluster, including those that are down. Anybody with a join token can create nodes, and every manager
    * stores each of them.

@@ -53,6 +53,7 @@ import { TASK_STATE_ORDER } from '../../model/task/state.js';
 import type { Node } from '../../proto/types.js';
 import { attachedFault } from '../attached.js';
 import type { StoreView } from '../store/types.js';
+import { sample } from '../usage/sample-check.js';
 
 /** The sender of a message, and what is known about the node. */
 export interface Speaker {
@@ -202,6 +203,7 @@ const message = fields<AgentMessage>({
   ),
   farewell: optional(fields<Farewell>({ why: anything, returns: anything, leaves: anything })),
   withdrawal_request: anything,
+  sample: optional(sample),
 });
 
 function all<T>(...checks: Check<T>[]): Check<T> {

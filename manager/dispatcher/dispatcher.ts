@@ -20,6 +20,7 @@ import type { NodeDescription } from '../../proto/gen/swarm/v1/NodeDescription.j
 import type { FindListenersRequest } from '../../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../../proto/gen/swarm/v1/FindListenersResponse.js';
 import type { VerifyNetworksResponse } from '../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
+import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
 import type { StatusReport } from '../../proto/gen/swarm/v1/StatusReport.js';
 import { makeNodeDescription, sameMessage } from '../../proto/objects.js';
 import { isLoopback } from '../../model/network/reach.js';
@@ -46,6 +47,8 @@ const HEARTBEAT_PERIOD_DEFAULT: Millis = 1_000;
  * and the node's new session some more.
  */
 const RENEWAL_MS: Millis = 20;
+/** What agents cannot expect of a leader of an earlier version. */
+const ABILITIES = { answers_heartbeats: true, confirms_withdrawals: true, takes_samples: true };
 
 export interface DispatcherOptions extends LoopOptions {
   /**
@@ -58,6 +61,8 @@ export interface DispatcherOptions extends LoopOptions {
   delay: () => Millis;
   /** Resolves once a majority has confirmed that this store has everything that was committed before the call. */
   barrier: () => Promise<void>;
+  /** Takes each sample that has passed the checks. */
+  onSample: (nodeId: string, sample: Sample) => void;
 }
 
 /** One agent's stream, as the transport uses it. */
@@ -218,6 +223,7 @@ export class Dispatcher implements LeaderLoop {
     else if (message.description)
       await writer.node(session.nodeId, { description: makeNodeDescription(message.description) });
     else if (message.status_report) await this.#report(writer, session, message.status_report);
+    else if (message.sample) this.#options.onSample(session.nodeId, message.sample);
     else if (message.network_ack) this.#networks.acknowledged(session, message.network_ack);
     else if (message.network_report) this.#networks.checks.answered(message.network_report);
     else if (message.withdrawal_request) this.#networks.confirmWithdrawal(session.nodeId);
@@ -250,7 +256,7 @@ export class Dispatcher implements LeaderLoop {
     if (session.isOver) return;
     const tasks = [...this.#options.store.view.tasks.byNode(nodeId)].filter(isAssigned);
     const heartbeat_period = millisToNanos(this.#period);
-    const welcome = { session_id: session.id, heartbeat_period, answers_heartbeats: true, confirms_withdrawals: true };
+    const welcome = { session_id: session.id, heartbeat_period, ...ABILITIES };
     session.start([{ welcome }, this.#managerList(nodeId)], this.#networks.fullSet(session, tasks));
     this.#log.info({ node: nodeId, addr, tasks: tasks.length }, 'session started');
   }

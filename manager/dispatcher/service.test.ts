@@ -37,6 +37,7 @@ async function served(t: TestContext) {
     managers: () => ['10.0.0.9:2377'],
     leader: { other: () => undefined, onChange: () => () => {} },
     delay: () => 0,
+    onSample: () => {},
     barrier: () => Promise.resolve(),
     onFatal: (error) => assert.ifError(error),
   });

@@ -94,6 +94,7 @@ export async function cluster(...changes: StoreChange[]) {
       },
     },
     delay: () => 0,
+    onSample: () => {},
     barrier: () => raft.barrier(),
     onFatal: (error) => fatal.push(error),
   });

@@ -5400,7 +5400,8 @@ export const schema: object = {
           "attached",
           "network_report",
           "farewell",
-          "withdrawal_request"
+          "withdrawal_request",
+          "sample"
          ]
         }
        },
@@ -5440,6 +5441,10 @@ export const schema: object = {
         "withdrawal_request": {
          "type": "WithdrawalRequest",
          "id": 9
+        },
+        "sample": {
+         "type": "Sample",
+         "id": 10
         }
        }
       },
@@ -5642,6 +5647,10 @@ export const schema: object = {
         "confirms_withdrawals": {
          "type": "bool",
          "id": 4
+        },
+        "takes_samples": {
+         "type": "bool",
+         "id": 5
         }
        }
       },
@@ -6112,6 +6121,167 @@ export const schema: object = {
       },
       "PublishLogsResponse": {
        "fields": {}
+      },
+      "Use": {
+       "oneofs": {
+        "_cpu": {
+         "oneof": [
+          "cpu"
+         ]
+        },
+        "_memory": {
+         "oneof": [
+          "memory"
+         ]
+        },
+        "_received": {
+         "oneof": [
+          "received"
+         ]
+        },
+        "_sent": {
+         "oneof": [
+          "sent"
+         ]
+        },
+        "_read": {
+         "oneof": [
+          "read"
+         ]
+        },
+        "_written": {
+         "oneof": [
+          "written"
+         ]
+        }
+       },
+       "fields": {
+        "cpu": {
+         "type": "double",
+         "id": 1,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "memory": {
+         "type": "double",
+         "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "received": {
+         "type": "double",
+         "id": 3,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "sent": {
+         "type": "double",
+         "id": 4,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "read": {
+         "type": "double",
+         "id": 5,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "written": {
+         "type": "double",
+         "id": 6,
+         "options": {
+          "proto3_optional": true
+         }
+        }
+       }
+      },
+      "Sample": {
+       "fields": {
+        "age": {
+         "type": "uint32",
+         "id": 1
+        },
+        "host": {
+         "type": "HostSample",
+         "id": 2
+        },
+        "tasks": {
+         "rule": "repeated",
+         "type": "TaskSample",
+         "id": 3
+        }
+       }
+      },
+      "TaskSample": {
+       "fields": {
+        "task_id": {
+         "type": "string",
+         "id": 1
+        },
+        "use": {
+         "type": "Use",
+         "id": 2
+        }
+       }
+      },
+      "HostSample": {
+       "oneofs": {
+        "_load": {
+         "oneof": [
+          "load"
+         ]
+        },
+        "_memory_total": {
+         "oneof": [
+          "memory_total"
+         ]
+        }
+       },
+       "fields": {
+        "use": {
+         "type": "Use",
+         "id": 1
+        },
+        "load": {
+         "type": "double",
+         "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "memory_total": {
+         "type": "double",
+         "id": 3,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "engine_disk": {
+         "type": "DiskFill",
+         "id": 4
+        },
+        "state_disk": {
+         "type": "DiskFill",
+         "id": 5
+        }
+       }
+      },
+      "DiskFill": {
+       "fields": {
+        "used": {
+         "type": "double",
+         "id": 1
+        },
+        "total": {
+         "type": "double",
+         "id": 2
+        }
+       }
       },
       "Tunnels": {
        "methods": {

@@ -115,6 +115,7 @@ export class SimManager {
       managers: () => [this.id, ...this.#group.filter((id) => id !== this.id)].map(addrOf),
       leader: { other: leaderAddr, onChange: (listener) => raft.onLeader(listener) },
       delay: () => raft.delay,
+      onSample: () => {},
       barrier: () => raft.readBarrier(),
     });
     const autoscaler = new Autoscaler({ ...asLeader, cpuTimes: (tasks) => Promise.resolve(cpuTimes(tasks, clock)) });

@@ -9,6 +9,7 @@ import type { AttachedContainersInput as _swarm_v1_AttachedContainersInput, Atta
 import type { NetworkReportInput as _swarm_v1_NetworkReportInput, NetworkReport as _swarm_v1_NetworkReport } from '../../swarm/v1/NetworkReport.js';
 import type { FarewellInput as _swarm_v1_FarewellInput, Farewell as _swarm_v1_Farewell } from '../../swarm/v1/Farewell.js';
 import type { WithdrawalRequestInput as _swarm_v1_WithdrawalRequestInput, WithdrawalRequest as _swarm_v1_WithdrawalRequest } from '../../swarm/v1/WithdrawalRequest.js';
+import type { SampleInput as _swarm_v1_SampleInput, Sample as _swarm_v1_Sample } from '../../swarm/v1/Sample.js';
 
 export interface AgentMessageInput {
   'hello'?: (_swarm_v1_AgentHelloInput | null);
@@ -20,7 +21,8 @@ export interface AgentMessageInput {
   'network_report'?: (_swarm_v1_NetworkReportInput | null);
   'farewell'?: (_swarm_v1_FarewellInput | null);
   'withdrawal_request'?: (_swarm_v1_WithdrawalRequestInput | null);
-  'message'?: "hello"|"heartbeat"|"status_report"|"description"|"network_ack"|"attached"|"network_report"|"farewell"|"withdrawal_request";
+  'sample'?: (_swarm_v1_SampleInput | null);
+  'message'?: "hello"|"heartbeat"|"status_report"|"description"|"network_ack"|"attached"|"network_report"|"farewell"|"withdrawal_request"|"sample";
 }
 
 export interface AgentMessage {
@@ -33,4 +35,5 @@ export interface AgentMessage {
   'network_report'?: (_swarm_v1_NetworkReport | null);
   'farewell'?: (_swarm_v1_Farewell | null);
   'withdrawal_request'?: (_swarm_v1_WithdrawalRequest | null);
+  'sample'?: (_swarm_v1_Sample | null);
 }

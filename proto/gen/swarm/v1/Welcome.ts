@@ -7,6 +7,7 @@ export interface WelcomeInput {
   'heartbeat_period'?: (number | string | Long);
   'answers_heartbeats'?: (boolean);
   'confirms_withdrawals'?: (boolean);
+  'takes_samples'?: (boolean);
 }
 
 export interface Welcome {
@@ -14,4 +15,5 @@ export interface Welcome {
   'heartbeat_period': (number);
   'answers_heartbeats': (boolean);
   'confirms_withdrawals': (boolean);
+  'takes_samples': (boolean);
 }

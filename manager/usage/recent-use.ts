@@ -1,0 +1,156 @@
+/**
+ * What nodes and tasks have used in the last 15 minutes, in the leader's memory.
+ *
+ * Owns: the samples. Watches: what the dispatcher passes on. Writes: nothing; it tells its listeners each minute's sums.
+ * Never: believes a node about a task of another one, or keeps more than one sample of a node for each period.
+ */
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { SAMPLE_EVERY, type Use } from '../../model/usage/use.js';
+import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
+import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
+import type { Task } from '../../proto/types.js';
+import type { LeaderLoop, StoreView } from '../store/types.js';
+import { Frame } from './frame.js';
+import { MinuteSums, type Minute } from './minute.js';
+
+const MINUTE: Millis = 60_000;
+const WINDOW: Millis = 15 * MINUTE;
+/** An older sample does not describe the present. Two may be lost. */
+const FRESH: Millis = 3.5 * SAMPLE_EVERY;
+/** Time for the samples of a minute to arrive after its end. */
+const LATE: Millis = 15_000;
+/** Time for agents to find a new leader, and to repeat their samples. */
+const RETURN: Millis = 30_000;
+/** A new leader tells the minutes that began this long before it. With RETURN, that is less than SAMPLES_KEPT. */
+const REPEATED: Millis = 140_000;
+
+export type TaskPlace = Pick<Task, 'id' | 'node_id'>;
+
+interface Track {
+  /** Oldest first. */
+  frames: Frame[];
+  /** When the last one was measured. */
+  at: Millis;
+}
+
+export class RecentUse implements LeaderLoop {
+  readonly name = 'recent use';
+  readonly #view: StoreView;
+  readonly #clock: Clock;
+  readonly #tracks = new Map<string, Track>();
+  readonly #listeners = new Set<(minute: Minute) => void>();
+  /** The beginning of the first minute that the listeners have not got. */
+  #untold: Millis = 0;
+  #cancel: Cancel = () => undefined;
+
+  constructor({ view, clock }: { view: StoreView; clock: Clock }) {
+    this.#view = view;
+    this.#clock = clock;
+  }
+
+  start(): void {
+    this.#untold = Math.ceil((this.#clock.now() - REPEATED) / MINUTE) * MINUTE;
+    this.#cancel = this.#clock.after(RETURN, () => this.#finishMinutes());
+  }
+  stop(): Promise<void> {
+    this.#cancel();
+    this.#tracks.clear();
+    return Promise.resolve();
+  }
+
+  /** Keeps a sample that has passed sample-check.ts, unless it has one of that period or a later one. */
+  take(nodeId: string, { age, host, tasks }: Sample): void {
+    if (age > WINDOW) return;
+    const now = this.#clock.now();
+    const at = now - age;
+    let track = this.#tracks.get(nodeId);
+    if (!track || track.at > now) track = { frames: [], at }; // or this manager's clock was set back
+    const before = track.frames.at(-1);
+    const slot = slotOf(at, before && { slot: before.slot, at: track.at });
+    if (before && slot <= before.slot) return;
+    const uses = new Map<Task, Use>();
+    for (const { task_id, use } of tasks) {
+      const task = this.#view.tasks.get(task_id);
+      if (use && task?.node_id === nodeId) uses.set(task, use);
+    }
+    track.frames.push(new Frame(slot, host, uses, before));
+    track.at = at;
+    this.#tracks.set(nodeId, track);
+  }
+
+  /** What a node uses now. Undefined: it is silent, or its agent is of a version without samples. */
+  ofNode(nodeId: string): HostSample | undefined {
+    return this.#latest(nodeId)?.host ?? undefined;
+  }
+  /** What a task uses now. */
+  ofTask({ id, node_id }: TaskPlace): Use | undefined {
+    return this.#latest(node_id)?.ofTask(id);
+  }
+  /** What the tasks of each service use now, by the service's id. Each call adds up all tasks. */
+  ofServices(): ReadonlyMap<string, Use> {
+    const services = new Map<string, Use>();
+    for (const nodeId of this.#tracks.keys()) this.#latest(nodeId)?.addTo(services);
+    return services;
+  }
+  /** A task's samples of the last `span`, oldest first. */
+  pastOfTask({ id, node_id }: TaskPlace, span: Millis): { at: Millis; use: Use }[] {
+    return this.#framesOf(node_id, this.#clock.now() - span, Infinity).flatMap((frame) => {
+      const use = frame.ofTask(id);
+      return use ? [{ at: frame.slot * SAMPLE_EVERY, use }] : [];
+    });
+  }
+
+  /**
+   * Calls `listener` with each minute that has samples, in order, 15 s after its end. A new leader begins about two
+   * minutes before its term, so it may tell a minute that the one before has told too.
+   */
+  onMinute(listener: (minute: Minute) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  #latest(nodeId: string): Frame | undefined {
+    const track = this.#tracks.get(nodeId);
+    const isFresh = track && Math.abs(this.#clock.now() - track.at) <= FRESH;
+    return isFresh && this.#view.nodes.get(nodeId) ? track.frames.at(-1) : undefined;
+  }
+  #framesOf(nodeId: string, from: Millis, until: Millis): Frame[] {
+    const frames = this.#tracks.get(nodeId)?.frames ?? [];
+    return frames.filter(({ slot }) => slot * SAMPLE_EVERY >= from && slot * SAMPLE_EVERY < until);
+  }
+
+  #finishMinutes(): void {
+    const now = this.#clock.now();
+    for (const [nodeId, track] of this.#tracks) {
+      track.frames = this.#framesOf(nodeId, now - WINDOW, Infinity);
+      if (track.frames.length === 0) this.#tracks.delete(nodeId);
+    }
+    // The clock may have jumped either way.
+    const present = Math.floor(now / MINUTE) * MINUTE;
+    this.#untold = Math.min(Math.max(this.#untold, present - WINDOW), present);
+    if (this.#untold + MINUTE + LATE <= now) {
+      this.#tell(this.#untold);
+      this.#untold += MINUTE;
+    }
+    this.#cancel = this.#clock.after(Math.max(0, this.#untold + MINUTE + LATE - now), () => this.#finishMinutes());
+  }
+  #tell(at: Millis): void {
+    const sums = new MinuteSums();
+    for (const nodeId of this.#tracks.keys()) sums.add(nodeId, this.#framesOf(nodeId, at, at + MINUTE));
+    const minute = sums.result(at);
+    if (minute.nodes.size + minute.services.size > 0) for (const listener of this.#listeners) listener(minute);
+  }
+}
+
+/**
+ * Returns the period of a sample. Those of a node that measures at the border of two would fall now into one, now into
+ * the other. So a sample follows the one before, as long as that puts it less than half a period off.
+ */
+function slotOf(at: Millis, before: { slot: number; at: Millis } | undefined): number {
+  const exact = at / SAMPLE_EVERY;
+  if (before) {
+    const following = before.slot + Math.round((at - before.at) / SAMPLE_EVERY);
+    if (exact > following - 0.5 && exact < following + 1.5) return following;
+  }
+  return Math.floor(exact);
+}

@@ -1,0 +1,24 @@
+/** The valid values of a sample's fields. Pure. */
+import { limits } from '../../lib/limits.js';
+import { anything, fields, id, list, optional, rule } from '../../proto/check.js';
+import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
+import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
+import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
+import type { TaskSample } from '../../proto/gen/swarm/v1/TaskSample.js';
+import type { Use } from '../../proto/gen/swarm/v1/Use.js';
+
+/** Above any size that a kernel reports, and low enough that sums stay finite in 32 bits. */
+const amount = rule('a number from 0 to 10^30', (n: number) => n >= 0 && n <= 1e30);
+const measure = optional(amount);
+const use = optional(
+  fields<Use>({ cpu: measure, memory: measure, received: measure, sent: measure, read: measure, written: measure }),
+);
+const disk = optional(fields<DiskFill>({ used: amount, total: amount }));
+
+export const sample = fields<Sample>({
+  age: anything,
+  host: optional(
+    fields<HostSample>({ use, load: measure, memory_total: measure, engine_disk: disk, state_disk: disk }),
+  ),
+  tasks: list(fields<TaskSample>({ task_id: id, use }), limits.sample_tasks_max),
+});

@@ -1,0 +1,40 @@
+/** The measures of resource use, and their sums. proto/sample.proto has the units. */
+import type { Millis } from '../../lib/clock.js';
+import type { Use } from '../../proto/gen/swarm/v1/Use.js';
+
+export type { Use };
+
+/** How often agents measure. */
+export const SAMPLE_EVERY: Millis = 10_000;
+/** Agents keep their samples for this long, and send them again to a new leader. */
+export const SAMPLES_KEPT: Millis = 180_000;
+
+export const MEASURES = ['cpu', 'memory', 'received', 'sent', 'read', 'written'] as const satisfies (keyof Use)[];
+export type Measure = (typeof MEASURES)[number];
+
+/** Adds `use` to `sum`. A measure stays unknown until a part of the sum has it. */
+export function addUse(sum: Use, use: Use): Use {
+  for (const measure of MEASURES) {
+    const value = use[measure];
+    if (value !== undefined) sum[measure] = (sum[measure] ?? 0) + value;
+  }
+  return sum;
+}
+
+export const sumOf = (uses: readonly Use[]): Use => uses.reduce(addUse, {});
+
+/** Each measure's mean, of the uses that have it. */
+export const meanOf = (uses: readonly Use[]): Use =>
+  combined(uses, (values) => values.reduce((sum, value) => sum + value) / values.length);
+
+/** Each measure's highest value. */
+export const peakOf = (uses: readonly Use[]): Use => combined(uses, (values) => Math.max(...values));
+
+function combined(uses: readonly Use[], combine: (values: number[]) => number): Use {
+  const result: Use = {};
+  for (const measure of MEASURES) {
+    const values = uses.map((use) => use[measure]).filter((value) => value !== undefined);
+    if (values.length > 0) result[measure] = combine(values);
+  }
+  return result;
+}

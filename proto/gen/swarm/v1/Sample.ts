@@ -1,0 +1,16 @@
+// Original file: proto/sample.proto
+
+import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from '../../swarm/v1/HostSample.js';
+import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm_v1_TaskSample } from '../../swarm/v1/TaskSample.js';
+
+export interface SampleInput {
+  'age'?: (number);
+  'host'?: (_swarm_v1_HostSampleInput | null);
+  'tasks'?: (_swarm_v1_TaskSampleInput)[];
+}
+
+export interface Sample {
+  'age': (number);
+  'host': (_swarm_v1_HostSample | null);
+  'tasks': (_swarm_v1_TaskSample)[];
+}
