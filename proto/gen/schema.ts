@@ -3224,7 +3224,7 @@ export const schema: object = {
        "fields": {
         "payloads": {
          "rule": "repeated",
-         "type": "Payload",
+         "type": "NeededPayload",
          "id": 1
         },
         "images": {
@@ -3232,44 +3232,42 @@ export const schema: object = {
          "type": "string",
          "id": 2
         }
+       }
+      },
+      "NeededPayload": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "revisions": {
+         "rule": "repeated",
+         "type": "RevisionNumbers",
+         "id": 2
+        }
+       }
+      },
+      "RevisionNumbers": {
+       "fields": {
+        "kind": {
+         "type": "Kind",
+         "id": 1
+        },
+        "name": {
+         "type": "string",
+         "id": 2
+        },
+        "numbers": {
+         "rule": "repeated",
+         "type": "uint64",
+         "id": 3
+        }
        },
        "nested": {
-        "Payload": {
-         "fields": {
-          "id": {
-           "type": "string",
-           "id": 1
-          },
-          "revisions": {
-           "rule": "repeated",
-           "type": "Revisions",
-           "id": 2
-          }
-         }
-        },
-        "Revisions": {
-         "fields": {
-          "kind": {
-           "type": "Kind",
-           "id": 1
-          },
-          "name": {
-           "type": "string",
-           "id": 2
-          },
-          "numbers": {
-           "rule": "repeated",
-           "type": "uint64",
-           "id": 3
-          }
-         },
-         "nested": {
-          "Kind": {
-           "values": {
-            "stack": 0,
-            "service": 1
-           }
-          }
+        "Kind": {
+         "values": {
+          "stack": 0,
+          "service": 1
          }
         }
        }

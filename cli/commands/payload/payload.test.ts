@@ -91,3 +91,18 @@ test('rm reports what cannot be removed, and removes the others', async () => {
   });
   assert.deepEqual([...fake.payloads.secrets.byId.keys()], [id('b')]);
 });
+
+test('rm removes what kept revisions have, and names them', async (t) => {
+  const revisions = [
+    { kind: 'stack', name: 'shop', numbers: [3, 4] },
+    { kind: 'service', name: 'shop_web', numbers: [2] },
+  ];
+  const own = await FakeSwarm.start({ GetRevisionNeeds: () => ({ payloads: [{ id: id('pw'), revisions }] }) });
+  t.after(() => own.stop());
+  for (const name of ['pw', 'other']) await own.swarm(['secret', 'create', name, '-'], stdin('hush'));
+  assert.deepEqual(await own.swarm(['secret', 'rm', 'pw', 'other']), {
+    code: 0,
+    out: 'pw\nother\n',
+    err: 'Warning: without secret pw, no rollback can restore revisions 3, 4 of stack shop; revision 2 of service shop_web\n',
+  });
+});

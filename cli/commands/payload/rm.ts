@@ -1,4 +1,4 @@
-import type { _swarm_v1_RevisionNeeds_Revisions as Revisions } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
+import type { RevisionNumbers } from '../../../proto/gen/swarm/v1/RevisionNumbers.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
 import { contextOf } from '../../cluster-client.js';
 import { forEach, type AddCommand } from '../shared.js';
@@ -21,5 +21,5 @@ export function addPayloadRm(kind: PayloadKind): AddCommand {
   };
 }
 
-const named = ({ kind, name, numbers }: Revisions): string =>
+const named = ({ kind, name, numbers }: RevisionNumbers): string =>
   `revision${numbers.length > 1 ? 's' : ''} ${numbers.join(', ')} of ${kind} ${name}`;

@@ -1,50 +1,13 @@
 // Original file: proto/release.proto
 
-import type { Long } from '@grpc/proto-loader';
-
-// Original file: proto/release.proto
-
-export const _swarm_v1_RevisionNeeds_Revisions_Kind = {
-  stack: 'stack',
-  service: 'service',
-} as const;
-
-export type _swarm_v1_RevisionNeeds_Revisions_KindInput =
-  | 'stack'
-  | 0
-  | 'service'
-  | 1
-
-export type _swarm_v1_RevisionNeeds_Revisions_Kind = typeof _swarm_v1_RevisionNeeds_Revisions_Kind[keyof typeof _swarm_v1_RevisionNeeds_Revisions_Kind]
-
-export interface _swarm_v1_RevisionNeeds_PayloadInput {
-  'id'?: (string);
-  'revisions'?: (_swarm_v1_RevisionNeeds_RevisionsInput)[];
-}
-
-export interface _swarm_v1_RevisionNeeds_Payload {
-  'id': (string);
-  'revisions': (_swarm_v1_RevisionNeeds_Revisions)[];
-}
-
-export interface _swarm_v1_RevisionNeeds_RevisionsInput {
-  'kind'?: (_swarm_v1_RevisionNeeds_Revisions_KindInput);
-  'name'?: (string);
-  'numbers'?: (number | string | Long)[];
-}
-
-export interface _swarm_v1_RevisionNeeds_Revisions {
-  'kind': (_swarm_v1_RevisionNeeds_Revisions_Kind);
-  'name': (string);
-  'numbers': (number)[];
-}
+import type { NeededPayloadInput as _swarm_v1_NeededPayloadInput, NeededPayload as _swarm_v1_NeededPayload } from '../../swarm/v1/NeededPayload.js';
 
 export interface RevisionNeedsInput {
-  'payloads'?: (_swarm_v1_RevisionNeeds_PayloadInput)[];
+  'payloads'?: (_swarm_v1_NeededPayloadInput)[];
   'images'?: (string)[];
 }
 
 export interface RevisionNeeds {
-  'payloads': (_swarm_v1_RevisionNeeds_Payload)[];
+  'payloads': (_swarm_v1_NeededPayload)[];
   'images': (string)[];
 }
