@@ -16,6 +16,7 @@ import { restic } from './limits/restic.js';
 import { rpc } from './limits/rpc.js';
 import { sessions } from './limits/sessions.js';
 import { specs } from './limits/specs.js';
+import { timeline } from './limits/timeline.js';
 import { volumes } from './limits/volumes.js';
 
 /**
@@ -40,6 +41,7 @@ export const limits = {
   ...rpc,
   ...sessions,
   ...specs,
+  ...timeline,
   ...volumes,
 } as const;
 

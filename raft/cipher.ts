@@ -1,3 +1,5 @@
+import type { Cancel } from '../lib/clock.js';
+
 /**
  * Encrypts the stored log. Several keys can be in use at the same time: each sealed record names its key, so a change
  * of keys need not re-encrypt everything at once.
@@ -19,6 +21,11 @@ export interface Cipher {
   renew(): Promise<void>;
   /** Removes keys. The caller guarantees that its storage contains no more records of them. */
   forget(keyIds: readonly string[]): Promise<void>;
+  /**
+   * Registers data elsewhere that this cipher has sealed. `reseal` must seal it again with the current key. It runs
+   * before a key is removed.
+   */
+  alsoSeals(reseal: () => Promise<void>): Cancel;
 }
 
 /** The data is sealed with a missing key, so the log and the keys do not belong together. */

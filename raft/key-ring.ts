@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { must } from '../lib/assert.js';
+import type { Cancel } from '../lib/clock.js';
 import { openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE } from '../lib/seal.js';
 import { SealBroken, SealedElse, type Cipher } from './cipher.js';
 
@@ -65,12 +66,9 @@ export class KeyRing implements Cipher {
     for (const reseal of this.#resealers) await reseal();
     await this.change((keys) => keys.filter(({ id }, i) => i === keys.length - 1 || !keyIds.includes(id)));
   }
-  /**
-   * Registers data elsewhere that this ring has sealed. `reseal` must seal it again with the current key. It runs
-   * before a key is removed.
-   */
-  alsoSeals(reseal: () => Promise<void>): void {
+  alsoSeals(reseal: () => Promise<void>): Cancel {
     this.#resealers.add(reseal);
+    return () => void this.#resealers.delete(reseal);
   }
   /**
    * Replaces the keys by the result of `decide`, and stores them. Changes run one after the other. `keep` overrides the

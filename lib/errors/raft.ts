@@ -16,6 +16,11 @@ export const raft = {
     'the disk of the manager is full: the change may or may not have been made. Free up space for {dir}',
     'ABORTED',
   ),
+  HISTORY_UNAVAILABLE: row(
+    'this manager cannot use its history in {dir} now: {detail}. Try again, or ask another manager',
+    'UNAVAILABLE',
+    true,
+  ),
   RAFT_NO_QUORUM: row('no leader after {seconds} s: a majority of the managers must be reachable', 'UNAVAILABLE', true),
   RAFT_COMMAND_UNKNOWN: row(
     'the leader of the managers does not support this change: it probably runs an older version. Upgrade all managers, and try again',

@@ -1,0 +1,243 @@
+/**
+ * A LevelDB for history: data that a manager can do without. Values are sealed with the manager's keys. Keys are not,
+ * and must sort before "~".
+ *
+ * Owns: its folder, and one damaged predecessor beside it. Opens at the first use, and again after a failure.
+ * Never: stops the manager, or lets a change of keys fail. It gives up its content instead, and tells its owner.
+ */
+import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
+import type { Cancel, Clock, Millis } from '../lib/clock.js';
+import { freeBytes, isDiskFull } from '../lib/disk.js';
+import { messageOf, swarmError } from '../lib/errors.js';
+import { limits } from '../lib/limits.js';
+import type { Log } from '../lib/log.js';
+import { trySystemCall } from '../lib/system-errors.js';
+import { Turns } from '../lib/turns.js';
+import { SealBroken, SealedElse, type Cipher } from '../raft/cipher.js';
+import { compactFiles, findFlaw, isCorruption } from '../raft/level-files.js';
+
+export interface SealedDbOptions {
+  /** Inside the manager's folder, so that it is removed together with the raft log. */
+  dir: string;
+  cipher: Cipher;
+  clock: Clock;
+  log: Log;
+  /** Called when the content is gone. All calls that were made before then fail, and later ones find it empty. */
+  onLost: () => void;
+  /** Default: asks the system. */
+  freeBytes?: (folder: string) => number;
+}
+
+export interface KeyRange {
+  gt?: string;
+  gte?: string;
+  lt?: string;
+  /** The most records to return. */
+  limit: number;
+}
+
+/** Without a value, it deletes the record. */
+export type Write = readonly [key: string, value?: Uint8Array];
+
+type Db = Level<string, Uint8Array>;
+
+/** After a failure that left the content in place, calls fail at once for this long. */
+const PAUSE: Millis = 10_000;
+/** Sealed data does not compress. The defaults would take 16 MB of memory. */
+const TUNING = {
+  valueEncoding: 'view',
+  compression: false,
+  cacheSize: 2 ** 18,
+  writeBufferSize: 2 ** 20,
+  maxOpenFiles: 80,
+};
+const RESEALED_AT_ONCE = 64;
+
+class Damaged extends Error {}
+
+/** Calls run one after the other. They reject with HISTORY_UNAVAILABLE, whose cause is already logged. */
+export class SealedDb {
+  readonly #options: SealedDbOptions;
+  readonly #turns = new Turns();
+  readonly #unregister: Cancel;
+  #db: Db | undefined;
+  #losses = 0;
+  #failure: { until: Millis; detail: string } | undefined;
+
+  /** Create it before the manager's keys can change, and close it after that has ended. */
+  constructor(options: SealedDbOptions) {
+    this.#options = options;
+    this.#unregister = options.cipher.alsoSeals(() => this.#reseal());
+  }
+
+  get(key: string): Promise<Uint8Array | undefined> {
+    return this.#use(async (db) => {
+      const sealed = await db.get(key);
+      return sealed && this.#options.cipher.open(key, sealed);
+    });
+  }
+
+  /** Returns records in the order of their keys. */
+  read(range: KeyRange): Promise<[key: string, value: Uint8Array][]> {
+    return this.#use(async (db) => {
+      const records = await db.iterator(range).all();
+      return records.map(([key, sealed]) => [key, this.#options.cipher.open(key, sealed)]);
+    });
+  }
+
+  /** Writes all or nothing. After a failure, it is not known which. */
+  write(writes: readonly Write[]): Promise<void> {
+    return this.#use((db) => this.#write(db, writes));
+  }
+
+  /** Frees the space of deleted records between two keys. LevelDB only does so by itself where new keys arrive. */
+  compact(first: string, last: string): Promise<void> {
+    return this.#use((db) => (db as Db & Pick<ClassicLevel, 'compactRange'>).compactRange(first, last));
+  }
+
+  /**
+   * Returns by how many bytes the content may grow before it takes the room that the raft log needs. If that is
+   * negative, the owner should delete as much, down to limits.history_kept_bytes.
+   */
+  room(): number {
+    const { dir, freeBytes: free = freeBytes } = this.#options;
+    const bytes = trySystemCall(
+      () => free(dir),
+      () => undefined, // the daemon's own check of the disk reports it
+    );
+    return (bytes ?? Infinity) - limits.history_leaves_free_bytes;
+  }
+
+  close(): Promise<void> {
+    this.#unregister();
+    return this.#turns.take(async () => {
+      this.#failure = { until: Infinity, detail: 'the manager is stopped' };
+      await this.#shut();
+    });
+  }
+
+  #use<Result>(work: (db: Db) => Promise<Result>): Promise<Result> {
+    const { dir, clock } = this.#options;
+    const losses = this.#losses;
+    const unavailable = (detail: string): Error => swarmError('HISTORY_UNAVAILABLE', { dir, detail });
+    return this.#turns.take(async () => {
+      if (this.#failure && clock.monotonic() < this.#failure.until) throw unavailable(this.#failure.detail);
+      if (losses !== this.#losses) throw unavailable('it was lost, and begins again');
+      try {
+        return await work(this.#db ?? (await this.#open()));
+      } catch (error) {
+        const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+        await this.#recover(cause);
+        throw unavailable(messageOf(cause));
+      }
+    });
+  }
+
+  async #open(): Promise<Db> {
+    const flaw = await findFlaw(this.#options.dir);
+    if (flaw !== undefined) throw new Damaged(flaw);
+    this.#db = new Level<string, Uint8Array>(this.#options.dir, TUNING);
+    await this.#db.open();
+    return this.#db;
+  }
+
+  /** It syncs, since a hole that a power failure leaves in LevelDB's log would count as damage. */
+  #write(db: Db, writes: readonly Write[]): Promise<void> {
+    const { cipher } = this.#options;
+    return db.batch(
+      writes.map(([key, value]) =>
+        value ? { type: 'put', key, value: cipher.seal(key, value) } : { type: 'del', key },
+      ),
+      { sync: true },
+    );
+  }
+
+  /** LevelDB must be opened again after any failed write. */
+  async #recover(error: unknown): Promise<void> {
+    const { dir, clock, log } = this.#options;
+    const reason = messageOf(error);
+    await this.#shut();
+    if (isDamage(error)) {
+      log.error({ dir, reason, kept_in: this.#aside }, 'a history is damaged, and begins again');
+      if (await this.#discard({ keep: true })) return;
+    } else if (isDiskFull(error) && (await sizeOf(dir)) + (await sizeOf(this.#aside)) > 2 * limits.history_kept_bytes) {
+      log.error({ dir }, 'the disk is full: a history is deleted to make room');
+      await this.#discard({ keep: false });
+    } else if (reason !== this.#failure?.detail) log.warn({ dir, reason }, 'cannot use a history now');
+    this.#failure = { until: clock.monotonic() + PAUSE, detail: reason };
+  }
+
+  /** Returns whether the folder is gone. */
+  async #discard({ keep }: { keep: boolean }): Promise<boolean> {
+    const { dir, log, onLost } = this.#options;
+    try {
+      await remove(this.#aside);
+      await (keep && this.room() > 0 ? rename(dir, this.#aside) : remove(dir));
+      return true;
+    } catch (error) {
+      log.error({ dir, reason: messageOf(error) }, 'cannot remove a history');
+      return false;
+    } finally {
+      this.#losses++;
+      onLost();
+    }
+  }
+
+  /** Leaves nothing on the disk that an earlier key opens. */
+  async #reseal(): Promise<void> {
+    const { dir, cipher, log } = this.#options;
+    const resealSome = async (db: Db, gt: string): Promise<string | undefined> => {
+      const records = await db.iterator({ gt, limit: RESEALED_AT_ONCE }).all();
+      const old = records.filter(([, sealed]) => cipher.keyIdOf(sealed) !== cipher.keyId);
+      await this.#write(
+        db,
+        old.map(([key, sealed]) => [key, cipher.open(key, sealed)]),
+      );
+      return records.at(-1)?.[0];
+    };
+    try {
+      // If a record and its successor are both only in LevelDB's log, a compaction writes both into one file.
+      await this.#use(compactFiles);
+      for (let last: string | undefined = ''; last !== undefined;) {
+        const after: string = last;
+        last = await this.#use((db) => resealSome(db, after));
+      }
+      await this.#use(compactFiles);
+      await remove(this.#aside);
+    } catch (error) {
+      log.error({ dir, reason: messageOf(error) }, 'a history cannot be sealed with the new key, and is deleted');
+      await this.#turns.take(async () => {
+        await this.#shut();
+        await this.#discard({ keep: false });
+      });
+    }
+  }
+
+  async #shut(): Promise<void> {
+    const db = this.#db;
+    this.#db = undefined;
+    await db?.close().catch((error: unknown) => {
+      this.#options.log.warn({ dir: this.#options.dir, reason: messageOf(error) }, 'cannot close a history');
+    });
+  }
+
+  get #aside(): string {
+    return `${this.#options.dir}.damaged`;
+  }
+}
+
+const isDamage = (error: unknown): boolean =>
+  error instanceof Damaged || error instanceof SealBroken || error instanceof SealedElse || isCorruption(error);
+
+const remove = (dir: string): Promise<void> => rm(dir, { recursive: true, force: true });
+
+/** Returns the bytes of the files in a folder, as far as they can be read. */
+export async function sizeOf(dir: string): Promise<number> {
+  const [names] = await Promise.allSettled([readdir(dir)]);
+  if (names.status === 'rejected') return 0;
+  const files = await Promise.allSettled(names.value.map((name) => stat(join(dir, name))));
+  return files.reduce((sum, file) => sum + (file.status === 'fulfilled' ? file.value.size : 0), 0);
+}
