@@ -36,6 +36,7 @@ const LONG = [
   'copies',
   'damage',
   'data-loss',
+  'deploys',
   'disk-space',
   'docker-api-events',
   'docker-api-load',

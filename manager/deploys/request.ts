@@ -82,7 +82,7 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
   const byName = new Map(live.map((service) => [service.spec.name, service]));
   const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
   for (const { spec } of removed) byName.delete(spec.name);
-  const changed = request.services.map(({ spec: input, version, keeps_replicas: keepsReplicas }) => {
+  const changed = request.services.map(({ spec: input, version, keeps_replicas, forces }) => {
     const read = ofService(input?.name ?? '', () => withNetworkIds(view, readSpec(input)));
     if (read.labels[STACK_LABEL] !== request.stack) {
       throw invalid(
@@ -93,7 +93,7 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
     }
     const current = byName.get(read.name) ?? null;
     const spec = current && version > 0 ? assertServiceVersion(current, version).current(read) : read;
-    return { current, spec, keepsReplicas };
+    return { current, spec, keeps_replicas, forces };
   });
   return { removed, changed };
 }

@@ -1,8 +1,8 @@
 /** Makes the revisions of a stack, and ends them. Pure. */
 import { rfc3339 } from '../../lib/clock.js';
-import { portGivers } from '../../model/stack/port-order.js';
+import { portGivers, type Changed } from '../../model/stack/port-order.js';
 import { makeStackRevision } from '../../proto/objects.js';
-import type { Service, ServiceSpec, StackRevision } from '../../proto/types.js';
+import type { Service, StackRevision } from '../../proto/types.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange } from '../store/types.js';
 import { withLogin } from './stack.js';
@@ -12,7 +12,7 @@ export type Step = StackRevision['steps'][number];
 /** What a deploy does, each list in its order. */
 export interface Work {
   removed: readonly Service[];
-  changed: readonly { current: Service | null; spec: ServiceSpec; keepsReplicas?: boolean }[];
+  changed: readonly (Changed & Partial<Pick<Step, 'keeps_replicas' | 'forces'>>)[];
 }
 
 export const revisionOf = (stack: string, number: number, more: Partial<StackRevision>): StackRevision =>
@@ -24,7 +24,7 @@ export function contentOf(
   live: readonly Service[],
   cause: 'deployed' | 'rolled_back',
 ): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps'> {
-  const blank = { removes: false, keeps_replicas: false, replicas: 0, dependents: [], port_givers: [] };
+  const blank = { removes: false, forces: false, keeps_replicas: false, replicas: 0, dependents: [], port_givers: [] };
   const removals = removed.map(({ id, spec }, at): Step => {
     const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);
     const dependents = removed.slice(0, at).filter(isDependent);
@@ -40,11 +40,12 @@ export function contentOf(
   });
   // A rollback is never rolled back, so it keeps no ports.
   const givers = portGivers(cause === 'deployed' ? changed : []);
-  const changes = changed.map(({ current, spec: { name }, keepsReplicas = false }): Step => ({
+  const changes = changed.map(({ current, spec: { name }, keeps_replicas = false, forces = false }): Step => ({
     ...blank,
     service: name,
     service_id: current?.id ?? '',
-    keeps_replicas: keepsReplicas,
+    keeps_replicas,
+    forces,
     port_givers: givers.get(name) ?? [],
   }));
   const steps = [...removals, ...changes];

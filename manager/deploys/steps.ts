@@ -129,12 +129,12 @@ function needsRestoring(live: Service, spec: ServiceSpec): boolean {
  * Returns `spec` with what the managers may have changed since the plan: they count the runs of a schedule, and
  * autoscaling sets the number of replicas. Returns the very specification of `live` if that means the same.
  */
-function wantedOf(live: Service, spec: ServiceSpec, { keeps_replicas }: Step): ServiceSpec {
+function wantedOf(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: Step): ServiceSpec {
   const { mode, task_template: task } = live.spec;
   const wanted = {
     ...spec,
     mode: keeps_replicas ? mode : spec.mode,
-    task_template: { ...spec.task_template, force_update: task.force_update },
+    task_template: { ...spec.task_template, force_update: task.force_update + Number(forces) },
   };
   const meaning = (one: ServiceSpec): ServiceSpec => ({ ...one, task_template: meaningOf(one.task_template) });
   return sameMessage(meaning(wanted), meaning(live.spec)) ? live.spec : withCredentials(wanted, live, 'spec');

@@ -3149,6 +3149,10 @@ export const schema: object = {
         "keeps_replicas": {
          "type": "bool",
          "id": 3
+        },
+        "forces": {
+         "type": "bool",
+         "id": 4
         }
        }
       },
@@ -3485,6 +3489,10 @@ export const schema: object = {
           "replicas": {
            "type": "uint64",
            "id": 7
+          },
+          "forces": {
+           "type": "bool",
+           "id": 8
           }
          }
         }

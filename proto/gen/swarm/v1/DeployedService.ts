@@ -7,10 +7,12 @@ export interface DeployedServiceInput {
   'spec'?: (_swarm_v1_ServiceSpecInput | null);
   'version'?: (number | string | Long);
   'keeps_replicas'?: (boolean);
+  'forces'?: (boolean);
 }
 
 export interface DeployedService {
   'spec': (_swarm_v1_ServiceSpec | null);
   'version': (number);
   'keeps_replicas': (boolean);
+  'forces': (boolean);
 }

@@ -54,6 +54,7 @@ export interface _swarm_v1_StackRevision_StepInput {
   'dependents'?: (string)[];
   'port_givers'?: (string)[];
   'replicas'?: (number | string | Long);
+  'forces'?: (boolean);
 }
 
 export interface _swarm_v1_StackRevision_Step {
@@ -64,6 +65,7 @@ export interface _swarm_v1_StackRevision_Step {
   'dependents': (string)[];
   'port_givers': (string)[];
   'replicas': (number);
+  'forces': (boolean);
 }
 
 export interface StackRevisionInput {
