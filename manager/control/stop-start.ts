@@ -1,6 +1,5 @@
 /** Stops services, and starts them again. The orchestrator does the rest (orchestrator/stopped.ts). */
 import type { Clock } from '../../lib/clock.js';
-import { isJob } from '../../model/service/mode.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
 import type { SetStoppedRequest } from '../../proto/gen/swarm/v1/SetStoppedRequest.js';
 import type { Service } from '../../proto/types.js';
@@ -34,13 +33,13 @@ export async function setStopped(
 }
 
 /**
- * If the service was changed while it was stopped, its start is an update. No task is left to replace, but only an update
- * has canaries and a `failure_action`.
+ * If a service with canaries was changed while it was stopped, its start is an update. Other versions are only watched
+ * by `awaitsTrial`: a paused update would start the old one unasked, perhaps on data that the new one has upgraded.
  */
 function started(moment: Moment, stored: Service): Service {
   const { view } = moment;
   const service = { ...stored, stopped: false };
-  if (wantsNoTasks(service) || isJob(service.spec) || service.update_status) return service;
+  if (wantsNoTasks(service) || !service.spec.canary || service.update_status) return service;
   const last = [...view.tasks.byService(service.id)].findLast((task) => !task.canary);
   if (!last || !isDirty(last, service, view)) return service;
   const update_status = begun(moment, 'updating', 'update in progress');

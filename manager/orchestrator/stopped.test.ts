@@ -213,7 +213,7 @@ test('stack: after a deploy while it was stopped, the old version does not run b
     ALL.map((id) => running(w, id).length),
     [1, 0, 2, 3],
   );
-  assert.equal(w.service('web').update_status?.state, 'completed');
+  assert.ok(w.wanted('web').every(({ spec }) => spec.container_spec.image === 'v2'));
 });
 
 test('start: if the update waits for a migration that has failed, the stable version returns', async () => {

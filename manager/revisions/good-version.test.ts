@@ -88,6 +88,24 @@ test('an automatic update without rollbacks pauses when its image first fails, s
   assert.deepEqual([w.web.update_status?.state, imageOf(w.web.previous_spec)], ['paused', GOOD]);
 });
 
+test('a version from a time when the service was stopped gives way to the old one only if that is asked for', async (t) => {
+  for (const [spec, expected] of [
+    [{}, 'bad2'],
+    [ROLLS_BACK, 'v1'],
+  ] as const) {
+    const w = await HistoryWorld.with(t, spec);
+    await w.setStopped(true, w.web.id);
+    await w.run();
+    await w.live(image('bad2'));
+    await w.setStopped(false, w.web.id);
+    await w.run();
+    assert.deepEqual(
+      w.wanted(w.web.id).map((task) => task.spec.container_spec.image),
+      [expected],
+    );
+  }
+});
+
 test('a global service without nodes tries its new version on the first one', async (t) => {
   const w = await HistoryWorld.with(t, { mode: { global: {} }, ...ROLLS_BACK });
   await w.setNode('n1', { spec: { availability: 'drain' } });
