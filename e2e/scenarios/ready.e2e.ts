@@ -70,7 +70,7 @@ test('ready: only tasks that are ready get connections, and an update needs them
     await setReady(one, false);
     assert.deepEqual(await answering(other), [other.id]);
     const { stdout, stderr } = await cluster.trySwarm('service', 'ps', 'shop_web');
-    assert.match(stdout, /Not ready/);
+    assert.match(stdout, /Not ready/, stderr);
     assert.match(stderr, /shop_web\.\d is not ready: GET \/ready on port 8000 answered 404/);
     assert.match(await cluster.swarm('service', 'ls'), /shop_web .* 1\/2 /);
   });
