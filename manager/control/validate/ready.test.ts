@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { knownFeatures } from '../../../model/features/features.js';
+import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
+import { makeServiceSpec } from '../../../proto/objects.js';
+import { validateSelf } from './service-spec.js';
+
+const checked = (more: ServiceSpecInput) =>
+  makeServiceSpec({
+    name: 'web',
+    mode: { replicated: { replicas: 1 } },
+    task_template: { container_spec: { image: 'app' }, ready: { path: '/up' } },
+    ...more,
+  });
+const PORTS: ServiceSpecInput = {
+  endpoint_spec: { ports: [{ target_port: 80 }, { target_port: 53, protocol: 'udp' }] },
+};
+
+test('x-ready: managers need a port for a path, refuse the check for jobs, and know its feature level', () => {
+  validateSelf(checked(PORTS));
+  assert.throws(() => validateSelf(checked({})), /readiness check .*: give the port/);
+  assert.throws(() => validateSelf(checked({ ...PORTS, mode: { replicated_job: {} } })), /a job has no readiness/);
+  const names = knownFeatures.above(2, 'TaskSpec', checked(PORTS).task_template).map(({ name }) => name);
+  assert.deepEqual(names, ['x-ready']);
+});
