@@ -2,21 +2,8 @@
 import { METHODS } from '../../model/volume/policy.js';
 import { shellCommand } from './container.js';
 import { duration, schedule } from './deploy.js';
-import { either, listOf, scalar, words } from './form.js';
-import {
-  accepting,
-  entry,
-  field,
-  invalid,
-  missing,
-  oneOf,
-  record,
-  text,
-  textOrNumber,
-  whole,
-  withZero,
-  wrong,
-} from './read.js';
+import { words } from './form.js';
+import { accepting, entry, field, invalid, missing, oneOf, record, text, whole, withZero, wrong } from './read.js';
 import type { Reader } from './read.js';
 
 export const ON_LOSS = ['wait', 'restore', 'empty'] as const;
