@@ -26,7 +26,7 @@ const shared: Readonly<Record<string, string>> = {
   'service ls': '',
   'service ps': '',
   'service rm': '',
-  'service rollback': '',
+  'service rollback': 'to',
   'service scale': '',
   'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
   'stack config': 'env-file profile',
