@@ -6,6 +6,7 @@ import { SeededRandom } from '../../lib/random.js';
 import { Autoscaler } from '../../manager/autoscale/autoscaler.js';
 import type { CpuTimes } from '../../manager/autoscale/cpu-use.js';
 import { ServiceApi } from '../../manager/control/services.js';
+import { StackApi } from '../../manager/control/stacks.js';
 import { decidingLoops } from '../../manager/deciding-loops.js';
 import { Dispatcher } from '../../manager/dispatcher/dispatcher.js';
 import type { LoopOptions } from '../../manager/keyed-loop.js';
@@ -27,12 +28,13 @@ export interface Running {
   readonly raft: RaftNode<ApplyResult>;
   readonly dispatcher: Dispatcher;
   readonly services: ServiceApi;
+  readonly stacks: StackApi;
   /** Functions that end the agents' sessions when the process ends. */
   readonly ends: Set<Cancel>;
 }
 
-/** What a manager gets from the simulated volumes. */
-export interface VolumeHooks {
+/** What a manager gets from the world: the loops that work on simulated disks, and the checks of each commit. */
+export interface Hooks {
   loops(options: LoopOptions): LeaderLoop[];
   noteCommit(commit: Commit, view: StoreView): void;
 }
@@ -42,7 +44,7 @@ export class SimManager {
   readonly #around: Surroundings;
   readonly #network: MemoryNetwork;
   readonly #group: readonly string[];
-  readonly #volumes: VolumeHooks;
+  readonly #hooks: Hooks;
   readonly #storage = new MemoryStorage();
   #isNew = true;
   #running: (Running & { leadership: Leadership }) | undefined;
@@ -53,10 +55,10 @@ export class SimManager {
     id: string,
     group: readonly string[],
     network: MemoryNetwork,
-    volumes: VolumeHooks,
+    hooks: Hooks,
     around: Surroundings,
   ) {
-    this.#volumes = volumes;
+    this.#hooks = hooks;
     this.id = id;
     this.#group = group;
     this.#network = network;
@@ -89,7 +91,7 @@ export class SimManager {
       if (!isOver) this.#around.onFatal(this.id, error);
     };
     const store = new MemoryStore({ clock });
-    store.watch((commit) => this.#volumes.noteCommit(commit, store.view));
+    store.watch((commit) => this.#hooks.noteCommit(commit, store.view));
     const raft = await RaftNode.open<ApplyResult>({
       id: this.id,
       storage: this.#storage,
@@ -119,11 +121,12 @@ export class SimManager {
       barrier: () => raft.readBarrier(),
     });
     const autoscaler = new Autoscaler({ ...asLeader, cpuTimes: (tasks) => Promise.resolve(cpuTimes(tasks, clock)) });
-    const loops = [...decidingLoops(asLeader), ...this.#volumes.loops(asLeader), autoscaler, dispatcher];
+    const loops = [...decidingLoops(asLeader), ...this.#hooks.loops(asLeader), autoscaler, dispatcher];
     const leadership = new Leadership(loops, term, onFatal);
     const services = new ServiceApi({ store, random, clock });
+    const stacks = new StackApi({ store, random, clock });
     const ends = new Set<Cancel>([() => (isOver = true)]);
-    this.#running = { store, raft, dispatcher, services, leadership, ends };
+    this.#running = { store, raft, dispatcher, services, stacks, leadership, ends };
     raft.onLeadership((leads) => {
       if (leads) this.#around.trace(`${this.id} leads`);
       leadership.set(leads);

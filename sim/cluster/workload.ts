@@ -1,9 +1,9 @@
 /** Simulates users, who create, change, scale and remove services, and work on volumes. Some versions are broken. */
 import assert from 'node:assert/strict';
 import type { ImageBehaviour } from '../../agent/testing/fake-engine.js';
-import { SwarmError } from '../../lib/errors.js';
 import { VolumeApi } from '../../manager/control/volumes.js';
 import { updated, withOperation } from '../../manager/volumes/operation.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { isJob } from '../../model/service/mode.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { UpdateServiceRequestInput } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
@@ -12,7 +12,7 @@ import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServic
 import type { Service, Volume } from '../../proto/types.js';
 import { LOOSE } from './disks.js';
 import type { Running, SimManager } from './manager.js';
-import type { Surroundings } from './surroundings.js';
+import { ask, type Surroundings } from './surroundings.js';
 
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 
@@ -62,19 +62,19 @@ export class Workload {
     const up = this.#managers.flatMap(({ running }) => running ?? []);
     if (up.length === 0) return;
     const manager = dice.pick(up);
-    const services = [...manager.store.view.services.values()];
+    const services = singleServices(manager);
     const volumes = [...manager.store.view.volumes.values()].filter(({ has_data }) => has_data);
     if (volumes.length > 0 && dice.chance(400)) return this.#workOn(manager, dice.pick(volumes));
     if (services.length === 0 || (services.length < 5 && dice.chance(300))) {
       const name = `s${++this.#count}`;
       const plain = this.#newSpec(name, services);
       const spec = dice.chance(400) ? this.#withVolume(plain) : plain;
-      return this.#ask(`create ${name} ${inShort(spec)}`, () => manager.services.create({ spec }));
+      return ask(this.#around, `create ${name} ${inShort(spec)}`, () => manager.services.create({ spec }));
     }
     const service = dice.pick(services);
     const { name } = service.spec;
     if (dice.chance(80)) {
-      return this.#ask(`remove ${name}`, () => manager.services.remove({ ref: service.id }));
+      return ask(this.#around, `remove ${name}`, () => manager.services.remove({ ref: service.id }));
     }
     if (dice.chance(100)) return this.#update(manager, service, { rollback: true }, `roll back ${name}`);
     const spec = this.#changed(service);
@@ -88,9 +88,9 @@ export class Workload {
     const manager = this.#managers.find(({ leads }) => leads)?.running;
     if (!manager) return;
     // A job with a schedule may not run before the end of the simulation.
-    const coming = [...manager.store.view.services.values()].filter(({ spec }) => spec.schedule === '');
+    const coming = singleServices(manager).filter(({ spec }) => spec.schedule === '');
     const names = new Set(coming.map(({ spec }) => spec.name));
-    for (const service of manager.store.view.services.values()) {
+    for (const service of singleServices(manager)) {
       const { spec } = service;
       const depends_on = spec.depends_on.filter((one) => names.has(one.service));
       const { image } = spec.task_template.container_spec;
@@ -111,11 +111,11 @@ export class Workload {
     const hasFreeNode = others.some((node) => copies.every(({ node_id }) => node_id !== node));
     if (hasFreeNode && dice.chance(200)) {
       const api = new VolumeApi({ store, clock, callNode: () => assert.fail('a start without data asks no node') });
-      return this.#ask(`give up ${id}`, () => api.use({ ref: id, node: '' }, new AbortController().signal));
+      return ask(this.#around, `give up ${id}`, () => api.use({ ref: id, node: '' }, new AbortController().signal));
     }
     const kind = others.length === 0 ? 'backup' : dice.pick(['move', 'move', 'backup', 'restore'] as const);
     const wish = { id: `o${++this.#count}`, kind, node_id: kind === 'backup' ? '' : dice.pick(others) };
-    this.#ask(`${kind} ${id} ${wish.node_id}`, () =>
+    ask(this.#around, `${kind} ${id} ${wish.node_id}`, () =>
       store.update(({ volumes }) => {
         const volume = volumes.get(id);
         const isPossible = volume?.has_data && volume.node_id !== wish.node_id;
@@ -126,18 +126,7 @@ export class Workload {
 
   #update(manager: Running, { id, version }: Service, change: UpdateServiceRequestInput, what: string): void {
     const request = updates.canonical({ ref: id, version: version.index, ...change });
-    this.#ask(what, () => manager.services.update(request));
-  }
-  #ask(what: string, ask: () => Promise<unknown>): void {
-    const { trace, onFatal } = this.#around;
-    trace(`user: ${what}`);
-    ask().then(
-      () => undefined,
-      (error: unknown) => {
-        if (error instanceof SwarmError) trace(`refused: ${what}: ${error.code}`);
-        else onFatal('user', error);
-      },
-    );
+    ask(this.#around, what, () => manager.services.update(request));
   }
 
   #newSpec(name: string, others: readonly Service[]): ServiceSpecInput {
@@ -209,6 +198,10 @@ export class Workload {
     return { ...spec, task_template: { ...template, container_spec: { ...template.container_spec, image } } };
   }
 }
+
+/** Those of the stack belong to release-team.ts. */
+const singleServices = ({ store }: Running): Service[] =>
+  [...store.view.services.values()].filter(({ spec }) => !(STACK_LABEL in spec.labels));
 
 const inShort = ({ mode, task_template }: ServiceSpecInput): string => {
   const { image, mounts = [] } = task_template?.container_spec ?? {};

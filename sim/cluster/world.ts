@@ -3,23 +3,26 @@
  * seed determines everything.
  *
  * 1. Users work while all kinds of faults occur.
- * 2. The faults end, and services that cannot work are repaired.
+ * 2. The faults end. The stack must heal by itself, and services that cannot work are repaired.
  * 3. After some time without changes, everything must run as requested.
  */
 import type { ImageBehaviour } from '../../agent/testing/fake-engine.js';
-import { assert } from '../../lib/assert.js';
+import { assert, must } from '../../lib/assert.js';
 import { SimClock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
+import type { StoreView } from '../../manager/store/types.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import { MemoryNetwork } from '../../raft/transport-memory.js';
 import { Violation } from '../context.js';
 import { Dice } from '../dice.js';
 import { Disks } from './disks.js';
 import { Machine } from './machine.js';
-import { addrOf, SimManager, type VolumeHooks } from './manager.js';
+import { addrOf, SimManager, type Hooks } from './manager.js';
 import { checkAtRest } from './referee.js';
+import { ReleaseRules } from './release-rules.js';
+import { ReleaseTeam } from './release-team.js';
 import type { Surroundings } from './surroundings.js';
 import { VolumeWork } from './volume-work.js';
 import { wire } from './wire.js';
@@ -31,6 +34,8 @@ export interface Outcome {
   readonly starts: number;
   /** What has happened to volumes. */
   readonly volumes: Disks['counts'];
+  /** What has happened to the stack. */
+  readonly releases: ReleaseRules['counts'];
   /** The broken rule with details, or undefined. */
   readonly failure: { readonly rule: string; readonly message: string; readonly at: Millis } | undefined;
   readonly trace: readonly string[];
@@ -40,21 +45,24 @@ const MANAGERS = ['a', 'b', 'c'];
 const MACHINES = ['n1', 'n2', 'n3', 'n4'];
 /**
  * Time for the cluster to come to rest. Crash loops are slowed down to one start a minute, and updates monitor their
- * tasks.
+ * tasks. A deploy that makes no progress fails after ten minutes.
  */
-const PATIENCE: Millis = 10 * 60_000;
+const PATIENCE: Millis = 15 * 60_000;
 const LOOK: Millis = 15_000;
 
 class World {
   readonly clock = new SimClock();
   readonly trace: string[] = [];
   readonly disks: Disks;
+  readonly releases: ReleaseRules;
   readonly #around: Surroundings;
   readonly #dice: Dice;
   readonly #network = new MemoryNetwork();
   readonly #managers: SimManager[];
   readonly #machines: Machine[];
   readonly #workload: Workload;
+  /** Half of the worlds have a stack. */
+  readonly #team: ReleaseTeam | undefined;
   /** Cut connections between an agent and a manager, for example "n1 a". */
   readonly #cuts = new Set<string>();
   #fatal: Error | undefined;
@@ -75,12 +83,16 @@ class World {
         );
       },
     };
+    this.releases = new ReleaseRules(this.#around.trace);
     const group = MANAGERS.slice(0, dice.pick([1, 3, 3]));
-    const volumes: VolumeHooks = {
+    const hooks: Hooks = {
       loops: (options) => work.loops(options),
-      noteCommit: (commit, view) => this.#judge(() => this.disks.noteCommit(commit, view)),
+      noteCommit: (commit, view) => this.#judge(() => {
+this.disks.noteCommit(commit, view);
+this.releases.noteCommit(commit, view);
+}),
     };
-    this.#managers = group.map((id) => new SimManager(id, group, this.#network, volumes, this.#around));
+    this.#managers = group.map((id) => new SimManager(id, group, this.#network, hooks, this.#around));
     this.#machines = MACHINES.slice(0, dice.between(1, MACHINES.length)).map((id, i) => {
       const node = { id, addr: `192.0.2.${String(i + 1)}` };
       const ends = { node, managers: this.#managers, isCut: (...way: string[]) => this.#cuts.has(way.join(' ')) };
@@ -93,14 +105,20 @@ class World {
       this.#machines.some((machine) => machine.id === id && machine.isUp) && !this.#cuts.has(`${id} a`);
     const work = new VolumeWork(this.disks, answers, this.#around);
     this.#workload = new Workload(this.#managers, this.#machines.length, this.#around);
+    this.#team = dice.chance(500) ? new ReleaseTeam(this.#managers, this.releases, this.#around) : undefined;
   }
 
   async run(seconds: number): Promise<void> {
     await this.#begin();
+    if (this.#team && this.#dice.chance(800)) {
+      this.#team.shipGood();
+      await this.#pass(20_000);
+    }
     const end = this.clock.monotonic() + seconds * 1000;
     while (this.clock.monotonic() < end) {
       await this.#pass(this.#dice.pick([1, 20, 100, 500, 2_000, 8_000]));
-      if (this.#dice.chance(600)) this.#workload.act();
+      if (this.#team && this.#dice.chance(450)) this.#team.act();
+      else if (this.#dice.chance(this.#team ? 300 : 600)) this.#workload.act();
       else this.#fail();
     }
     this.#around.trace('no more faults');
@@ -110,31 +128,42 @@ class World {
     for (const { engine } of this.#machines) engine.connect();
     await this.#pass(20_000);
     for (const { id } of this.#machines) await this.#setAvailability(id, 'active');
-    await this.#comeToRest();
+    if (this.#team) await this.#endReleases(this.#team);
+    await this.#until(2, () => checkAtRest(this.#managers, this.#machines), () => this.#team?.promote());
+    const index = this.#leader()?.store.view.index ?? 0;
+    this.#around.trace(`all is well: ${this.starts} containers were started, and ${index} entries applied`);
   }
 
   get starts(): number {
     return this.#machines.flatMap(({ engine }) => engine.calls.filter((call) => call === 'start')).length;
   }
 
-  /** Waits until all rules hold twice in a row. Throws the last Violation if that takes longer than `PATIENCE`. */
-  async #comeToRest(): Promise<void> {
+  /** The stack must serve without help, and its deploy must end. Only then does it get a release that can work. */
+  async #endReleases(team: ReleaseTeam): Promise<void> {
+    const view = (): StoreView => must(this.#leader(), 'a leader').store.view;
+    await this.#until(1, () => this.releases.checkHealed(view()));
+    await this.#until(1, () => this.releases.checkEnded(view()), () => team.promote());
+    team.shipGood();
+  }
+
+  /**
+   * Waits until the rules hold at so many looks in a row. Throws the last Violation if that takes longer than
+   * `PATIENCE`. `help` runs before each look.
+   */
+  async #until(looks: number, check: () => void, help?: () => void): Promise<void> {
     const since = this.clock.monotonic();
-    for (let looks = 0; looks < 2;) {
+    for (let good = 0; good < looks;) {
       this.#workload.repair(); // also updates that have paused since then because of a broken version
+      help?.();
       await this.#pass(LOOK);
       try {
-        checkAtRest(this.#managers, this.#machines);
-        looks++;
+        check();
+        good++;
       } catch (error) {
-        looks = 0;
+        good = 0;
         if (this.clock.monotonic() - since > PATIENCE) throw error;
       }
     }
-    const index = this.#leader()?.store.view.index ?? 0;
-    this.#around.trace(
-      `all is well: ${String(this.starts)} containers were started, and ${String(index)} entries applied`,
-    );
   }
 
   async #begin(): Promise<void> {
@@ -254,7 +283,7 @@ class World {
 /** Simulates one seed. The outcome depends only on the seed, the seconds and the sources. */
 export async function simulateCluster(seed: number, { seconds }: { seconds: number }): Promise<Outcome> {
   const world = new World(seed);
-  const facts = () => ({ seed, starts: world.starts, volumes: world.disks.counts, trace: world.trace });
+  const facts = () => ({ seed, starts: world.starts, volumes: world.disks.counts, releases: world.releases.counts, trace: world.trace });
   try {
     await world.run(seconds);
     return { ...facts(), failure: undefined };
