@@ -68,6 +68,7 @@ const LONG = [
   'recipes',
   'recipes-traefik',
   'registry',
+  'releases-load',
   'repairs',
   'restart-and-leave',
   'restic',

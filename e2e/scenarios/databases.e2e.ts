@@ -1,25 +1,19 @@
 /** Runs docs/guides/databases.md as it is printed. Only the address and the keys of the S3 server are the lab's. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import test from 'node:test';
-import { must } from '../../lib/assert.js';
 import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../backups/s3.js';
 import { loadImage } from '../images/load.js';
 import { postgresImage } from '../images/postgres.js';
 import { resticImage, resticProgram } from '../images/restic.js';
-import { CHECKOUT } from '../lab/programs.js';
 import { until } from '../lab/run.js';
 import { available } from './available.js';
 import { Cluster } from './cluster.js';
 import { folder } from './folder.js';
+import { printedIn } from './printed.js';
 import { hostOf } from './probe.js';
 
-/** Returns the first block of this language after a heading of a page. */
-function printed(heading: string, language = 'sh', page = 'databases.md'): string {
-  const text = readFileSync(join(CHECKOUT, 'docs/guides', page), 'utf8').split(`${heading}\n`)[1] ?? '';
-  return must(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms').exec(text)?.[1], `a block below ${heading}`);
-}
+const printed = (mark: string, language = 'sh', page = 'databases.md'): string => printedIn(page, mark, language);
 
 test('databases: the guide leads from a Compose file to a tested restore, and through the loss of the node', async (t) => {
   const images = await available(t, Promise.all([postgresImage(), resticImage()]));

@@ -10,7 +10,7 @@ const isSound = ({ spec }: Task): boolean => ['good:1', 'slow:1'].includes(spec.
 
 export class ReleaseRules {
   /** What has happened, so that a test can see that the rules had something to check. */
-  readonly counts = { succeeded: 0, failed: 0, rollbacks: 0, canaries: 0, healed: 0 };
+  readonly counts = { succeeded: 0, failed: 0, rollbacks: 0, canaries: 0 };
   readonly #trace: (line: string) => void;
   #index = 0;
   /** The newest release whose migration has ended well. */
@@ -61,7 +61,6 @@ export class ReleaseRules {
     if (status.state === 'running' && !isSound(task)) this.#hasDoubtfulVersion = true;
     if (action !== 'create') return;
     if (task.canary) this.counts.canaries++;
-    else if (release < this.#newest) this.counts.healed++;
     rule(task.canary || release !== this.#unpromoted, 'only canaries', () => `release ${release} was not promoted`);
   }
 
@@ -93,14 +92,16 @@ export class ReleaseRules {
     rule(servesFully(web, view), 'the last good version heals', () => told(web, view));
   }
 
-  /** Checks that the last deploy has ended, and has left one release if it was asked to. */
+  /** Checks that the last deploy has ended, and that it was rolled back or has left one release. */
   checkEnded(view: StoreView): void {
     const last = view.stackRevisions.byStack(STACK).at(-1);
     if (!last) return;
-    const isWhole = last.state === 'succeeded' || (last.rollback_on_failure && !this.#hasChangesByHand);
     const mustEnd = last.rollback_on_failure || last.timeout > 0 || last.cause === 'rolled_back';
     rule(!mustEnd || !isUnderWay(last), 'deploys end', () => `revision ${last.number} is ${last.state}`);
-    if (isWhole && !this.#hasChangesByHand) checkWhole(last, view);
+    if (this.#hasChangesByHand) return;
+    const isGivenUp = last.rollback_on_failure && last.state !== 'succeeded';
+    rule(!isGivenUp, 'wholly new or old', () => `revision ${last.number} is ${last.state}, and was not rolled back`);
+    if (last.state === 'succeeded') checkWhole(last, view);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Simulates the users who ship the shop: they deploy, promote and go back. Some releases have a flaw. */
-import { isUnderWay, lastRequestId, rollbackTarget } from '../../model/revision/stack-history.js';
+import { isUnderWay, lastRequested, rollbackTarget } from '../../model/revision/stack-history.js';
 import { awaitsPromotion } from '../../model/service/canary.js';
 import type { DeployStackRequest, DeployStackRequestInput } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -89,7 +89,7 @@ export class ReleaseTeam {
     const request = deploys.canonical({
       stack: STACK,
       id: `request-${++this.#requests}`,
-      follows: lastRequestId(view.stackRevisions.byStack(STACK)),
+      follows: lastRequested(view.stackRevisions.byStack(STACK))?.request_id ?? '',
       remove_services: specs.some(({ name }) => name === WORKER) ? [] : [WORKER],
       services: specs.map((spec) => ({ spec })),
       ...more,

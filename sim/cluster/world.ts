@@ -61,7 +61,7 @@ class World {
   readonly #managers: SimManager[];
   readonly #machines: Machine[];
   readonly #workload: Workload;
-  /** Half of the worlds have a stack. */
+  /** Two of three worlds have a stack. */
   readonly #team: ReleaseTeam | undefined;
   /** Cut connections between an agent and a manager, for example "n1 a". */
   readonly #cuts = new Set<string>();
@@ -105,7 +105,7 @@ this.releases.noteCommit(commit, view);
       this.#machines.some((machine) => machine.id === id && machine.isUp) && !this.#cuts.has(`${id} a`);
     const work = new VolumeWork(this.disks, answers, this.#around);
     this.#workload = new Workload(this.#managers, this.#machines.length, this.#around);
-    this.#team = dice.chance(500) ? new ReleaseTeam(this.#managers, this.releases, this.#around) : undefined;
+    this.#team = dice.chance(667) ? new ReleaseTeam(this.#managers, this.releases, this.#around) : undefined;
   }
 
   async run(seconds: number): Promise<void> {
