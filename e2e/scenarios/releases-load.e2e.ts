@@ -50,11 +50,17 @@ test('releases under load: canaries are promoted and aborted, a stack goes back,
     assert.equal(counted.failed, 0, `${what}\n${describe(counted)}`);
     return Object.keys(counted.versions).sort();
   };
-  const ids = (): string[] => cluster.running('shop_web').map(({ id }) => id).sort();
+  const ids = (): string[] =>
+    cluster
+      .running('shop_web')
+      .map(({ id }) => id)
+      .sort();
   const idle = (): Promise<void> => Promise.resolve();
   assert.equal(await deploy(shop('1')), 0);
 
-  const tried = await during('a good canary', async () => assert.equal(await deploy(shop('2', { withMailer: true })), 3));
+  const tried = await during('a good canary', async () =>
+    assert.equal(await deploy(shop('2', { withMailer: true })), 3),
+  );
   assert.deepEqual(tried, ['1', '2']);
   await during('its promotion', () => cluster.swarm('stack', 'promote', 'shop'));
   assert.deepEqual(await during('afterwards', idle), ['2']);

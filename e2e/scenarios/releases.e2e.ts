@@ -16,7 +16,11 @@ test('releases: the guide ships a good release, a bad one and a canary, and goes
     await cluster.caughtUp();
     return output;
   };
-  const web = (): string[] => cluster.running('shop_web').map(({ id }) => id).sort();
+  const web = (): string[] =>
+    cluster
+      .running('shop_web')
+      .map(({ id }) => id)
+      .sort();
 
   assert.match(await type('## 2. Deploy'), /^shop 1$/m);
   const first = web();

@@ -18,7 +18,8 @@ test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults e
     starts += outcome.starts;
     writes += outcome.volumes.writes;
     changes += outcome.volumes.changes;
-    for (const name of ['succeeded', 'failed', 'rollbacks', 'canaries'] as const) releases[name] += outcome.releases[name];
+    for (const name of ['succeeded', 'failed', 'rollbacks', 'canaries'] as const)
+      releases[name] += outcome.releases[name];
   }
   assert.ok(starts > 20 * SEEDS, `much happens: ${starts} containers were started`);
   assert.ok(writes > 10 * SEEDS && changes > 0, `${writes} writes to volumes, ${changes} changes of a true copy`);

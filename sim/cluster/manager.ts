@@ -51,13 +51,7 @@ export class SimManager {
   /** Runs the starts and crashes one after the other. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(
-    id: string,
-    group: readonly string[],
-    network: MemoryNetwork,
-    hooks: Hooks,
-    around: Surroundings,
-  ) {
+  constructor(id: string, group: readonly string[], network: MemoryNetwork, hooks: Hooks, around: Surroundings) {
     this.#hooks = hooks;
     this.id = id;
     this.#group = group;

@@ -72,7 +72,8 @@ export class ReleaseRules {
     const isNew = release > this.#newest && status?.state !== 'rollback_started';
     const serves = [...view.tasks.byService(id)].some((task) => isWanted(task) && !task.canary);
     this.#newest = Math.max(this.#newest, release);
-    this.#unpromoted = isNew && serves && this.#hasGoodVersion && spec.canary?.promote_after === 0 ? release : undefined;
+    this.#unpromoted =
+      isNew && serves && this.#hasGoodVersion && spec.canary?.promote_after === 0 ? release : undefined;
   }
 
   #noteRevision(event: StoreEvent & { kind: 'stack_revision' }, view: StoreView): void {
@@ -118,13 +119,19 @@ function checkRun(release: number, view: StoreView): void {
 /** Checks that the stack has the services of the revision, and that no task of another release is wanted. */
 function checkWhole({ number, services }: StackRevision, view: StoreView): void {
   const live = [...view.services.values()].filter(({ spec }) => spec.name.startsWith(`${STACK}_`));
-  const names = (specs: readonly { name: string }[]): string => specs.map(({ name }) => name).sort().join();
+  const names = (specs: readonly { name: string }[]): string =>
+    specs
+      .map(({ name }) => name)
+      .sort()
+      .join();
   const has = names(live.map(({ spec }) => spec));
   rule(has === names(services), 'wholly new or old', () => `the stack has ${has} after revision ${number}`);
   const release = Math.max(0, ...services.map(({ task_template }) => releaseOf(task_template)));
   for (const service of live) {
     const templates = [...view.tasks.byService(service.id)].filter(isWanted).map(({ spec }) => spec);
-    const isOfRelease = [service.spec.task_template, ...templates].every((one) => [0, release].includes(releaseOf(one)));
+    const isOfRelease = [service.spec.task_template, ...templates].every((one) =>
+      [0, release].includes(releaseOf(one)),
+    );
     rule(isOfRelease, 'wholly new or old', () => `revision ${number} has release ${release}; ${told(service, view)}`);
   }
 }

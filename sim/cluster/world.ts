@@ -87,10 +87,11 @@ class World {
     const group = MANAGERS.slice(0, dice.pick([1, 3, 3]));
     const hooks: Hooks = {
       loops: (options) => work.loops(options),
-      noteCommit: (commit, view) => this.#judge(() => {
-this.disks.noteCommit(commit, view);
-this.releases.noteCommit(commit, view);
-}),
+      noteCommit: (commit, view) =>
+        this.#judge(() => {
+          this.disks.noteCommit(commit, view);
+          this.releases.noteCommit(commit, view);
+        }),
     };
     this.#managers = group.map((id) => new SimManager(id, group, this.#network, hooks, this.#around));
     this.#machines = MACHINES.slice(0, dice.between(1, MACHINES.length)).map((id, i) => {
@@ -129,7 +130,11 @@ this.releases.noteCommit(commit, view);
     await this.#pass(20_000);
     for (const { id } of this.#machines) await this.#setAvailability(id, 'active');
     if (this.#team) await this.#endReleases(this.#team);
-    await this.#until(2, () => checkAtRest(this.#managers, this.#machines), () => this.#team?.promote());
+    await this.#until(
+      2,
+      () => checkAtRest(this.#managers, this.#machines),
+      () => this.#team?.promote(),
+    );
     const index = this.#leader()?.store.view.index ?? 0;
     this.#around.trace(`all is well: ${this.starts} containers were started, and ${index} entries applied`);
   }
@@ -142,7 +147,11 @@ this.releases.noteCommit(commit, view);
   async #endReleases(team: ReleaseTeam): Promise<void> {
     const view = (): StoreView => must(this.#leader(), 'a leader').store.view;
     await this.#until(1, () => this.releases.checkHealed(view()));
-    await this.#until(1, () => this.releases.checkEnded(view()), () => team.promote());
+    await this.#until(
+      1,
+      () => this.releases.checkEnded(view()),
+      () => team.promote(),
+    );
     team.shipGood();
   }
 
@@ -283,7 +292,13 @@ this.releases.noteCommit(commit, view);
 /** Simulates one seed. The outcome depends only on the seed, the seconds and the sources. */
 export async function simulateCluster(seed: number, { seconds }: { seconds: number }): Promise<Outcome> {
   const world = new World(seed);
-  const facts = () => ({ seed, starts: world.starts, volumes: world.disks.counts, releases: world.releases.counts, trace: world.trace });
+  const facts = () => ({
+    seed,
+    starts: world.starts,
+    volumes: world.disks.counts,
+    releases: world.releases.counts,
+    trace: world.trace,
+  });
   try {
     await world.run(seconds);
     return { ...facts(), failure: undefined };
