@@ -107,8 +107,11 @@ function dependsOn({ spec }: Service, name: string, view: StoreView, seen = new 
 function isLetThrough(service: Service, view: StoreView): boolean {
   const history = view.serviceRevisions.byService(service.id);
   if (isRollingBack(service) && (history.length === 0 || hasBeenTried(history))) return true;
+  // A version that is deployed a second time waits again, although its tasks of the first time may still be stored.
+  const since = lastTaskChange(history)?.spec_version.index ?? 0;
+  const isOfThisTime = (task: Task): boolean => isWanted(task) || task.spec_version.index >= since;
   for (const task of view.tasks.byService(service.id))
-    if (hasBeenPastNew(task) && !isDirty(task, service, view)) return true;
+    if (hasBeenPastNew(task) && isOfThisTime(task) && !isDirty(task, service, view)) return true;
   return false;
 }
 

@@ -184,3 +184,13 @@ test('a job that is restored without a run stops its failed run, and counts as c
   await w.settle();
   assert.deepEqual(running(w), ['v3 running']);
 });
+
+test('a version that is deployed a second time waits for its migration again', async () => {
+  const w = await shop(replicas(1));
+  await w.setService('web', image('v2'));
+  await w.settle();
+  await w.rollBack('web');
+  await w.settle();
+  await failToMigrate(w);
+  assert.deepEqual(running(w), ['v1 running']);
+});
