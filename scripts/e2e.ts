@@ -75,6 +75,7 @@ const LONG = [
   'root-rotation',
   'schedule',
   'shutdown',
+  'stack-history',
   'volume-backups',
   'volume-move',
   'volume-options',

@@ -8,6 +8,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { VerdictView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
+import { showJobLogs } from './job-logs.js';
 
 /** `deployed`: the specifications that the revision wants, if they are known. */
 export async function awaitRevision(
@@ -45,6 +46,7 @@ export async function awaitRevision(
   if (revision.state === 'superseded') return fail(`${name} was superseded: ${revision.message}`);
   if (rollback) {
     fail(`${name} has failed: ${revision.message}`);
+    await showJobLogs(app, deployed);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
     const code = await awaitRevision(app, rollback, [], flags);
@@ -52,6 +54,7 @@ export async function awaitRevision(
   }
   const code = view.conclude(end);
   if (isUnderWay(revision)) return exitCodes.awaitsPromotion;
+  if (revision.state === 'failed') await showJobLogs(app, deployed);
   // The errors of services say more than the revision's message.
   if (revision.state === 'failed')
     return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);

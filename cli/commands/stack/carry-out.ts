@@ -9,6 +9,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { awaitRevision } from './await-revision.js';
+import { showJobLogs } from './job-logs.js';
 
 export interface DeployFlags extends WaitFlags {
   rollbackOnFailure?: boolean;
@@ -34,11 +35,13 @@ export async function carryOut(app: App, planned: Planned, flags: DeployFlags): 
   }
   if (!deployed.revision) {
     const hint = `swarm stack ps ${shellQuote(stack)}`;
-    return converge(
+    const code = await converge(
       app,
       { services: deployed.services, hint, rollback: restores !== undefined, deployed: specs },
       flags,
     );
+    if (code === exitCodes.failed) await showJobLogs(app, specs);
+    return code;
   }
   if (!flags.detach || !deployed.isStored) return awaitRevision(app, deployed.revision, specs, flags);
   if (!flags.quiet) io.err(`The managers continue with revision ${deployed.revision.number} of stack ${stack}.\n`);

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SystemClock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { FakeSwarm } from '../../testing/fake-swarm.js';
+
+test('a deploy shows the last lines of a job that has failed, if they can be read', async (t) => {
+  const fake = await FakeSwarm.start();
+  t.after(() => fake.stop());
+  fake.runs = () => ({ status: { state: 'failed', err: 'exit 1', final: true, container_status: {} } });
+  fake.logs = [{ lines: [{ data: Buffer.from('no such table \x1b[2J') }] }];
+  const deploy = (image: string) =>
+    fake.swarm(['stack', 'deploy', '-c', 'shop.yml', 'shop'], {
+      readFile: () => `services: {job: {image: ${image}, deploy: {mode: replicated-job, replicas: 1}}}`,
+      clock: new SystemClock(),
+    });
+  const { code, err } = await deploy('a');
+  assert.equal(code, 1);
+  assert.match(err, /\nLast lines of shop_job\.1:\n {2}no such table \\x1b\[2J\n$/);
+  fake.breaksLogs = swarmError('NOT_FOUND', { kind: 'task', ref: 'its id' });
+  assert.match((await deploy('b')).err, /\nError: shop_job: a task failed .*\n$/);
+});
