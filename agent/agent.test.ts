@@ -14,6 +14,7 @@ import type { Tunnels } from './tunnels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
+import { FakeMeter } from './testing/fake-meter.js';
 import { FakeProbes } from './testing/probes.js';
 
 async function setUp(t: TestContext) {
@@ -39,6 +40,7 @@ async function setUp(t: TestContext) {
       allowed: ['devices'],
       apiAt: '0.0.0.0:2376',
       commands: host,
+      meter: new FakeMeter(clock),
       tunnels: () => ({ volumeWork, open: () => undefined, close: () => undefined }),
       dataPath: () => Promise.resolve({ ...at, announced: at.address, local: at.address }),
       clock,
@@ -82,6 +84,30 @@ test('agent: describes the node, runs its assigned tasks and reports them', asyn
   transport.receive(full([assignedTask('t1')]));
   await clock.advance(100);
   assert.deepEqual(reported(transport), ['t1:running']);
+  await agent.stop();
+});
+
+test('agent: sends samples of its running tasks, and all of them again in the next session', async (t) => {
+  const { clock, engine, begin } = await setUp(t);
+  const { agent, transport } = await begin();
+  const samples = () =>
+    transport
+      .sent()
+      .flatMap(({ sample }) => (sample ? [[sample.age, ...(sample.tasks ?? []).map((one) => one.task_id)]] : []));
+  transport.receive(welcome);
+  transport.receive(full([assignedTask('t1'), assignedTask('t2')]));
+  await clock.advance(10_000);
+  assert.deepEqual(samples(), [[10_000], [0, 't1', 't2']]);
+  engine.exit(engine.ofTask('t2').id, 1);
+  transport.fail(swarmError('UNREACHABLE', { addr: 'm1', detail: 'reset' }));
+  await clock.advance(500);
+  transport.receive(welcome);
+  await clock.advance(9_500);
+  assert.deepEqual(samples(), [[20_000], [10_000, 't1', 't2'], [0, 't1']]);
+  assert.deepEqual(
+    agent.measured?.tasks.map(({ task, use }) => [task.id, use.cpu]),
+    [['t1', 0.5]],
+  );
   await agent.stop();
 });
 

@@ -4,7 +4,7 @@
  */
 import { Backoff } from '../lib/backoff.js';
 import { must } from '../lib/assert.js';
-import type { Clock } from '../lib/clock.js';
+import type { Clock, Millis } from '../lib/clock.js';
 import { isDockersSocket } from '../engine/docker-socket.js';
 import type { DiskSpace } from '../lib/disk.js';
 import { hasCode, messageOf } from '../lib/errors.js';
@@ -38,6 +38,9 @@ import type { Transport } from './transport.js';
 import { keepRoomForImages } from './room-for-images.js';
 import { Shortcomings } from './shortcomings.js';
 import type { Measured } from './usage/measured.js';
+import type { Meter } from './usage/meter.js';
+import { SampleOutbox } from './usage/outbox.js';
+import { Sampler } from './usage/sampler.js';
 import { Withdrawal } from './withdrawal.js';
 import { Worker } from './worker.js';
 
@@ -74,6 +77,8 @@ export interface AgentOptions {
   shortcomings?: (() => Promise<readonly string[]>) | undefined;
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
   disk?: (folder: string) => DiskSpace;
+  /** Reads what the host and its containers use. Undefined: the node takes no samples. */
+  meter?: Meter | undefined;
   /** Runs the system's programs that configure networks. */
   commands: Commands;
   /**
@@ -127,7 +132,7 @@ export class Agent {
    */
   async start(): Promise<void> {
     const { nodeId, engine, clock, random, log, stateDir, transport, managers } = this.#options;
-    const { allowed, apiAt = '', commands, databases, disk, owner } = this.#options;
+    const { allowed, apiAt = '', commands, databases, disk, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
     const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
     await this.#tidy('cannot remove the files of tasks that have ended', () => this.#folder.sweep(live));
@@ -216,6 +221,7 @@ export class Agent {
         onBegun: (welcome) => {
           talk.begun();
           withdrawal.begun(welcome);
+          samples.begun(welcome);
         },
         onWithdrawn: () => withdrawal.confirmed(),
         onCopied: (reason) => {
@@ -238,6 +244,7 @@ export class Agent {
         onEnded: () => {
           logs.cancelAll();
           withdrawal.ended();
+          samples.ended();
           owner?.onSessionEnded();
         },
       },
@@ -245,6 +252,7 @@ export class Agent {
     const send: Reply = (message) => void sessions.send(message);
     const talk = new NetworkTalk({ networks, clock, send });
     const withdrawal = new Withdrawal({ worker, reporter, send, clock, log });
+    const samples = new SampleOutbox(sessions, clock);
     await this.#tidy('this host cannot have overlay networks', () => networks.open());
     const { signal } = this.#stop;
     let isUp = false;
@@ -304,6 +312,14 @@ export class Agent {
       await dataPath.follow(signal, onAddress);
     };
     void followAddress();
+    if (meter) {
+      const onMeasured = (measured: Measured, at: Millis): void => {
+        this.#measured = measured;
+        samples.add(measured, at);
+      };
+      const folders = () => ({ engine: facts?.rootDir, state: stateDir });
+      void new Sampler({ meter, engine, tasks: () => worker.running(), folders, onMeasured, clock, log }).run(signal);
+    }
     this.#talking = sessions.run(signal);
     this.#state = state;
     this.#worker = worker;

@@ -165,6 +165,11 @@ export class Sessions {
     return this.#isCutOff && Boolean(this.#description);
   }
 
+  /** Whether the session cannot keep up with what it has to send. */
+  get isBehind(): boolean {
+    return this.#current?.stream.isBehind?.() ?? false;
+  }
+
   /** Sends a message over the present session. Returns false if there is none. */
   send(message: AgentMessageInput): boolean {
     this.#current?.stream.send(message);

@@ -82,7 +82,7 @@ export class GrpcLink implements Link {
     });
     call.on('error', (error: ServiceError) => end(asThrown(this.#client, 'Session', error)));
     call.on('end', () => end(swarmError('UNREACHABLE', { addr: this.#addr, detail: 'the manager ended the session' })));
-    return { send: (message) => void (over || call.write(message)) };
+    return { send: (message) => void (over || call.write(message)), isBehind: () => call.writableNeedDrain };
   }
 
   publishLogs(): LogSink {

@@ -27,6 +27,8 @@ export interface Link {
 
 export interface SessionStream {
   send(message: AgentMessageInput): void;
+  /** Whether many messages wait to leave. Missing if none ever waits. */
+  isBehind?: () => boolean;
 }
 
 export interface LogSink {

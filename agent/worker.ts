@@ -15,7 +15,7 @@ import type { Random } from '../lib/random.js';
 import { digestOf } from '../model/image/reference.js';
 import { makeTask, sameMessage } from '../proto/objects.js';
 import { containerName } from '../model/task/name.js';
-import { isAfter, isAtLeast } from '../model/task/state.js';
+import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { Task, TaskStatus } from '../proto/types.js';
 import { isNamedAsLabelled } from './engine/container-config.js';
@@ -30,6 +30,7 @@ import { Images } from './task/images.js';
 import type { Preparer } from './task/prepare.js';
 import { hasToWaitFor } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
+import type { RunningTask } from './usage/sampler.js';
 
 export interface WorkerOptions {
   engine: Engine;
@@ -171,6 +172,13 @@ export class Worker {
   /** Whether a task that this node has or had uses this container. */
   hasContainer(id: string): boolean {
     return [...this.#entries.values()].some(({ status }) => status.container_status?.container_id === id);
+  }
+  /** Returns the tasks whose containers run, also those that are not healthy yet. */
+  running(): RunningTask[] {
+    return [...this.#entries.values()].flatMap(({ task, status }) => {
+      const { container_id: id = '', pid = 0 } = status.container_status ?? {};
+      return pid > 0 && !isTerminal(status.state) ? [{ task, container: { id, pid } }] : [];
+    });
   }
   /** Resolves to the container of a task once there is one, or to undefined if there will be none. */
   async containerId(taskId: string, signal: AbortSignal): Promise<string | undefined> {

@@ -26,7 +26,7 @@ import type { RaftNode } from '../raft/node.js';
 import type { GrpcRaftTransport } from '../raft/transport-grpc.js';
 import { Autolock } from './autolock.js';
 import { Autoscaler } from './autoscale/autoscaler.js';
-import { cpuTimes } from './autoscale/cpu-use.js';
+import { CpuUse } from './autoscale/cpu-use.js';
 import { nodeCaHandlers, renewOwnCertificate } from './ca/node-ca.js';
 import { rootsOf } from './ca/cluster.js';
 import { wasDemoted } from './ca/demoted.js';
@@ -192,6 +192,7 @@ export class Manager {
     });
     const dial: TaskContainers['dial'] = (nodeId, signal) => this.#tunnels.dial(nodeId, signal);
     const callNode = nodeCalls({ dial, view: store.view, clock });
+    const cpuUse = new CpuUse({ recent: this.recentUse, view: store.view, dial, clock, log });
     this.#leadership = new Leadership(
       [
         this.recentUse,
@@ -201,7 +202,7 @@ export class Manager {
           registry: options.registry,
           peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }),
         }),
-        new Autoscaler({ ...asLeader, cpuTimes: (tasks, signal) => cpuTimes(tasks, { dial, clock, log }, signal) }),
+        new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
         new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
         ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId: self, backup: () => this.backup() } }),
         new RootRotationLoop(asLeader),

@@ -7,6 +7,7 @@ import { setDefaultHighWaterMark } from 'node:stream';
 import { Command, Option } from 'commander';
 import type { StopReason } from '../agent/agent.js';
 import { SystemCommands } from '../agent/network/commands.js';
+import { KernelMeter } from '../agent/usage/kernel-meter.js';
 import { DockerEngine } from '../agent/engine/docker.js';
 import { SystemdUnit } from '../agent/engine/systemd-unit.js';
 import { checkHost, inWords, isProblem } from '../host/check.js';
@@ -117,6 +118,7 @@ async function run(flags: Flags): Promise<void> {
     tasksDir: tasksFolder(flags.stateDir),
     allowed: flags.allow,
     commands: new SystemCommands({ clock }),
+    meter: new KernelMeter(clock),
     shortcomings: async () => {
       const view = hostView(runHelper, engine);
       const askEngine = async (path: string): Promise<unknown> => {

@@ -73,6 +73,7 @@ const LONG = [
   'restart-and-leave',
   'restic',
   'root-rotation',
+  'samples',
   'schedule',
   'shutdown',
   'stack-history',

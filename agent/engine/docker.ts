@@ -5,6 +5,7 @@ import { parseTime, type Cancel, type Clock, type Millis } from '../../lib/clock
 import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { EngineClient, type CallOptions } from '../../engine/client.js';
 import { emulatedArchitectures } from '../../engine/images/emulation.js';
+import { ONE_SHOT, totalsOf, type ContainerTotals, type StatsAnswer } from '../../engine/stats.js';
 import { readLogs, type EngineLogLine, type LogQuery } from '../../engine/streams/logs.js';
 import { VersionChoice } from '../../engine/version-choice.js';
 import {
@@ -194,6 +195,11 @@ export class DockerEngine implements Engine {
   async startContainer(id: string): Promise<void> {
     const context = { action: 'starting container failed', container: id };
     await this.#call(context, () => this.#unlessDone(() => this.#acting.post(`/containers/${id}/start`)));
+  }
+
+  async containerTotals(id: string): Promise<ContainerTotals> {
+    const ask = () => this.#looking.get<StatsAnswer>(`/containers/${id}/stats`, ONE_SHOT);
+    return totalsOf(await this.#call({ action: 'asking what a container uses failed', container: id }, ask));
   }
 
   async inspectContainer(id: string): Promise<Container> {

@@ -70,6 +70,15 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
     assert.deepEqual([ended.state, ended.pid], ['exited', 0]);
   });
 
+  scenario('tells what a container has used, as long as it runs', async (t) => {
+    const id = await t.create(t.runs);
+    await t.engine.startContainer(id);
+    const { cpu = 0, memory = 0 } = await t.engine.containerTotals(id);
+    assert.ok(cpu > 0 && memory > 0);
+    await t.engine.stopContainer(id);
+    assert.equal((await t.engine.containerTotals(id)).cpu, undefined);
+  });
+
   scenario('the exit code is told by the event and afterwards', async (t) => {
     const id = await t.create(t.exits(3));
     const [died, cancel] = await eventOf(t, 'die', id);

@@ -8,6 +8,7 @@
  */
 import type { ContainerCreateOptions } from 'dockerode';
 import type { Cancel, Millis } from '../../lib/clock.js';
+import type { ContainerTotals } from '../../engine/stats.js';
 import type { EngineLogLine, LogQuery } from '../../engine/streams/logs.js';
 import type { EngineUnit } from './unit.js';
 
@@ -214,6 +215,8 @@ export interface Engine {
   startContainer(id: string): Promise<void>;
   /** `id`: id or name. */
   inspectContainer(id: string): Promise<Container>;
+  /** What it has used. One that does not run has no processor time. May take a second. */
+  containerTotals(id: string): Promise<ContainerTotals>;
   /**
    * Sends the container's stop signal, waits for its grace period or the given one, then kills it. Resolves when it has
    * ended, or at once with `false` if it was not running.

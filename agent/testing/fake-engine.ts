@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { must } from '../../lib/assert.js';
 import { rfc3339, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
+import type { ContainerTotals } from '../../engine/stats.js';
 import type { EngineLogLine, LogQuery } from '../../engine/streams/logs.js';
 import { swarmError } from '../../lib/errors.js';
 import type {
@@ -294,6 +295,9 @@ export class FakeEngine implements Engine {
       const { config: _config, lines: _lines, ...container } = this.#container(id);
       return { ...container, addresses: container.state === 'running' ? this.#networks.addressesOf(container.id) : [] };
     });
+  }
+  containerTotals(id: string): Promise<ContainerTotals> {
+    return this.#call('inspect', () => (this.#container(id).state === 'running' ? { cpu: 1, memory: 2 ** 20 } : {}));
   }
   stopContainer(id: string, graceMs?: Millis): Promise<boolean> {
     return this.#call('stop', async () => {

@@ -26,15 +26,8 @@ async function setUp(replicas: number, autoscale: AutoscaleInput, nano_cpus = 0)
   const store = await storeWith(clock, [{ action: 'create', kind: 'service', object }]);
   const service = (): Service => must(store.view.services.get('s'), 'the service');
   const count = (): number => service().spec.mode.replicated?.replicas ?? 0;
-  const world = { load: 0, isSilent: false, looks: 0, used: new Map<string, number>(), at: 0 };
-  const pass = (): void => {
-    const running = [...store.view.tasks.values()];
-    const each = (world.load * (clock.monotonic() - world.at) * 1e6) / running.length;
-    for (const { id } of running) world.used.set(id, (world.used.get(id) ?? 1) + each);
-    world.at = clock.monotonic();
-  };
+  const world = { load: 0, isSilent: false, looks: 0 };
   const follow = async (): Promise<void> => {
-    pass();
     await store.update((view) => {
       const tasks = [...view.tasks.values()];
       const status = { state: 'running' } as const;
@@ -55,17 +48,15 @@ async function setUp(replicas: number, autoscale: AutoscaleInput, nano_cpus = 0)
     });
   };
   await follow();
-  const cpuTimes = (tasks: readonly Task[]) => {
-    pass();
+  const cpuUse = (tasks: readonly Task[]) => {
     world.looks++;
-    const at = clock.monotonic();
-    if (world.isSilent) return Promise.resolve(new Map());
-    return Promise.resolve(new Map(tasks.map(({ id }) => [id, { used: world.used.get(id) ?? 0, at }])));
+    const each = world.load / store.view.tasks.size;
+    return Promise.resolve(new Map(world.isSilent ? [] : tasks.map(({ id }) => [id, each])));
   };
   const onFatal = (error: unknown): void => {
     throw error;
   };
-  const loop = () => new Autoscaler({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal, cpuTimes });
+  const loop = () => new Autoscaler({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal, cpuUse });
   const scaler = loop();
   scaler.start();
   const run = async (minutes: number): Promise<void> => {
@@ -179,14 +170,6 @@ test('autoscaler: all services are measured together, so that a silent node dela
   await store.update(() => others.map((object) => ({ action: 'create', kind: 'service', object })));
   await clock.advance(MINUTE);
   assert.equal(world.looks, 5);
-  await scaler.stop();
-});
-
-test('autoscaler: a container whose processor time begins at zero again, after a restart by a user, is ignored', async () => {
-  const { count, world, run, scaler } = await setUp(2, { min: 1, max: 8, cpu_percent: 50 });
-  world.load = -1;
-  await run(6);
-  assert.equal(count(), 2);
   await scaler.stop();
 });
 

@@ -4,7 +4,7 @@
  * - Owns: the number of replicas of services with `autoscale`, including the one in the specification that a rollback
  *   restores, and `autoscale_status`. It keeps the measurements of the last minutes in memory. So a new leader measures
  *   again, and removes no task before it has measured for that long.
- * - Watches: services with `autoscale`, and the processor time of their tasks.
+ * - Watches: services with `autoscale`, and the processor use of their tasks.
  * - Never: changes a service that is stopped or scaled to 0.
  */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
@@ -19,15 +19,16 @@ import { isLost } from '../orchestrator/task.js';
 import { waitsUntil } from '../orchestrator/wait.js';
 import type { StoreEvent, StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
-import type { CpuTimes } from './cpu-use.js';
+import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import type { Processors } from './cpu-use.js';
 import { Recent, replicasFor, type Load } from './decide.js';
 import { isOnStandby } from '../orchestrator/canary-traffic.js';
 
 const LOOK_EVERY: Millis = 15_000;
 /** Nodes that have not answered within this time are omitted, so that the others' results are not delayed. */
 const ANSWER_WITHIN: Millis = 5_000;
-/** Many programs use a whole processor while they start. */
-const START: Millis = 30_000;
+/** Many programs use a whole processor in their first 30 s, and the latest sample may reach back two periods. */
+const START: Millis = 30_000 + 2 * SAMPLE_EVERY;
 /** The reference for a task without a limit: one processor. */
 const PROCESSOR = 1e9;
 
@@ -42,18 +43,13 @@ const NOT_MEASURED = 'no node says how much CPU the tasks use, so their number s
 const LOOK = '';
 
 export interface AutoscalerOptions extends LoopOptions {
-  /**
-   * Returns the tasks' processor time up to this time. It omits tasks whose nodes do not answer before `signal` is
-   * aborted.
-   */
-  cpuTimes: (tasks: readonly Task[], signal: AbortSignal) => Promise<CpuTimes>;
+  /** Omits tasks that cannot be measured before `signal` is aborted. */
+  cpuUse: (tasks: readonly Task[], signal: AbortSignal) => Promise<Processors>;
 }
 
 export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   readonly name = 'autoscaler';
   readonly #recent = new Map<string, Recent>();
-  /** The results of the last measurement. */
-  #times: CpuTimes = new Map();
   #lookedAt = -Infinity;
   #looking = new AbortController();
   /** How many measurements in a row have covered no task of a service, although some ran. */
@@ -67,7 +63,6 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     this.#recent.clear();
     this.#silent.clear();
     this.#loads.clear();
-    this.#times = new Map();
     this.#lookedAt = -Infinity;
   }
 
@@ -124,11 +119,10 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     const measured = services.map(({ id }) =>
       [...store.view.tasks.byService(id)].filter((task) => isMeasured(task, store.view, clock.now())),
     );
-    const before = this.#times;
-    this.#times = await this.#measure(measured.flat());
+    const processors = await this.#measure(measured.flat());
     for (const [i, { id }] of services.entries()) {
       const tasks = measured[i] ?? [];
-      const load = loadOf(tasks, before, this.#times);
+      const load = loadOf(tasks, processors);
       if (load.measured > 0) this.#silent.delete(id);
       else if (tasks.length > 0) this.#silent.set(id, (this.#silent.get(id) ?? 0) + 1);
       this.#loads.set(id, load);
@@ -136,11 +130,11 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     }
   }
 
-  async #measure(tasks: readonly Task[]): Promise<CpuTimes> {
+  async #measure(tasks: readonly Task[]): Promise<Processors> {
     this.#looking = new AbortController();
     const cancel = this.options.clock.after(ANSWER_WITHIN, () => this.#looking.abort());
     try {
-      return await this.options.cpuTimes(tasks, this.#looking.signal);
+      return await this.options.cpuUse(tasks, this.#looking.signal);
     } finally {
       cancel();
     }
@@ -187,15 +181,12 @@ function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
   return task.running_since !== '' && waitsUntil(parseTime(task.running_since), START, now) <= now;
 }
 
-/** Computes the load of the tasks that both measurements contain. */
-function loadOf(tasks: readonly Task[], before: CpuTimes, after: CpuTimes): Load {
+function loadOf(tasks: readonly Task[], processors: Processors): Load {
   const load = { used: 0, measured: 0 };
   for (const { id, spec } of tasks) {
-    const [last, present] = [before.get(id), after.get(id)];
-    // If a user restarts a container, its processor time begins at zero again.
-    if (!last || !present || last.at >= present.at || last.used > present.used) continue;
-    const processors = (present.used - last.used) / ((present.at - last.at) * 1e6);
-    load.used += (100 * processors * 1e9) / (spec.resources?.limits?.nano_cpus || PROCESSOR);
+    const busy = processors.get(id);
+    if (busy === undefined) continue;
+    load.used += (100 * busy * PROCESSOR) / (spec.resources?.limits?.nano_cpus || PROCESSOR);
     load.measured++;
   }
   return load;

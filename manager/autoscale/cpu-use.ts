@@ -1,55 +1,81 @@
-/** Requests the processor time of tasks from their nodes, over the same connections as `swarm stats`. */
+/** The processor use of tasks, from their nodes' samples. For an agent that sends none, it asks the node's engine. */
 import type { TaskContainers } from '../../model/cluster-api.js';
-import type { Clock, Millis, Nanos } from '../../lib/clock.js';
-import { EngineFailure } from '../../engine/client.js';
+import type { Clock } from '../../lib/clock.js';
+import { ONE_SHOT, totalsOf, type StatsAnswer } from '../../engine/stats.js';
 import { messageOf } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
 import type { Log } from '../../lib/log.js';
+import { useBetween, type Counted } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
+import { nodeLevel } from '../features/levels.js';
+import type { StoreView } from '../store/types.js';
 import { nodeEngine } from '../tunnels/node-engine.js';
+import type { RecentUse } from '../usage/recent-use.js';
 
-/** The processor time of a task's container since its start. */
-export interface CpuTime {
-  used: Nanos;
-  at: Millis;
+/** Agents of this feature level and above send samples. */
+const SAMPLES_LEVEL = 3;
+
+/** How many processors each task keeps busy, by the task's id. */
+export type Processors = ReadonlyMap<string, number>;
+
+interface Options {
+  recent: Pick<RecentUse, 'ofTask'>;
+  view: StoreView;
+  dial: TaskContainers['dial'];
+  clock: Clock;
+  log: Log;
 }
-export type CpuTimes = ReadonlyMap<string, CpuTime>;
 
-/** From GET /containers/{id}/stats. */
-interface Stats {
-  cpu_stats?: { cpu_usage?: { total_usage?: number } };
-}
+export class CpuUse {
+  readonly #options: Options;
+  /** The engines' answers to the last call, by task. */
+  #before = new Map<string, Counted>();
 
-/**
- * Returns the processor time by task id. It omits tasks whose container has ended, or whose node does not answer before
- * `signal` is aborted.
- */
-export async function cpuTimes(
-  tasks: readonly Task[],
-  { dial, clock, log }: { dial: TaskContainers['dial']; clock: Clock; log: Log },
-  signal: AbortSignal,
-): Promise<CpuTimes> {
-  const times = new Map<string, CpuTime>();
-  const askNode = async (nodeId: string): Promise<void> => {
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Omits tasks that are not measured yet, and those whose engine does not answer before `signal` is aborted. */
+  async of(tasks: readonly Task[], signal: AbortSignal): Promise<Processors> {
+    const { recent, view } = this.#options;
+    const answers = new Map<string, Counted>();
+    const asked = [...groupBy(tasks, ({ node_id }) => node_id)].filter(([nodeId]) => {
+      const node = view.nodes.get(nodeId);
+      return node && nodeLevel(node) < SAMPLES_LEVEL;
+    });
+    await Promise.all(asked.map(([nodeId, there]) => this.#ask(nodeId, there, answers, signal)));
+
+    const processors = new Map<string, number>();
+    for (const task of tasks) {
+      const answer = answers.get(task.id);
+      const use = answer ? useBetween(this.#before.get(task.id), answer) : recent.ofTask(task);
+      if (use?.cpu !== undefined) processors.set(task.id, use.cpu);
+    }
+    this.#before = answers;
+    return processors;
+  }
+
+  /** Asks for all containers at once, since an engine may take a second for each. */
+  async #ask(
+    nodeId: string,
+    tasks: readonly Task[],
+    answers: Map<string, Counted>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { dial, clock, log } = this.#options;
     const { engine, close } = nodeEngine(() => dial(nodeId, signal));
     // An engine that hangs may accept the request, but never answer.
     signal.addEventListener('abort', close, { once: true });
     const ask = async ({ id, status }: Task): Promise<void> => {
       const path = `/containers/${status.container_status?.container_id ?? ''}/stats`;
-      const stats = await engine.get<Stats>(path, { stream: false, 'one-shot': true });
-      const used = stats.cpu_stats?.cpu_usage?.total_usage;
-      if (used) times.set(id, { used, at: clock.monotonic() });
+      try {
+        const totals = totalsOf(await engine.get<StatsAnswer>(path, ONE_SHOT));
+        answers.set(id, { totals, at: clock.monotonic() });
+      } catch (error) {
+        log.debug({ node: nodeId, task: id, reason: messageOf(error) }, 'the node does not say what a task uses');
+      }
     };
-    try {
-      for (const task of tasks.filter(({ node_id }) => node_id === nodeId))
-        await ask(task).catch((error: unknown) => {
-          if (!(error instanceof EngineFailure)) throw error;
-        });
-    } catch (error) {
-      log.debug({ node: nodeId, reason: messageOf(error) }, 'the node does not say what its tasks use');
-    } finally {
-      close();
-    }
-  };
-  await Promise.all([...new Set(tasks.map(({ node_id }) => node_id))].map(askNode));
-  return times;
+    await Promise.all(tasks.map(ask));
+    close();
+  }
 }

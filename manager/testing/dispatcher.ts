@@ -25,7 +25,7 @@ export const newTask = (id: string, node_id: string, state: TaskState): StoreCha
   kind: 'task',
   object: makeTask({ id, service_id: 'web', slot: 1, node_id, status: { state }, desired_state: 'running' }),
 });
-const web: StoreChange = {
+export const web: StoreChange = {
   action: 'create',
   kind: 'service',
   object: makeService({ id: 'web', spec: { name: 'web' } }),

@@ -41,6 +41,13 @@ export function forgedMessages(networks: {
     ['status_report.updates.status.timestamp', reported({ timestamp: 'soon' })],
     ['status_report.updates.status.state', reported({ state: 'orphaned' })],
     ['status_report.updates.status.port_status.host_ip', reported({ port_status: [{ host_ip: '\x1b[2J' }] })],
+    ['sample.host.use.cpu', { sample: { host: { use: { cpu: NaN } } } }],
+    ['sample.host.state_disk.used', { sample: { host: { state_disk: { used: -1 } } } }],
+    ['sample.tasks.use.memory', { sample: { tasks: [{ task_id: 'a', use: { memory: 1e300 } }] } }],
+    [
+      'sample.tasks',
+      { sample: { tasks: Array.from({ length: limits.sample_tasks_max + 1 }, () => ({ task_id: 'a' })) } },
+    ],
     ['network_report.check_id', { network_report: { check_id: 'a b' } }],
   ];
 }

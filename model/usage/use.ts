@@ -12,6 +12,30 @@ export const SAMPLES_KEPT: Millis = 180_000;
 export const MEASURES = ['cpu', 'memory', 'received', 'sent', 'read', 'written'] as const satisfies (keyof Use)[];
 export type Measure = (typeof MEASURES)[number];
 
+/**
+ * What the kernel counts. It has the fields of `Use`, but as totals since the start of the container or the host:
+ * seconds of processor time, and bytes. Only `memory` is a present value.
+ */
+export type Totals = Use;
+export interface Counted {
+  totals: Totals;
+  /** By a monotonic clock. */
+  at: Millis;
+}
+
+/** Returns the rates between two readings. A counter that has started again, or that one of them lacks, gives none. */
+export function useBetween(before: Counted | undefined, { totals, at }: Counted): Use {
+  const use: Use = {};
+  for (const measure of MEASURES) {
+    const [last, present] = [before?.totals[measure], totals[measure]];
+    if (present === undefined) continue;
+    if (measure === 'memory') use.memory = present;
+    else if (before && last !== undefined && last <= present && before.at < at)
+      use[measure] = (1000 * (present - last)) / (at - before.at);
+  }
+  return use;
+}
+
 /** Adds `use` to `sum`. A measure stays unknown until a part of the sum has it. */
 export function addUse(sum: Use, use: Use): Use {
   for (const measure of MEASURES) {

@@ -1,5 +1,6 @@
 import type { Engine } from '../../agent/engine/engine.js';
 import type { Commands } from '../../agent/network/commands.js';
+import type { Meter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -29,6 +30,8 @@ export interface DaemonOptions {
   allowed: readonly string[];
   /** Returns one line for each requirement of a node that the host does not meet. */
   shortcomings?: () => Promise<readonly string[]>;
+  /** Reads what the host and its containers use. Default: no samples are taken. */
+  meter?: Meter;
   /** Runs the programs that set up networks. */
   commands: Commands;
   /** Returns this host's current addresses. */

@@ -67,6 +67,7 @@ export class AgentHost implements Part, AgentOwner {
       commands: options.commands,
       shortcomings: options.shortcomings,
       disk: diskSpace,
+      meter: options.meter,
       clock: options.clock,
       random,
       log: options.log,

@@ -1,5 +1,6 @@
 import type { Engine } from '../../agent/engine/engine.js';
 import type { Commands } from '../../agent/network/commands.js';
+import type { Meter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -24,6 +25,7 @@ export interface MemberDependencies {
   allowed: readonly string[];
   commands: Commands;
   shortcomings?: (() => Promise<readonly string[]>) | undefined;
+  meter?: Meter | undefined;
   clock: Clock;
   random: Random;
   log: Log;

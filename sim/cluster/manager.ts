@@ -4,7 +4,7 @@
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { Autoscaler } from '../../manager/autoscale/autoscaler.js';
-import type { CpuTimes } from '../../manager/autoscale/cpu-use.js';
+import type { Processors } from '../../manager/autoscale/cpu-use.js';
 import { ServiceApi } from '../../manager/control/services.js';
 import { StackApi } from '../../manager/control/stacks.js';
 import { decidingLoops } from '../../manager/deciding-loops.js';
@@ -114,7 +114,7 @@ export class SimManager {
       onSample: () => {},
       barrier: () => raft.readBarrier(),
     });
-    const autoscaler = new Autoscaler({ ...asLeader, cpuTimes: (tasks) => Promise.resolve(cpuTimes(tasks, clock)) });
+    const autoscaler = new Autoscaler({ ...asLeader, cpuUse: (tasks) => Promise.resolve(cpuUse(tasks)) });
     const loops = [...decidingLoops(asLeader), ...this.#hooks.loops(asLeader), autoscaler, dispatcher];
     const leadership = new Leadership(loops, term, onFatal);
     const services = new ServiceApi({ store, random, clock });
@@ -140,8 +140,7 @@ export class SimManager {
  * Returns a constant load: tasks of some services are always busy, those of others never. So each service reaches a
  * stable scale.
  */
-function cpuTimes(tasks: readonly Task[], clock: Clock): CpuTimes {
-  const at = clock.monotonic();
+function cpuUse(tasks: readonly Task[]): Processors {
   const share = ({ service_id }: Task): number => (service_id.charCodeAt(0) % 2 === 0 ? 0.9 : 0.1);
-  return new Map(tasks.map((task) => [task.id, { used: share(task) * at * 1e6, at }]));
+  return new Map(tasks.map((task) => [task.id, share(task)]));
 }

@@ -5,7 +5,8 @@ import { sleep, type Millis } from '../../../lib/clock.js';
 import type { App } from '../../app.js';
 import { NodeEngine, type Place } from '../../containers/engine.js';
 import { findPlaces } from '../../containers/place.js';
-import { usageOf, type Sample, type Usage } from '../../containers/usage.js';
+import type { StatsAnswer } from '../../../engine/stats.js';
+import { usageOf, type Usage } from '../../containers/usage.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { TerminalDisplay } from '../../progress/display.js';
 import { bytesSize, shortId } from '../../render/human.js';
@@ -84,7 +85,7 @@ async function once(app: App, refs: readonly string[], options: Options): Promis
   const cancel = app.io.clock.after(SILENCE_MAX, () => silence.abort());
   const look = async (place: Place): Promise<Usage> => {
     const answer = await engine.stream('GET', place, 'stats', { query: { stream: 0 }, signal: silence.signal });
-    return usageOf((await json(answer)) as Sample);
+    return usageOf((await json(answer)) as StatsAnswer);
   };
   const rows = places.map(async (place): Promise<Row> => ({ place, usage: await look(place).catch(unknown) }));
   const looked = await Promise.all(rows).finally(cancel);
@@ -135,7 +136,8 @@ function watch(engine: NodeEngine, place: Place): Watched {
   const row: Watched = { place, usage: undefined, isOpen: true, end: () => stop.abort() };
   const read = async (): Promise<void> => {
     const answer = await engine.stream('GET', place, 'stats', { query: { stream: 1 }, signal: stop.signal });
-    for await (const line of linesOf(answer)) if (line.trim() !== '') row.usage = usageOf(JSON.parse(line) as Sample);
+    for await (const line of linesOf(answer))
+      if (line.trim() !== '') row.usage = usageOf(JSON.parse(line) as StatsAnswer);
   };
   void read()
     .then(unknown, unknown)

@@ -1,0 +1,66 @@
+/** Reads the kernel's files, any of which may be missing or vanish: that gives `undefined`. */
+import { close, open, read } from 'node:fs';
+import { readlink, statfs } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
+
+const [openFile, readPart, closeFile] = [promisify(open), promisify(read), promisify(close)];
+const missing = (): undefined => undefined;
+
+/** The calls are not synchronous, since `memory.stat` can take many milliseconds. Make one at a time. */
+export class KernelFiles {
+  readonly #root: string;
+  readonly #buffer = Buffer.allocUnsafeSlow(16_384);
+
+  /** `root`: the folder that contains `proc` and `sys`; "" for this host's own. */
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** `readFile` would allocate 64 KiB for each of these files, since they report no size. */
+  async text(path: string): Promise<string | undefined> {
+    const file = await openFile(this.#root + path, 'r').catch(missing);
+    if (file === undefined) return undefined;
+    try {
+      for (let text = ''; ;) {
+        const part = await readPart(file, this.#buffer, 0, this.#buffer.length, null).catch(missing);
+        if (!part) return undefined;
+        if (part.bytesRead === 0) return text;
+        text += this.#buffer.toString('latin1', 0, part.bytesRead);
+      }
+    } finally {
+      await closeFile(file);
+    }
+  }
+
+  link(path: string): Promise<string | undefined> {
+    return readlink(this.#root + path).catch(missing);
+  }
+
+  /** How full the disk with this folder is. */
+  async fill(folder: string): Promise<DiskFill | undefined> {
+    const disk = await statfs(this.#root + folder).catch(missing);
+    if (!disk || disk.blocks === 0) return undefined;
+    const used = Math.max(0, disk.blocks - disk.bfree) * disk.bsize;
+    return { used, total: used + disk.bavail * disk.bsize };
+  }
+}
+
+/** Returns the words of each line. */
+export const rowsOf = (text = ''): string[][] =>
+  text
+    .split('\n')
+    .filter((line) => line !== '')
+    .map((line) => line.trim().split(/\s+/));
+
+/** Returns the number after `name` in lines such as "inactive_file 4096"; NaN if there is none. */
+export const numberOf = (text: string | undefined, name: string): number =>
+  Number(new RegExp(`^${name}\\s+(\\d+)`, 'm').exec(text ?? '')?.[1]);
+
+/** Leaves out what is NaN, because its file was missing or had another form. */
+export const known = <Name extends string>(numbers: Record<Name, number>): Partial<Record<Name, number>> =>
+  Object.fromEntries(Object.entries<number>(numbers).filter(([, n]) => n >= 0 && n < Infinity)) as Record<Name, number>;
+
+/** Adds up one number of each item. */
+export const total = <Item>(items: readonly Item[], numberIn: (item: Item) => unknown): number =>
+  items.reduce((sum, item) => sum + Number(numberIn(item)), 0);

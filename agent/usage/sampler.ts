@@ -1,0 +1,98 @@
+/**
+ * Measures this node and its tasks every ten seconds.
+ *
+ * Owns: the last totals, from which it computes rates. Watches: the kernel's counters; the engine's for containers whose
+ * cgroups are not found. Writes: nothing. Never: reports 0 for what it could not read.
+ */
+import type { Clock, Millis } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { resolvesWithin } from '../../lib/within.js';
+import { SAMPLE_EVERY, useBetween, type Counted, type Use } from '../../model/usage/use.js';
+import type { Task } from '../../proto/types.js';
+import type { Engine } from '../engine/engine.js';
+import { pause } from '../pause.js';
+import type { Measured } from './measured.js';
+import type { Folders, Meter, RunningContainer } from './meter.js';
+
+/** An engine that hangs must not delay the next measurement. */
+const ENGINE_WITHIN: Millis = SAMPLE_EVERY / 2;
+/** The key of the host's totals among those of containers. */
+const HOST = '';
+
+export interface RunningTask {
+  task: Task;
+  container: RunningContainer;
+}
+
+export interface SamplerOptions {
+  meter: Meter;
+  engine: Pick<Engine, 'containerTotals'>;
+  tasks: () => readonly RunningTask[];
+  folders: () => Folders;
+  /** `at`: by the monotonic clock. */
+  onMeasured: (measured: Measured, at: Millis) => void;
+  clock: Clock;
+  log: Log;
+}
+
+export class Sampler {
+  readonly #options: SamplerOptions;
+  #before = new Map<string, Counted>();
+
+  constructor(options: SamplerOptions) {
+    this.#options = options;
+  }
+
+  /** Keeps its rhythm however long a measurement takes, so that the leader gets one for each period. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, onMeasured } = this.#options;
+    const start = clock.monotonic();
+    for (let period = 1; !signal.aborted; period++) {
+      const at = clock.monotonic();
+      const measured = await this.#measure(at);
+      if (!signal.aborted) onMeasured(measured, at);
+      period = Math.max(period, Math.ceil((clock.monotonic() - start) / SAMPLE_EVERY));
+      await pause(clock, start + period * SAMPLE_EVERY - clock.monotonic(), signal);
+    }
+  }
+
+  async #measure(at: Millis): Promise<Measured> {
+    const { meter, tasks, folders } = this.#options;
+    const running = tasks().slice(0, limits.sample_tasks_max);
+    const containers = running.map(({ container }) => container);
+    const reading = await meter.read(containers, folders());
+    const answers = await this.#askEngine(containers.filter(({ id }) => !reading.containers.has(id)));
+
+    const before = this.#before;
+    this.#before = new Map();
+    const useOf = (key: string, counted: Counted): Use => {
+      this.#before.set(key, counted);
+      return useBetween(before.get(key), counted);
+    };
+    return {
+      host: { ...reading.host, use: useOf(HOST, { at, totals: reading.host.use ?? {} }) },
+      tasks: running.flatMap(({ task, container: { id } }) => {
+        const counted = reading.containers.get(id) ?? answers.get(id);
+        return counted ? [{ task, totals: counted.totals, use: useOf(id, counted) }] : [];
+      }),
+    };
+  }
+
+  /** Asks for all at once, since an engine may take a second for each. */
+  async #askEngine(containers: readonly RunningContainer[]): Promise<ReadonlyMap<string, Counted>> {
+    const { engine, clock, log } = this.#options;
+    const answers = new Map<string, Counted>();
+    const ask = async ({ id }: RunningContainer): Promise<void> => {
+      try {
+        const totals = await engine.containerTotals(id);
+        if (totals.cpu !== undefined) answers.set(id, { totals, at: clock.monotonic() });
+      } catch (error) {
+        log.debug({ container: id, reason: messageOf(error) }, 'the engine does not say what a container uses');
+      }
+    };
+    if (containers.length > 0) await resolvesWithin(clock, ENGINE_WITHIN, Promise.all(containers.map(ask)));
+    return answers;
+  }
+}
