@@ -4,6 +4,7 @@ import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { SwarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
+import { signed } from './store/origin.js';
 import type { LeaderLoop, Store, StoreEvent } from './store/types.js';
 
 const RETRY_FIRST_MS = 100;
@@ -44,7 +45,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   #endRest: () => void = () => undefined;
 
   constructor(options: Options) {
-    this.options = options;
+    this.options = { ...options, store: signed(options.store, () => ({ loop: this.name })) };
   }
   /** Brings the key's object to its wanted state. Decides by what is stored, not by what happened. */
   protected abstract reconcile(key: string): Promise<void>;

@@ -6,6 +6,7 @@
  * Writes: only through the loops and the API. Never: runs a loop while it does not lead; needs other managers to start,
  * except when it joins the group.
  */
+import { join } from 'node:path';
 import type { Cancel } from '../lib/clock.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import type { Metric } from '../lib/metrics.js';
@@ -15,6 +16,7 @@ import {
   Membership,
   NodeCa,
   Raft,
+  TimelineCopies,
   Tunnels as TunnelsService,
 } from '../proto/load.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
@@ -67,6 +69,8 @@ import { backupOf } from './recovery/backup.js';
 import { isReader } from '../model/node/readers.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { ApplyResult, Store } from './store/types.js';
+import { copyHandlers, peersOf } from './timeline/peers.js';
+import { Timeline } from './timeline/timeline.js';
 import { Tunnels } from './tunnels/tunnels.js';
 import { AuditEvents } from './tunnels/audit-events.js';
 import { RecentUse } from './usage/recent-use.js';
@@ -97,6 +101,7 @@ export class Manager {
   readonly #server: RpcServer;
   readonly #tunnels: Tunnels;
   readonly #visits: AuditEvents;
+  readonly #timeline: Timeline;
   readonly #logs: MergedLogs;
   readonly #stopping: AbortController;
   readonly #admission: Admission;
@@ -133,6 +138,14 @@ export class Manager {
     const isDemoted = (facts: NodeCertificateFacts): boolean => wasDemoted(store.view.nodes.get(facts.nodeId), facts);
     const mayRead = (nodeId: string): boolean => isReader(store.view.nodes.get(nodeId));
     const server = new RpcServer({ clock, log, isRemoved, wasDemoted: isDemoted, isReader: mayRead });
+    const peers = () => peersOf(store.view, identity);
+    const timeline = new Timeline({
+      ...options,
+      dir: join(options.dir, 'timeline'),
+      cipher: keys.cipher,
+      store,
+      peers,
+    });
     let listening: Promise<unknown> | undefined;
     const listen = async (): Promise<void> => {
       await (listening ??= server.listenTls(options.listenAddr, identity));
@@ -141,7 +154,7 @@ export class Manager {
       const found = start.kind === 'found';
       const group = await openGroup({ ...options, cipher: keys.cipher, store, found, admission, listen });
       store.attach(patientProposer(group.raft, clock));
-      manager = new Manager(options, { ...group, store, server, stopping, admission });
+      manager = new Manager(options, { ...group, store, server, stopping, admission, timeline });
       if (found) await store.update(() => start.seed);
       await listen();
       checkReadable(store.view.cluster());
@@ -150,7 +163,7 @@ export class Manager {
     } catch (error) {
       stopping.abort();
       if (manager) await manager.close();
-      else await server.close({ graceMs: 0 });
+      else await Promise.all([server.close({ graceMs: 0 }), timeline.close()]);
       throw error;
     } finally {
       options.signal?.removeEventListener('abort', abort);
@@ -159,7 +172,13 @@ export class Manager {
 
   private constructor(
     options: ManagerOptions,
-    parts: OpenedGroup & { store: MemoryStore; server: RpcServer; stopping: AbortController; admission: Admission },
+    parts: OpenedGroup & {
+      store: MemoryStore;
+      server: RpcServer;
+      stopping: AbortController;
+      admission: Admission;
+      timeline: Timeline;
+    },
   ) {
     const { clock, random, log, onFatal, identity, advertiseAddr } = options;
     const { raft, transport, storage, store, server } = parts;
@@ -168,6 +187,7 @@ export class Manager {
     this.#store = store;
     this.#transport = transport;
     this.#server = server;
+    this.#timeline = parts.timeline;
     this.#stopping = parts.stopping;
     this.#admission = parts.admission;
     this.#barrier = () => barrier({ group: raft, view: store.view, identity, clock, admission: parts.admission, log });
@@ -239,6 +259,7 @@ export class Manager {
       ...ca,
       registry: options.registry,
       logs: this.#logs,
+      timeline: this.#timeline.stream(this.#barrier),
       dial,
       callNode,
       visits: this.#visits,
@@ -263,6 +284,7 @@ export class Manager {
       Membership.service,
       membershipHandlers({ store: asLeader.store, group: raft, identity, clock, log, hangUp }),
     );
+    server.addService(TimelineCopies.service, copyHandlers(this.#timeline));
     server.addService(Raft.service, transport.handlers);
     server.addService(TunnelsService.service, { ...this.#tunnels.handlers, ...this.#visits.handlers });
     server.onTunnel = (nodeId, id, stream) => this.#tunnels.opened(nodeId, id, stream);
@@ -318,6 +340,7 @@ export class Manager {
     await this.#autolock.stop();
     this.#unwatch();
     await this.#raft.close();
+    await this.#timeline.close();
   }
 
   #run(): void {

@@ -61,6 +61,7 @@ export async function startTrialManager({
     registry: { distribution: unavailable },
     logs: new MergedLogs({ store, clock, lines: { read: unavailable } }),
     dial: unavailable,
+    timeline: unavailable,
     callNode: unavailable,
     visits: { announce: unavailable, onAuditEvent: unavailable },
     questions: { verifyNetworks: unavailable, findListeners: unavailable },

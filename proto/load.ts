@@ -5,6 +5,7 @@ import type { ProtoGrpcType as ControlTypes } from './gen/control.js';
 import type { ProtoGrpcType as DispatcherTypes } from './gen/dispatcher.js';
 import type { ProtoGrpcType as NodeTypes } from './gen/node.js';
 import type { ProtoGrpcType as RaftTypes } from './gen/raft.js';
+import type { ProtoGrpcType as TimelineTypes } from './gen/timeline.js';
 import type { ProtoGrpcType as TunnelTypes } from './gen/tunnel.js';
 import { codec, methodPath, methodsOf } from './messages.js';
 
@@ -13,6 +14,7 @@ type Services = CaTypes['swarm']['v1'] &
   DispatcherTypes['swarm']['v1'] &
   NodeTypes['swarm']['v1'] &
   RaftTypes['swarm']['v1'] &
+  TimelineTypes['swarm']['v1'] &
   TunnelTypes['swarm']['v1'];
 
 export const Control = load('Control');
@@ -21,6 +23,7 @@ export const NodeCa = load('NodeCa');
 export const LocalNode = load('LocalNode');
 export const Membership = load('Membership');
 export const Raft = load('Raft');
+export const TimelineCopies = load('TimelineCopies');
 export const Tunnels = load('Tunnels');
 
 function load<Name extends keyof Services>(name: Name): Services[Name] {

@@ -4,7 +4,7 @@ import { earlierVersion } from '../../model/revision/service-history.js';
 import { isSameVersion, versionOf } from '../../model/revision/version.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type { Network, ServiceRevision, ServiceSpec } from '../../proto/types.js';
-import { withNetworkNames } from '../../stackfiles/plan/networks.js';
+import { withNetworkNames } from '../../model/network/targets.js';
 import { describeDifference, serviceDifferences, type Difference } from '../../model/words/differences.js';
 import { ellipsis, familiarImage, humanDuration } from './human.js';
 import type { Column } from './list.js';

@@ -35,6 +35,7 @@ const EXPECTED: Record<string, Record<Who, string>> = {
   Control: ONLY_MANAGERS,
   Membership: ONLY_MANAGERS,
   Raft: ONLY_MANAGERS,
+  TimelineCopies: ONLY_MANAGERS,
   Tunnels: ONLY_MANAGERS,
   Dispatcher: { ...ONLY_MANAGERS, demoted: 'heard', worker: 'heard', reader: 'heard' },
   // Only for the local socket.

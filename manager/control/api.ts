@@ -1,7 +1,6 @@
 import type { Call, ClusterApi, TaskContainers } from '../../model/cluster-api.js';
 import { knownFeatures, type Features } from '../../model/features/features.js';
 import type { Clock } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
@@ -13,6 +12,7 @@ import { notLeader } from '../not-leader.js';
 import type { Registry } from '../options.js';
 import { rebalance } from '../rebalance/rebalance.js';
 import { explainTask } from '../scheduler/explain.js';
+import { signed } from '../store/origin.js';
 import type { Store } from '../store/types.js';
 import { issueApiCertificate } from './api-certificates.js';
 import { BackupTargetApi } from './backup-targets.js';
@@ -49,6 +49,7 @@ interface Options extends LeaderOptions {
   dial: TaskContainers['dial'];
   callNode: CallNode;
   group: GroupMember;
+  timeline: ClusterApi['timeline'];
   /** Default: those of this version. */
   features?: Features;
   /** Resolves when this manager's store has everything that is committed. */
@@ -60,6 +61,24 @@ interface Options extends LeaderOptions {
  * began, and writes go to the leader. proto/rpc/policy.ts has already decided who may call over the network.
  */
 export function clusterApi(options: Options): ClusterApi {
+  const { containers, ...methods } = methodsOn(options);
+  type Name = keyof typeof methods;
+  type Untyped = (request: object, call: Call, sink?: unknown) => Promise<unknown>;
+  const signing =
+    (name: Name): Untyped =>
+    (request, call, sink) => {
+      const store = signed(options.store, () => ({ author: call.author ?? '' }));
+      return (methodsOn({ ...options, store })[name] as Untyped)(request, call, sink);
+    };
+  const names = Object.keys(methods) as Name[];
+  return { ...methods, ...Object.fromEntries(names.map((name) => [name, signing(name)])), containers };
+}
+
+/**
+ * Each call gets methods of its own, on a store that names its author in every write. So whatever must outlast a call
+ * comes in through the options.
+ */
+function methodsOn(options: Options): ClusterApi {
   const { store, barrier, clock, features = knownFeatures } = options;
   const services = new ServiceApi(options);
   const stacks = new StackApi(options);
@@ -116,7 +135,7 @@ export function clusterApi(options: Options): ClusterApi {
 
     listNodes: read('ListNodes', (request) => ({ nodes: nodes.list(request) })),
     getNode: read('GetNode', ({ ref }) => nodes.get(ref)),
-    updateNode: method('UpdateNode', (request, call) => updateNode(nodes, request, options, call.caller)),
+    updateNode: method('UpdateNode', (request, call) => updateNode(nodes, request, options, call)),
     removeNode: method('RemoveNode', (request) => emptyAnswer(nodes.remove(request))),
 
     createService: method('CreateService', (request, { author }) => services.create(request, author)),
@@ -191,7 +210,7 @@ export function clusterApi(options: Options): ClusterApi {
       await upToDate(call, 'readers');
       await whileAllowed(store, call, (signal) => serveWatch({ store, barrier, clock }, request, sink, signal));
     },
-    timeline: () => Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'this manager', method: 'Timeline' })),
+    timeline: options.timeline,
     serviceLogs: async (request, call, sink) => {
       await upToDate(call, 'readers');
       await whileAllowed(store, call, (signal) => {

@@ -1,3 +1,4 @@
+import type { Call } from '../../model/cluster-api.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { FindListenersRequest } from '../../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../../proto/gen/swarm/v1/FindListenersResponse.js';
@@ -34,13 +35,13 @@ export async function updateNode(
   nodes: { update: (request: UpdateNodeRequest) => Promise<Node> },
   request: UpdateNodeRequest,
   { leaderAddr, identity }: Pick<LeaderOptions, 'leaderAddr' | 'identity'>,
-  caller: Caller,
+  { caller, author = '' }: Pick<Call, 'caller' | 'author'>,
 ): Promise<Node> {
   const addr = request.drain_time === undefined || caller.kind === 'node' ? undefined : leaderAddr();
   if (addr === undefined) return nodes.update(request);
   const leader = connect(Control, { addr, identity });
   try {
-    return storedNode(await unary(leader, 'UpdateNode', request));
+    return storedNode(await unary(leader, 'UpdateNode', request, { author }));
   } finally {
     leader.close();
   }

@@ -65,6 +65,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     registry: { distribution: unused },
     logs: new MergedLogs({ store, clock, lines: { read: unused } }),
     dial: unused,
+    timeline: unused,
     callNode: unused,
     visits: { announce: unused, onAuditEvent: unused },
     questions: { verifyNetworks: unused, findListeners: unused },

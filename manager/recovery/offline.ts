@@ -16,7 +16,9 @@ import { LevelStorage } from '../../raft/storage-level.js';
 import type { ManagerKeys } from '../keys.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
+import { keepsOrigins } from '../store/origin.js';
 import { encodeTransaction, fitTransaction } from '../store/transaction.js';
+import { newEpoch } from '../timeline/keys.js';
 import { managerName, otherManagers, soleManager, type Survivor } from './sole-manager.js';
 import { doubtVolumes } from './volumes.js';
 
@@ -83,12 +85,25 @@ function replay({ snapshot, entries }: Stored, store: MemoryStore): void {
  */
 function closing(store: MemoryStore, survivor: Survivor, clock: Clock): Uint8Array {
   const { view } = store;
-  return applied(store, fitTransaction([...soleManager(view, survivor), ...doubtVolumes(view, clock.now())]), clock);
+  return applied(
+    store,
+    fitTransaction([
+      ...newEpoch(view, clock.now()),
+      ...soleManager(view, survivor),
+      ...doubtVolumes(view, clock.now()),
+    ]),
+    clock,
+  );
 }
 
 /** Applies the changes to a store without a log, and returns their transaction. */
 function applied(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
-  const command = encodeTransaction(changes, rfc3339(clock.now()));
+  const command = encodeTransaction(
+    changes,
+    rfc3339(clock.now()),
+    undefined,
+    keepsOrigins(store.view) ? {} : undefined,
+  );
   assert(store.apply(store.view.index + 1, command).applied, 'what was decided on this state applies to it');
   return command;
 }

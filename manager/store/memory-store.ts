@@ -12,7 +12,6 @@ import { limits } from '../../lib/limits.js';
 import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
 import { codec } from '../../proto/messages.js';
 import { sameMessage } from '../../proto/objects.js';
-import { MONITORING_LEVEL } from '../../model/features/table.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type {
   AlertChannel,
@@ -32,6 +31,7 @@ import type {
   Volume,
 } from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
+import { keepsOrigins } from './origin.js';
 import { Tables, type ObjectTable } from './tables.js';
 import {
   completed,
@@ -116,7 +116,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     for (let attempt = 1; ; attempt++) {
       const decidedAt = this.#tables.index;
       const changes = decide(this.#tables);
-      const told = (this.#tables.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL ? options : undefined;
+      const told = keepsOrigins(this.#tables) ? options : undefined;
       if (changes.length === 0 && !told?.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
       const result = await proposer.propose(

@@ -31,6 +31,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'stopped services', level: 3, marks: ['Service.stopped'] },
   { name: 'x-ready', level: 3, marks: ['TaskSpec.ready'] },
   { name: 'x-canary', level: 3, marks: ['ServiceSpec.canary'] },
+  { name: 'the timeline', level: 3, marks: ['Cluster.recovered_at'] },
   { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
 ];
 

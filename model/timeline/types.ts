@@ -4,7 +4,10 @@
  */
 import type { TimelineEntry as EntryMessage, TimelineEntryInput } from '../../proto/gen/swarm/v1/TimelineEntry.js';
 
-/** Rare, and kept long. An entry whose type ends in `created` or `updated` has `differences`. */
+/**
+ * Rare, and kept long. An entry whose type ends in `created` or `updated` may have `differences`, and the fact
+ * more_differences if they are too many.
+ */
 const CHANGES = [
   'service.created', // image
   'service.updated', // cause: that of its revision, such as auto_updated or rolled_back; restores: a revision's number
@@ -42,7 +45,6 @@ const CHANGES = [
   'config.updated',
   'config.removed',
   'network.created',
-  'network.updated',
   'network.removed',
   'volume.started', // operation: move, backup, restore or test; automatic: "true"; to: the name of a node
   'volume.succeeded', // the same, and message
@@ -58,8 +60,8 @@ const CHANGES = [
   'cluster.updated',
   'cluster.rotated', // what: worker_token, manager_token, unlock_key or root
   'cluster.recovered', // from a backup, or with --force-new-cluster
-  'incident.opened', // rule, severity, title
-  'incident.closed', // the same, and since
+  'incident.opened', // rule, severity, title, since
+  'incident.closed', // the same
   'silence.created',
   'silence.removed',
   'alert_channel.created',
@@ -79,7 +81,10 @@ const ACTIVITY = [
   'touched', // a write that only matters to clients of the Docker API
 ] as const;
 
-/** `gap` has no subject, and is never stored: no manager has the entries between its `time` and its `last_time`. */
+/**
+ * `gap` has no subject, and is never stored: entries between its `time` and its `last_time` are missing, and no other
+ * manager has supplied them. beginning: "true" if nothing is known before it; only: the one budget that has the gap.
+ */
 export type EntryType = (typeof CHANGES)[number] | (typeof ACTIVITY)[number] | 'gap';
 
 export type TimelineEntry = EntryMessage;

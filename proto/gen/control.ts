@@ -57,6 +57,8 @@ import type { EngineDescriptionInput as _swarm_v1_EngineDescriptionInput, Engine
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from './swarm/v1/ExplainTaskResponse.js';
 import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm_v1_ExternalCa } from './swarm/v1/ExternalCa.js';
 import type { FarewellInput as _swarm_v1_FarewellInput, Farewell as _swarm_v1_Farewell } from './swarm/v1/Farewell.js';
+import type { FetchTimelineRequestInput as _swarm_v1_FetchTimelineRequestInput, FetchTimelineRequest as _swarm_v1_FetchTimelineRequest } from './swarm/v1/FetchTimelineRequest.js';
+import type { FetchTimelineResponseInput as _swarm_v1_FetchTimelineResponseInput, FetchTimelineResponse as _swarm_v1_FetchTimelineResponse } from './swarm/v1/FetchTimelineResponse.js';
 import type { FileTargetInput as _swarm_v1_FileTargetInput, FileTarget as _swarm_v1_FileTarget } from './swarm/v1/FileTarget.js';
 import type { FilterValuesInput as _swarm_v1_FilterValuesInput, FilterValues as _swarm_v1_FilterValues } from './swarm/v1/FilterValues.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from './swarm/v1/FindListenersRequest.js';
@@ -215,9 +217,14 @@ import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
 import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm_v1_TaskStatus } from './swarm/v1/TaskStatus.js';
 import type { TaskStatusUpdateInput as _swarm_v1_TaskStatusUpdateInput, TaskStatusUpdate as _swarm_v1_TaskStatusUpdate } from './swarm/v1/TaskStatusUpdate.js';
+import type { TimelineCopiesClient as _swarm_v1_TimelineCopiesClient, TimelineCopiesDefinition as _swarm_v1_TimelineCopiesDefinition } from './swarm/v1/TimelineCopies.js';
 import type { TimelineEntryInput as _swarm_v1_TimelineEntryInput, TimelineEntry as _swarm_v1_TimelineEntry } from './swarm/v1/TimelineEntry.js';
+import type { TimelinePageInput as _swarm_v1_TimelinePageInput, TimelinePage as _swarm_v1_TimelinePage } from './swarm/v1/TimelinePage.js';
+import type { TimelinePageHeadInput as _swarm_v1_TimelinePageHeadInput, TimelinePageHead as _swarm_v1_TimelinePageHead } from './swarm/v1/TimelinePageHead.js';
 import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from './swarm/v1/TimelineRequest.js';
 import type { TimelineResponseInput as _swarm_v1_TimelineResponseInput, TimelineResponse as _swarm_v1_TimelineResponse } from './swarm/v1/TimelineResponse.js';
+import type { TimelineSpanInput as _swarm_v1_TimelineSpanInput, TimelineSpan as _swarm_v1_TimelineSpan } from './swarm/v1/TimelineSpan.js';
+import type { TimelineSpansInput as _swarm_v1_TimelineSpansInput, TimelineSpans as _swarm_v1_TimelineSpans } from './swarm/v1/TimelineSpans.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from './swarm/v1/TlsInfo.js';
 import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as _swarm_v1_TmpfsOptions } from './swarm/v1/TmpfsOptions.js';
 import type { TunnelRequestInput as _swarm_v1_TunnelRequestInput, TunnelRequest as _swarm_v1_TunnelRequest } from './swarm/v1/TunnelRequest.js';
@@ -314,6 +321,8 @@ export interface ProtoGrpcType {
       ExplainTaskResponse: MessageTypeDefinition<_swarm_v1_ExplainTaskResponseInput, _swarm_v1_ExplainTaskResponse>
       ExternalCa: MessageTypeDefinition<_swarm_v1_ExternalCaInput, _swarm_v1_ExternalCa>
       Farewell: MessageTypeDefinition<_swarm_v1_FarewellInput, _swarm_v1_Farewell>
+      FetchTimelineRequest: MessageTypeDefinition<_swarm_v1_FetchTimelineRequestInput, _swarm_v1_FetchTimelineRequest>
+      FetchTimelineResponse: MessageTypeDefinition<_swarm_v1_FetchTimelineResponseInput, _swarm_v1_FetchTimelineResponse>
       FileTarget: MessageTypeDefinition<_swarm_v1_FileTargetInput, _swarm_v1_FileTarget>
       FilterValues: MessageTypeDefinition<_swarm_v1_FilterValuesInput, _swarm_v1_FilterValues>
       FindListenersRequest: MessageTypeDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersRequest>
@@ -473,9 +482,14 @@ export interface ProtoGrpcType {
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>
       TaskStatus: MessageTypeDefinition<_swarm_v1_TaskStatusInput, _swarm_v1_TaskStatus>
       TaskStatusUpdate: MessageTypeDefinition<_swarm_v1_TaskStatusUpdateInput, _swarm_v1_TaskStatusUpdate>
+      TimelineCopies: SubtypeConstructor<typeof grpc.Client, _swarm_v1_TimelineCopiesClient> & { service: _swarm_v1_TimelineCopiesDefinition }
       TimelineEntry: MessageTypeDefinition<_swarm_v1_TimelineEntryInput, _swarm_v1_TimelineEntry>
+      TimelinePage: MessageTypeDefinition<_swarm_v1_TimelinePageInput, _swarm_v1_TimelinePage>
+      TimelinePageHead: MessageTypeDefinition<_swarm_v1_TimelinePageHeadInput, _swarm_v1_TimelinePageHead>
       TimelineRequest: MessageTypeDefinition<_swarm_v1_TimelineRequestInput, _swarm_v1_TimelineRequest>
       TimelineResponse: MessageTypeDefinition<_swarm_v1_TimelineResponseInput, _swarm_v1_TimelineResponse>
+      TimelineSpan: MessageTypeDefinition<_swarm_v1_TimelineSpanInput, _swarm_v1_TimelineSpan>
+      TimelineSpans: MessageTypeDefinition<_swarm_v1_TimelineSpansInput, _swarm_v1_TimelineSpans>
       TlsInfo: MessageTypeDefinition<_swarm_v1_TlsInfoInput, _swarm_v1_TlsInfo>
       TmpfsOptions: MessageTypeDefinition<_swarm_v1_TmpfsOptionsInput, _swarm_v1_TmpfsOptions>
       TunnelRequest: MessageTypeDefinition<_swarm_v1_TunnelRequestInput, _swarm_v1_TunnelRequest>

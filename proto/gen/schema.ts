@@ -1339,6 +1339,10 @@ export const schema: object = {
         "feature_level": {
          "type": "uint32",
          "id": 13
+        },
+        "recovered_at": {
+         "type": "string",
+         "id": 14
         }
        }
       },
@@ -3891,6 +3895,97 @@ export const schema: object = {
         "no_majority": {
          "type": "bool",
          "id": 4
+        }
+       }
+      },
+      "TimelineCopies": {
+       "methods": {
+        "Fetch": {
+         "requestType": "FetchTimelineRequest",
+         "responseType": "FetchTimelineResponse"
+        }
+       }
+      },
+      "FetchTimelineRequest": {
+       "fields": {
+        "budget": {
+         "type": "string",
+         "id": 1
+        },
+        "span": {
+         "type": "TimelineSpan",
+         "id": 2
+        }
+       }
+      },
+      "FetchTimelineResponse": {
+       "fields": {
+        "span": {
+         "type": "TimelineSpan",
+         "id": 1
+        },
+        "entries": {
+         "rule": "repeated",
+         "type": "TimelineEntry",
+         "id": 2
+        }
+       }
+      },
+      "TimelineSpan": {
+       "fields": {
+        "after": {
+         "type": "string",
+         "id": 1
+        },
+        "through": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "TimelineSpans": {
+       "fields": {
+        "spans": {
+         "rule": "repeated",
+         "type": "TimelineSpan",
+         "id": 1
+        }
+       }
+      },
+      "TimelinePage": {
+       "fields": {
+        "entries": {
+         "rule": "repeated",
+         "type": "TimelineEntry",
+         "id": 1
+        }
+       }
+      },
+      "TimelinePageHead": {
+       "fields": {
+        "first": {
+         "type": "string",
+         "id": 1
+        },
+        "last": {
+         "type": "string",
+         "id": 2
+        },
+        "earliest": {
+         "type": "string",
+         "id": 3
+        },
+        "latest": {
+         "type": "string",
+         "id": 4
+        },
+        "content_bytes": {
+         "type": "uint64",
+         "id": 5
+        },
+        "stored_bytes": {
+         "type": "uint64",
+         "id": 6
         }
        }
       },

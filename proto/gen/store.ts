@@ -39,6 +39,8 @@ import type { EndpointSpecInput as _swarm_v1_EndpointSpecInput, EndpointSpec as 
 import type { EndpointVirtualIpInput as _swarm_v1_EndpointVirtualIpInput, EndpointVirtualIp as _swarm_v1_EndpointVirtualIp } from './swarm/v1/EndpointVirtualIp.js';
 import type { EngineDescriptionInput as _swarm_v1_EngineDescriptionInput, EngineDescription as _swarm_v1_EngineDescription } from './swarm/v1/EngineDescription.js';
 import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm_v1_ExternalCa } from './swarm/v1/ExternalCa.js';
+import type { FetchTimelineRequestInput as _swarm_v1_FetchTimelineRequestInput, FetchTimelineRequest as _swarm_v1_FetchTimelineRequest } from './swarm/v1/FetchTimelineRequest.js';
+import type { FetchTimelineResponseInput as _swarm_v1_FetchTimelineResponseInput, FetchTimelineResponse as _swarm_v1_FetchTimelineResponse } from './swarm/v1/FetchTimelineResponse.js';
 import type { FileTargetInput as _swarm_v1_FileTargetInput, FileTarget as _swarm_v1_FileTarget } from './swarm/v1/FileTarget.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
 import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1_GlobalJob } from './swarm/v1/GlobalJob.js';
@@ -102,9 +104,14 @@ import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
 import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm_v1_TaskStatus } from './swarm/v1/TaskStatus.js';
+import type { TimelineCopiesClient as _swarm_v1_TimelineCopiesClient, TimelineCopiesDefinition as _swarm_v1_TimelineCopiesDefinition } from './swarm/v1/TimelineCopies.js';
 import type { TimelineEntryInput as _swarm_v1_TimelineEntryInput, TimelineEntry as _swarm_v1_TimelineEntry } from './swarm/v1/TimelineEntry.js';
+import type { TimelinePageInput as _swarm_v1_TimelinePageInput, TimelinePage as _swarm_v1_TimelinePage } from './swarm/v1/TimelinePage.js';
+import type { TimelinePageHeadInput as _swarm_v1_TimelinePageHeadInput, TimelinePageHead as _swarm_v1_TimelinePageHead } from './swarm/v1/TimelinePageHead.js';
 import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from './swarm/v1/TimelineRequest.js';
 import type { TimelineResponseInput as _swarm_v1_TimelineResponseInput, TimelineResponse as _swarm_v1_TimelineResponse } from './swarm/v1/TimelineResponse.js';
+import type { TimelineSpanInput as _swarm_v1_TimelineSpanInput, TimelineSpan as _swarm_v1_TimelineSpan } from './swarm/v1/TimelineSpan.js';
+import type { TimelineSpansInput as _swarm_v1_TimelineSpansInput, TimelineSpans as _swarm_v1_TimelineSpans } from './swarm/v1/TimelineSpans.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from './swarm/v1/TlsInfo.js';
 import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as _swarm_v1_TmpfsOptions } from './swarm/v1/TmpfsOptions.js';
 import type { TransactionInput as _swarm_v1_TransactionInput, Transaction as _swarm_v1_Transaction } from './swarm/v1/Transaction.js';
@@ -165,6 +172,8 @@ export interface ProtoGrpcType {
       EndpointVirtualIp: MessageTypeDefinition<_swarm_v1_EndpointVirtualIpInput, _swarm_v1_EndpointVirtualIp>
       EngineDescription: MessageTypeDefinition<_swarm_v1_EngineDescriptionInput, _swarm_v1_EngineDescription>
       ExternalCa: MessageTypeDefinition<_swarm_v1_ExternalCaInput, _swarm_v1_ExternalCa>
+      FetchTimelineRequest: MessageTypeDefinition<_swarm_v1_FetchTimelineRequestInput, _swarm_v1_FetchTimelineRequest>
+      FetchTimelineResponse: MessageTypeDefinition<_swarm_v1_FetchTimelineResponseInput, _swarm_v1_FetchTimelineResponse>
       FileTarget: MessageTypeDefinition<_swarm_v1_FileTargetInput, _swarm_v1_FileTarget>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
       GlobalJob: MessageTypeDefinition<_swarm_v1_GlobalJobInput, _swarm_v1_GlobalJob>
@@ -230,9 +239,14 @@ export interface ProtoGrpcType {
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>
       TaskStatus: MessageTypeDefinition<_swarm_v1_TaskStatusInput, _swarm_v1_TaskStatus>
+      TimelineCopies: SubtypeConstructor<typeof grpc.Client, _swarm_v1_TimelineCopiesClient> & { service: _swarm_v1_TimelineCopiesDefinition }
       TimelineEntry: MessageTypeDefinition<_swarm_v1_TimelineEntryInput, _swarm_v1_TimelineEntry>
+      TimelinePage: MessageTypeDefinition<_swarm_v1_TimelinePageInput, _swarm_v1_TimelinePage>
+      TimelinePageHead: MessageTypeDefinition<_swarm_v1_TimelinePageHeadInput, _swarm_v1_TimelinePageHead>
       TimelineRequest: MessageTypeDefinition<_swarm_v1_TimelineRequestInput, _swarm_v1_TimelineRequest>
       TimelineResponse: MessageTypeDefinition<_swarm_v1_TimelineResponseInput, _swarm_v1_TimelineResponse>
+      TimelineSpan: MessageTypeDefinition<_swarm_v1_TimelineSpanInput, _swarm_v1_TimelineSpan>
+      TimelineSpans: MessageTypeDefinition<_swarm_v1_TimelineSpansInput, _swarm_v1_TimelineSpans>
       TlsInfo: MessageTypeDefinition<_swarm_v1_TlsInfoInput, _swarm_v1_TlsInfo>
       TmpfsOptions: MessageTypeDefinition<_swarm_v1_TmpfsOptionsInput, _swarm_v1_TmpfsOptions>
       Transaction: MessageTypeDefinition<_swarm_v1_TransactionInput, _swarm_v1_Transaction>

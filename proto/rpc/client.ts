@@ -18,6 +18,7 @@ import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
+import { AUTHOR_KEY, authorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
 import { LEVEL_KEY } from './feature-level.js';
 import type { Identity, LiveIdentity } from './identity.js';
@@ -96,6 +97,8 @@ export interface UnaryOptions {
   /** Timeout for the answer. Default: 10 s. */
   timeoutMs?: Millis;
   signal?: AbortSignal;
+  /** The user for whom a manager passes a call on. */
+  author?: string;
 }
 
 const TIMEOUT_MS = 10_000;
@@ -109,7 +112,7 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
   request: RequestOf<C, M>,
-  { timeoutMs = TIMEOUT_MS, signal }: UnaryOptions = {},
+  { timeoutMs = TIMEOUT_MS, signal, author }: UnaryOptions = {},
 ): Promise<ResponseOf<C, M>> {
   type Untyped = (
     request: unknown,
@@ -124,6 +127,7 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
     const deadline = systemClock.now() + timeoutMs;
     const metadata = new Metadata();
     metadata.set(LEVEL_KEY, String(FEATURE_LEVEL));
+    if (author) metadata.set(AUTHOR_KEY, authorHeader(author));
     const call = (client[method] as Untyped).call(client, request, metadata, { deadline }, (error, response) => {
       signal?.removeEventListener('abort', abort);
       if (!error) resolve(response as ResponseOf<C, M>);

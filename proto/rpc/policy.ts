@@ -124,6 +124,9 @@ const table: Record<string, Record<string, Row>> = {
   Raft: {
     Stream: acts(MANAGERS),
   },
+  TimelineCopies: {
+    Fetch: reads(MANAGERS),
+  },
   Tunnels: {
     RequestTunnel: acts(MANAGERS),
     NoteVisit: acts(MANAGERS),

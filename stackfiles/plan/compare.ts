@@ -4,7 +4,7 @@ import type { Network, ServiceSpec } from '../../proto/types.js';
 import { compareText } from '../schema/read.js';
 import { serviceDifferences } from '../../model/words/differences.js';
 import { changesBetween } from '../../model/words/field-changes.js';
-import { withNetworkNames } from './networks.js';
+import { withNetworkNames } from '../../model/network/targets.js';
 import { noChanges, type Step } from './operations.js';
 
 export type ServiceDiff = Pick<Step, 'action' | 'kind' | 'name' | 'changes' | 'differences'>;

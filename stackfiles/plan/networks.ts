@@ -2,6 +2,7 @@
  * Networks of a stack. An existing network is never changed, because containers use it. Docker does the same. If the
  * file differs from it, the plan says so.
  */
+import { mapTargets } from '../../model/network/targets.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatBlock, overlaps, parseBlock, type Block } from '../../lib/ip.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -110,22 +111,9 @@ export class NetworkPlanner {
   }
 }
 
-/** Replaces ids of networks by names, for output. A network that is gone keeps its id. */
-export const withNetworkNames = (spec: ServiceSpec, networks: readonly Network[]): ServiceSpec =>
-  mapTargets(spec, (target) => networks.find(({ id }) => id === target)?.spec.name ?? target);
-
 function blocksOf(subnet: string, name: string): { block: Block; name: string }[] {
   const block = parseBlock(subnet);
   return block ? [{ block, name }] : [];
-}
-
-/** Applies `change` to each network that the specification refers to, except those of the engines. */
-export function mapTargets(spec: ServiceSpec, change: (target: string) => string): ServiceSpec {
-  const networks = spec.task_template.networks.map((network) => ({
-    ...network,
-    target: isEngineNetwork(network.target) ? network.target : change(network.target),
-  }));
-  return { ...spec, task_template: { ...spec.task_template, networks } };
 }
 
 const contentOf = (spec: NetworkSpec): Change[] =>

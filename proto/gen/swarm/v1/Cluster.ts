@@ -19,6 +19,7 @@ export interface ClusterInput {
   'ingress_made'?: (boolean);
   'api_ca'?: (_swarm_v1_ApiCaInput | null);
   'feature_level'?: (number);
+  'recovered_at'?: (string);
 }
 
 export interface Cluster {
@@ -35,4 +36,5 @@ export interface Cluster {
   'ingress_made': (boolean);
   'api_ca': (_swarm_v1_ApiCa | null);
   'feature_level': (number);
+  'recovered_at': (string);
 }

@@ -1,0 +1,33 @@
+/** Incidents, silences and channels. Of a channel, only the name is told: its address is a secret. */
+import { sameMessage } from '../../../proto/objects.js';
+import type { EventOf, Told } from './told.js';
+
+export function ofIncident({ action, object }: EventOf<'incident'>): Told[] {
+  if (action === 'update') return [];
+  const { id, rule, severity, title, since, labels } = object;
+  const { stack = '', service = '', node = '' } = labels;
+  const type = action === 'create' ? 'incident.opened' : 'incident.closed';
+  return [
+    {
+      type,
+      subject: { kind: 'incident', id, name: rule },
+      stack,
+      service,
+      node,
+      facts: { rule, severity, title, since },
+    },
+  ];
+}
+
+export function ofSilence({ action, object: { id } }: EventOf<'silence'>): Told[] {
+  if (action === 'update') return [];
+  return [{ type: action === 'create' ? 'silence.created' : 'silence.removed', subject: { kind: 'silence', id } }];
+}
+
+export function ofChannel(event: EventOf<'alert_channel'>): Told[] {
+  const { action, object } = event;
+  if (action === 'update' && sameMessage(event.old.spec, object.spec)) return [];
+  return [
+    { type: `alert_channel.${action}d`, subject: { kind: 'alert_channel', id: object.id, name: object.spec.name } },
+  ];
+}

@@ -1,0 +1,45 @@
+/** The cluster's settings. Of its tokens and keys, only the fact of a change is told. */
+import { differences } from '../../../model/words/differences.js';
+import { always, at, duration, list, mapping, message, withDefault } from '../../../model/words/rows.js';
+import type { Cluster, ClusterSpec } from '../../../proto/types.js';
+import type { EventOf, Told } from './told.js';
+
+const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
+  labels: at('labels', mapping()),
+  task_history_retention_limit: at('task_history_limit', always),
+  heartbeat_period: at('dispatcher_heartbeat', duration),
+  node_cert_expiry: at('cert_expiry', duration),
+  encryption_config: message({ auto_lock_managers: at('autolock') }),
+  // Their addresses and options may contain logins.
+  external_cas: at(
+    'external_ca',
+    list(({ protocol }) => protocol),
+  ),
+  on_loss: at('on_loss', withDefault('inherit', always)),
+});
+const settingsOf = ({ spec, feature_level }: Cluster) => ({ ...spec, feature_level });
+
+/** Each returns "" for something that does not exist. */
+const ROTATED: Readonly<Record<string, (cluster: Cluster) => string>> = {
+  worker_token: ({ root_ca }) => root_ca.worker_join_token,
+  manager_token: ({ root_ca }) => root_ca.manager_join_token,
+  unlock_key: ({ unlock_key }) => unlock_key.toString('hex'),
+  root: ({ root_ca }) => root_ca.digest,
+};
+
+export function ofCluster(event: EventOf<'cluster'>): Told[] {
+  const { object: now } = event;
+  const subject = { kind: 'cluster', id: now.id, name: now.spec.name };
+  if (event.action !== 'update') return event.action === 'create' ? [{ subject, type: 'cluster.created' }] : [];
+  const { old } = event;
+  const told: Told[] = [];
+  if (old.recovered_at !== now.recovered_at) told.push({ subject, type: 'cluster.recovered' });
+  const changed = differences(settings, settingsOf(old), settingsOf(now));
+  if (changed.length > 0) told.push({ subject, type: 'cluster.updated', differences: changed });
+  for (const [what, valueOf] of Object.entries(ROTATED)) {
+    const [before, after] = [valueOf(old), valueOf(now)];
+    if (before !== '' && after !== '' && before !== after)
+      told.push({ subject, type: 'cluster.rotated', facts: { what } });
+  }
+  return told;
+}

@@ -1,0 +1,12 @@
+// Original file: proto/timeline.proto
+
+
+export interface TimelineSpanInput {
+  'after'?: (string);
+  'through'?: (string);
+}
+
+export interface TimelineSpan {
+  'after': (string);
+  'through': (string);
+}
