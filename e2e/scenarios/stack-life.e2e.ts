@@ -148,7 +148,7 @@ test('stack: a changed config or secret is a new version, and the previous one s
   assert.equal(await inside('cat /page /run/secrets/api-key'), 'three\nk2');
   await deploy('four', 'k2');
   assert.equal(await inside('cat /page'), 'four');
-  assert.equal((await names('config')).length, 2, 'what nobody uses any more is gone');
+  assert.equal((await names('config')).length, 4, 'kept revisions have them all');
   await cluster.swarm('stack', 'rm', 'shop');
   assert.deepEqual([await names('config'), await names('secret')], [[''], ['']]);
 });
