@@ -223,6 +223,13 @@ const volumeTarget: Noun = {
   ],
 };
 
+const alertVerbs: readonly Verb[] = [
+  verb('add', 'Add a channel for alerts, and test it', () => import('./commands/alert/add.js')),
+  verb('ls', 'List channels with their last delivery or failure', () => import('./commands/alert/ls.js'), 'list'),
+  verb('rm', 'Remove one or more channels', () => import('./commands/alert/rm.js'), 'remove'),
+  verb('test', 'Send a test message to channels', () => import('./commands/alert/send-test.js')),
+];
+
 const apiVerbs: readonly Verb[] = [
   verb(
     'cert',
@@ -296,6 +303,7 @@ export const nouns: readonly Noun[] = [
   { name: 'task', says: 'Inspect tasks', verbs: taskVerbs },
   { name: 'image', says: 'Manage images on all nodes', verbs: imageVerbs },
   { name: 'volume', says: 'List and copy the volumes of all nodes', verbs: volumeVerbs, nouns: [volumeTarget] },
+  { name: 'alert', says: 'Get a message when something breaks', verbs: alertVerbs },
   { name: 'api', says: 'Manage access to the Docker API over the network', verbs: apiVerbs },
   { name: 'migrate', says: 'Move from a Docker Swarm', verbs: migrateVerbs },
 ];

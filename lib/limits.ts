@@ -2,6 +2,7 @@ import { assert } from './assert.js';
 import { api } from './limits/api.js';
 import { backupRuns } from './limits/backup-runs.js';
 import { ca } from './limits/ca.js';
+import { channels } from './limits/channels.js';
 import { files } from './limits/files.js';
 import { host } from './limits/host.js';
 import { images } from './limits/images.js';
@@ -27,6 +28,7 @@ export const limits = {
   ...api,
   ...backupRuns,
   ...ca,
+  ...channels,
   ...files,
   ...host,
   ...images,

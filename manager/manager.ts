@@ -15,6 +15,7 @@ import {
   Dispatcher as DispatcherService,
   Membership,
   NodeCa,
+  Outages,
   Raft,
   TimelineCopies,
   Tunnels as TunnelsService,
@@ -33,6 +34,10 @@ import { nodeCaHandlers, renewOwnCertificate } from './ca/node-ca.js';
 import { rootsOf } from './ca/cluster.js';
 import { wasDemoted } from './ca/demoted.js';
 import { RootRotationLoop } from './ca/root-rotation.js';
+import { Deliverer } from './channels/deliverer.js';
+import { NoLeaderAlert } from './channels/no-leader.js';
+import { askOutage, outageHandlers } from './channels/outage-service.js';
+import { sender } from './channels/send.js';
 import type { ClusterApi, TaskContainers } from '../model/cluster-api.js';
 import { knownFeatures } from '../model/features/features.js';
 import { clusterApi } from './control/api.js';
@@ -98,6 +103,7 @@ export class Manager {
   readonly #leadership: Leadership;
   readonly #members: MembersSource;
   readonly #autolock: Autolock;
+  readonly #noLeader: NoLeaderAlert;
   readonly #server: RpcServer;
   readonly #tunnels: Tunnels;
   readonly #visits: AuditEvents;
@@ -213,6 +219,8 @@ export class Manager {
     const dial: TaskContainers['dial'] = (nodeId, signal) => this.#tunnels.dial(nodeId, signal);
     const callNode = nodeCalls({ dial, view: store.view, clock });
     const cpuUse = new CpuUse({ recent: this.recentUse, view: store.view, dial, clock, log });
+    const send = sender(clock);
+    this.#noLeader = new NoLeaderAlert({ ...asLeader, store, send, group: raft, ask: askOutage(store.view, identity) });
     this.#leadership = new Leadership(
       [
         this.recentUse,
@@ -225,6 +233,7 @@ export class Manager {
         new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
         new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
         ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId: self, backup: () => this.backup() } }),
+        new Deliverer({ ...asLeader, send, confirmLead: () => raft.readBarrier() }),
         new RootRotationLoop(asLeader),
         new MembersLoop({ ...asLeader, ...this.#members, term }),
         dispatcher,
@@ -285,6 +294,7 @@ export class Manager {
       membershipHandlers({ store: asLeader.store, group: raft, identity, clock, log, hangUp }),
     );
     server.addService(TimelineCopies.service, copyHandlers(this.#timeline));
+    server.addService(Outages.service, outageHandlers(this.#noLeader));
     server.addService(Raft.service, transport.handlers);
     server.addService(TunnelsService.service, { ...this.#tunnels.handlers, ...this.#visits.handlers });
     server.onTunnel = (nodeId, id, stream) => this.#tunnels.opened(nodeId, id, stream);
@@ -329,6 +339,7 @@ export class Manager {
    */
   async close(): Promise<void> {
     this.#untold();
+    this.#noLeader.stop();
     this.#stopping.abort();
     await this.#handOver();
     await this.#leadership.stop();
@@ -346,6 +357,7 @@ export class Manager {
   #run(): void {
     const { clock, random, log, onFatal, onRemoved } = this.#options;
     this.#autolock.start();
+    this.#noLeader.start();
     this.#followCluster();
     this.#raft.onLeadership((leading) => {
       this.#leading = leading;

@@ -1,6 +1,6 @@
 import { swarmError } from '../lib/errors.js';
 import { idSuggestion, nameSuggestion } from '../lib/suggestion.js';
-import type { BackupTarget, Config, Network, Node, Secret, Service, Task } from '../proto/types.js';
+import type { AlertChannel, BackupTarget, Config, Network, Node, Secret, Service, Task } from '../proto/types.js';
 import { containerName, taskName } from '../model/task/name.js';
 import { isRemoved } from './store/references.js';
 import type { StoreView, Table } from './store/types.js';
@@ -65,6 +65,8 @@ export const resolveService = (view: StoreView, ref: string): Service => resolve
 export const resolveSecret = (view: StoreView, ref: string): Secret => resolvePayload('secret', view.secrets, ref);
 export const resolveConfig = (view: StoreView, ref: string): Config => resolvePayload('config', view.configs, ref);
 export const resolveNetwork = (view: StoreView, ref: string): Network => resolveNamed('network', view.networks, ref);
+export const resolveAlertChannel = (view: StoreView, ref: string): AlertChannel =>
+  resolveNamed('alert channel', view.alertChannels, ref);
 export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget =>
   resolveNamed('backup target', view.backupTargets, ref);
 

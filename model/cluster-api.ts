@@ -7,6 +7,9 @@ import type { Cancel } from '../lib/clock.js';
 import type { Listing } from '../lib/listing.js';
 import type { BackupTargetResponse } from '../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { CheckBackupTargetRequest } from '../proto/gen/swarm/v1/CheckBackupTargetRequest.js';
+import type { CreateAlertChannelRequest } from '../proto/gen/swarm/v1/CreateAlertChannelRequest.js';
+import type { CreateAlertChannelResponse } from '../proto/gen/swarm/v1/CreateAlertChannelResponse.js';
+import type { ListAlertChannelsResponse } from '../proto/gen/swarm/v1/ListAlertChannelsResponse.js';
 import type { CreateBackupTargetRequest } from '../proto/gen/swarm/v1/CreateBackupTargetRequest.js';
 import type { ListBackupsRequest } from '../proto/gen/swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponse } from '../proto/gen/swarm/v1/ListBackupsResponse.js';
@@ -203,6 +206,11 @@ export interface ClusterApi {
   removeNetwork: Method<RemoveNetworkRequest, object>;
   verifyNetworks: Method<object, VerifyNetworksResponseInput>;
   findListeners: Method<FindListenersRequest, FindListenersResponse>;
+
+  createAlertChannel: Method<CreateAlertChannelRequest, CreateAlertChannelResponse>;
+  listAlertChannels: Method<object, ListAlertChannelsResponse>;
+  testAlertChannel: Method<GetRequest, object>;
+  removeAlertChannel: Method<GetRequest, object>;
 
   createBackupTarget: Method<CreateBackupTargetRequest, BackupTargetResponse>;
   listBackupTargets: Method<object, { targets: BackupTarget[] }>;

@@ -15,6 +15,7 @@ export const makeSilence = (input: SilenceInput): Silence =>
 export const makeAlertChannel = (input: AlertChannelInput): AlertChannel =>
   codec<AlertChannelInput, AlertChannel>('AlertChannel').canonical({
     ...input,
+    status: input.status ?? {},
     version: input.version ?? {},
     spec: input.spec ?? {},
   });

@@ -1,6 +1,7 @@
 /** Client constructors and service definitions of the .proto files. */
 import { makeClientConstructor, type MethodDefinition } from '@grpc/grpc-js';
 import type { ProtoGrpcType as CaTypes } from './gen/ca.js';
+import type { ProtoGrpcType as ChannelTypes } from './gen/channel.js';
 import type { ProtoGrpcType as ControlTypes } from './gen/control.js';
 import type { ProtoGrpcType as DispatcherTypes } from './gen/dispatcher.js';
 import type { ProtoGrpcType as NodeTypes } from './gen/node.js';
@@ -10,6 +11,7 @@ import type { ProtoGrpcType as TunnelTypes } from './gen/tunnel.js';
 import { codec, methodPath, methodsOf } from './messages.js';
 
 type Services = CaTypes['swarm']['v1'] &
+  ChannelTypes['swarm']['v1'] &
   ControlTypes['swarm']['v1'] &
   DispatcherTypes['swarm']['v1'] &
   NodeTypes['swarm']['v1'] &
@@ -22,6 +24,7 @@ export const Dispatcher = load('Dispatcher');
 export const NodeCa = load('NodeCa');
 export const LocalNode = load('LocalNode');
 export const Membership = load('Membership');
+export const Outages = load('Outages');
 export const Raft = load('Raft');
 export const TimelineCopies = load('TimelineCopies');
 export const Tunnels = load('Tunnels');

@@ -58,7 +58,7 @@ export type StackRevision = With<Always<StackRevisionMessage, 'version'>, { serv
 export type Incident = Always<IncidentMessage, 'version'>;
 export type Notice = Always<NoticeMessage, 'version'>;
 export type Silence = Always<SilenceMessage, 'version'>;
-export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec'>;
+export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec' | 'status'>;
 
 export type { ContainerSpec, Resources, Platform, EngineDescription };
 export type { ConfigReference } from './gen/swarm/v1/ConfigReference.js';

@@ -2,6 +2,7 @@ import { agent } from './agent.js';
 import { api } from './api.js';
 import { backupRuns } from './backup-runs.js';
 import { ca } from './ca.js';
+import { channels } from './channels.js';
 import { cli } from './cli.js';
 import { control } from './control.js';
 import { engine } from './engine.js';
@@ -25,6 +26,7 @@ export const errorTable = {
   ...releases,
   ...members,
   ...ca,
+  ...channels,
   ...sessions,
   ...node,
   ...agent,

@@ -34,6 +34,7 @@ const ONLY_MANAGERS: Record<Who, string> = {
 const EXPECTED: Record<string, Record<Who, string>> = {
   Control: ONLY_MANAGERS,
   Membership: ONLY_MANAGERS,
+  Outages: ONLY_MANAGERS,
   Raft: ONLY_MANAGERS,
   TimelineCopies: ONLY_MANAGERS,
   Tunnels: ONLY_MANAGERS,

@@ -14,6 +14,7 @@ import { rebalance } from '../rebalance/rebalance.js';
 import { explainTask } from '../scheduler/explain.js';
 import { signed } from '../store/origin.js';
 import type { Store } from '../store/types.js';
+import { AlertChannelApi } from './alert-channels.js';
 import { issueApiCertificate } from './api-certificates.js';
 import { BackupTargetApi } from './backup-targets.js';
 import { BackupApi } from './backups.js';
@@ -87,6 +88,7 @@ function methodsOn(options: Options): ClusterApi {
   const secrets = secretApi(options);
   const configs = configApi(options);
   const targets = new BackupTargetApi(options);
+  const channels = new AlertChannelApi(options);
   const backups = new BackupApi(options);
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
@@ -184,6 +186,11 @@ function methodsOn(options: Options): ClusterApi {
     findListeners: method('FindListeners', (request, call) =>
       nodeQuestions(options, call.caller).findListeners(request),
     ),
+
+    createAlertChannel: method('CreateAlertChannel', (request, call) => channels.create(request, call)),
+    listAlertChannels: method('ListAlertChannels', () => channels.list()),
+    testAlertChannel: method('TestAlertChannel', ({ ref }, call) => emptyAnswer(channels.test(ref, call))),
+    removeAlertChannel: method('RemoveAlertChannel', ({ ref }, call) => emptyAnswer(channels.remove(ref, call))),
 
     createBackupTarget: method('CreateBackupTarget', (request, { signal }) => targets.create(request, signal)),
     listBackupTargets: method('ListBackupTargets', () => ({ targets: targets.list() })),

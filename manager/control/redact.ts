@@ -3,6 +3,7 @@ import { limits } from '../../lib/limits.js';
 import { cut } from '../../lib/cut.js';
 import { makeCluster } from '../../proto/objects.js';
 import type {
+  AlertChannel,
   BackupTarget,
   Cluster,
   Config,
@@ -28,6 +29,11 @@ export function withoutData<T extends Secret | Config>(payload: T): T {
 export const shownTarget = (target: BackupTarget): BackupTarget => ({
   ...target,
   spec: { ...target.spec, credentials: null },
+});
+
+export const shownChannel = (channel: AlertChannel): AlertChannel => ({
+  ...channel,
+  spec: { ...channel.spec, url: '', signing_secret: '' },
 });
 
 /** Returns what a worker may see of the cluster object. With a join token, it could become a manager. */

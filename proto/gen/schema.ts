@@ -3660,6 +3660,10 @@ export const schema: object = {
         "spec": {
          "type": "AlertChannelSpec",
          "id": 5
+        },
+        "status": {
+         "type": "AlertChannelStatus",
+         "id": 6
         }
        }
       },
@@ -3668,6 +3672,148 @@ export const schema: object = {
         "name": {
          "type": "string",
          "id": 1
+        },
+        "kind": {
+         "type": "Kind",
+         "id": 2
+        },
+        "url": {
+         "type": "string",
+         "id": 3
+        },
+        "signing_secret": {
+         "type": "string",
+         "id": 4
+        },
+        "ca_certificate": {
+         "type": "string",
+         "id": 5
+        }
+       },
+       "nested": {
+        "Kind": {
+         "values": {
+          "webhook": 0,
+          "ntfy": 1,
+          "slack": 2,
+          "discord": 3,
+          "telegram": 4,
+          "email": 5,
+          "alertmanager": 6,
+          "deadman": 7
+         }
+        }
+       }
+      },
+      "AlertChannelStatus": {
+       "fields": {
+        "delivered_at": {
+         "type": "string",
+         "id": 1
+        },
+        "failure": {
+         "type": "string",
+         "id": 2
+        },
+        "failing_since": {
+         "type": "string",
+         "id": 3
+        },
+        "stopped": {
+         "type": "bool",
+         "id": 4
+        },
+        "lost": {
+         "type": "uint64",
+         "id": 5
+        },
+        "firing": {
+         "rule": "repeated",
+         "type": "Notice",
+         "id": 6
+        }
+       }
+      },
+      "CreateAlertChannelRequest": {
+       "fields": {
+        "url": {
+         "type": "string",
+         "id": 1
+        },
+        "kind": {
+         "type": "string",
+         "id": 2
+        },
+        "name": {
+         "type": "string",
+         "id": 3
+        },
+        "signing_secret": {
+         "type": "string",
+         "id": 4
+        },
+        "ca_certificate": {
+         "type": "string",
+         "id": 5
+        }
+       }
+      },
+      "CreateAlertChannelResponse": {
+       "fields": {
+        "channel": {
+         "type": "AlertChannel",
+         "id": 1
+        },
+        "signing_secret": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ListAlertChannelsRequest": {
+       "fields": {}
+      },
+      "ListAlertChannelsResponse": {
+       "fields": {
+        "channels": {
+         "rule": "repeated",
+         "type": "AlertChannel",
+         "id": 1
+        },
+        "waiting": {
+         "keyType": "string",
+         "type": "uint32",
+         "id": 2
+        }
+       }
+      },
+      "TestAlertChannelResponse": {
+       "fields": {}
+      },
+      "RemoveAlertChannelResponse": {
+       "fields": {}
+      },
+      "Outages": {
+       "methods": {
+        "GetOutage": {
+         "requestType": "GetOutageRequest",
+         "responseType": "GetOutageResponse"
+        }
+       }
+      },
+      "GetOutageRequest": {
+       "fields": {}
+      },
+      "GetOutageResponse": {
+       "fields": {
+        "has_leader": {
+         "type": "bool",
+         "id": 1
+        },
+        "told_channel_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -4336,6 +4482,22 @@ export const schema: object = {
         "FindListeners": {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
+        },
+        "CreateAlertChannel": {
+         "requestType": "CreateAlertChannelRequest",
+         "responseType": "CreateAlertChannelResponse"
+        },
+        "ListAlertChannels": {
+         "requestType": "ListAlertChannelsRequest",
+         "responseType": "ListAlertChannelsResponse"
+        },
+        "TestAlertChannel": {
+         "requestType": "GetRequest",
+         "responseType": "TestAlertChannelResponse"
+        },
+        "RemoveAlertChannel": {
+         "requestType": "GetRequest",
+         "responseType": "RemoveAlertChannelResponse"
         },
         "CreateBackupTarget": {
          "requestType": "CreateBackupTargetRequest",

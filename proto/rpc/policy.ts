@@ -89,6 +89,10 @@ const table: Record<string, Record<string, Row>> = {
     RemoveNetwork: removes(USERS),
     VerifyNetworks: reads(USERS),
     FindListeners: reads(USERS),
+    CreateAlertChannel: acts(USERS),
+    ListAlertChannels: reads(USERS),
+    TestAlertChannel: acts(USERS),
+    RemoveAlertChannel: removes(USERS),
     CreateBackupTarget: creates(USERS),
     ListBackupTargets: reads(USERS),
     GetBackupTarget: reads(USERS),
@@ -120,6 +124,9 @@ const table: Record<string, Record<string, Row>> = {
   },
   Membership: {
     Join: acts(MANAGERS),
+  },
+  Outages: {
+    GetOutage: reads(MANAGERS),
   },
   Raft: {
     Stream: acts(MANAGERS),

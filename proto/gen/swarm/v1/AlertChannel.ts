@@ -2,6 +2,7 @@
 
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
 import type { AlertChannelSpecInput as _swarm_v1_AlertChannelSpecInput, AlertChannelSpec as _swarm_v1_AlertChannelSpec } from '../../swarm/v1/AlertChannelSpec.js';
+import type { AlertChannelStatusInput as _swarm_v1_AlertChannelStatusInput, AlertChannelStatus as _swarm_v1_AlertChannelStatus } from '../../swarm/v1/AlertChannelStatus.js';
 
 export interface AlertChannelInput {
   'id'?: (string);
@@ -9,6 +10,7 @@ export interface AlertChannelInput {
   'created_at'?: (string);
   'updated_at'?: (string);
   'spec'?: (_swarm_v1_AlertChannelSpecInput | null);
+  'status'?: (_swarm_v1_AlertChannelStatusInput | null);
 }
 
 export interface AlertChannel {
@@ -17,4 +19,5 @@ export interface AlertChannel {
   'created_at': (string);
   'updated_at': (string);
   'spec': (_swarm_v1_AlertChannelSpec | null);
+  'status': (_swarm_v1_AlertChannelStatus | null);
 }

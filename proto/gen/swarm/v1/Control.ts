@@ -7,6 +7,8 @@ import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, 
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from '../../swarm/v1/CheckBackupTargetRequest.js';
 import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Cluster } from '../../swarm/v1/Cluster.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
+import type { CreateAlertChannelRequestInput as _swarm_v1_CreateAlertChannelRequestInput, CreateAlertChannelRequest as _swarm_v1_CreateAlertChannelRequest } from '../../swarm/v1/CreateAlertChannelRequest.js';
+import type { CreateAlertChannelResponseInput as _swarm_v1_CreateAlertChannelResponseInput, CreateAlertChannelResponse as _swarm_v1_CreateAlertChannelResponse } from '../../swarm/v1/CreateAlertChannelResponse.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from '../../swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from '../../swarm/v1/CreateConfigRequest.js';
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
@@ -25,6 +27,8 @@ import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, Ge
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from '../../swarm/v1/GetUnlockKeyResponse.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
+import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from '../../swarm/v1/ListAlertChannelsRequest.js';
+import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from '../../swarm/v1/ListAlertChannelsResponse.js';
 import type { ListBackupTargetsRequestInput as _swarm_v1_ListBackupTargetsRequestInput, ListBackupTargetsRequest as _swarm_v1_ListBackupTargetsRequest } from '../../swarm/v1/ListBackupTargetsRequest.js';
 import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsResponseInput, ListBackupTargetsResponse as _swarm_v1_ListBackupTargetsResponse } from '../../swarm/v1/ListBackupTargetsResponse.js';
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from '../../swarm/v1/ListBackupsRequest.js';
@@ -54,6 +58,7 @@ import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteReque
 import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from '../../swarm/v1/PromoteResponse.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from '../../swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from '../../swarm/v1/RebalanceResponse.js';
+import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from '../../swarm/v1/RemoveAlertChannelResponse.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from '../../swarm/v1/RemoveBackupTargetResponse.js';
 import type { RemoveConfigRequestInput as _swarm_v1_RemoveConfigRequestInput, RemoveConfigRequest as _swarm_v1_RemoveConfigRequest } from '../../swarm/v1/RemoveConfigRequest.js';
 import type { RemoveConfigResponseInput as _swarm_v1_RemoveConfigResponseInput, RemoveConfigResponse as _swarm_v1_RemoveConfigResponse } from '../../swarm/v1/RemoveConfigResponse.js';
@@ -78,6 +83,7 @@ import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, Se
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
+import type { TestAlertChannelResponseInput as _swarm_v1_TestAlertChannelResponseInput, TestAlertChannelResponse as _swarm_v1_TestAlertChannelResponse } from '../../swarm/v1/TestAlertChannelResponse.js';
 import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from '../../swarm/v1/TimelineRequest.js';
 import type { TimelineResponseInput as _swarm_v1_TimelineResponseInput, TimelineResponse as _swarm_v1_TimelineResponse } from '../../swarm/v1/TimelineResponse.js';
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from '../../swarm/v1/UpdateBackupTargetRequest.js';
@@ -121,6 +127,15 @@ export interface ControlClient extends grpc.Client {
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
+  
+  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
+  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
   
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
@@ -302,6 +317,15 @@ export interface ControlClient extends grpc.Client {
   issueApiCertificate(argument: _swarm_v1_IssueApiCertificateRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_IssueApiCertificateResponse>): grpc.ClientUnaryCall;
   issueApiCertificate(argument: _swarm_v1_IssueApiCertificateRequestInput, callback: grpc.requestCallback<_swarm_v1_IssueApiCertificateResponse>): grpc.ClientUnaryCall;
   
+  ListAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  ListAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  ListAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  ListAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
@@ -464,6 +488,15 @@ export interface ControlClient extends grpc.Client {
   rebalance(argument: _swarm_v1_RebalanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   rebalance(argument: _swarm_v1_RebalanceRequestInput, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   
+  RemoveAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  RemoveAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  RemoveAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  RemoveAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  removeAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  removeAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  removeAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  removeAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
+  
   RemoveBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveBackupTargetResponse>): grpc.ClientUnaryCall;
   RemoveBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveBackupTargetResponse>): grpc.ClientUnaryCall;
   RemoveBackupTarget(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveBackupTargetResponse>): grpc.ClientUnaryCall;
@@ -589,6 +622,15 @@ export interface ControlClient extends grpc.Client {
   streamTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
   streamTasks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
   
+  TestAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  TestAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  TestAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  TestAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  testAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  testAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  testAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  testAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
+  
   Timeline(argument: _swarm_v1_TimelineRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
   Timeline(argument: _swarm_v1_TimelineRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
   timeline(argument: _swarm_v1_TimelineRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
@@ -680,6 +722,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CheckBackupTarget: grpc.handleUnaryCall<_swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
+  CreateAlertChannel: grpc.handleUnaryCall<_swarm_v1_CreateAlertChannelRequest, _swarm_v1_CreateAlertChannelResponseInput>;
+  
   CreateBackupTarget: grpc.handleUnaryCall<_swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
   CreateConfig: grpc.handleUnaryCall<_swarm_v1_CreateConfigRequest, _swarm_v1_ConfigInput>;
@@ -720,6 +764,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   IssueApiCertificate: grpc.handleUnaryCall<_swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponseInput>;
   
+  ListAlertChannels: grpc.handleUnaryCall<_swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponseInput>;
+  
   ListBackupTargets: grpc.handleUnaryCall<_swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponseInput>;
   
   ListBackups: grpc.handleUnaryCall<_swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponseInput>;
@@ -756,6 +802,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
   
+  RemoveAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponseInput>;
+  
   RemoveBackupTarget: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponseInput>;
   
   RemoveConfig: grpc.handleUnaryCall<_swarm_v1_RemoveConfigRequest, _swarm_v1_RemoveConfigResponseInput>;
@@ -790,6 +838,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   StreamTasks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListTasksResponseInput>;
   
+  TestAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_TestAlertChannelResponseInput>;
+  
   Timeline: grpc.handleServerStreamingCall<_swarm_v1_TimelineRequest, _swarm_v1_TimelineResponseInput>;
   
   UpdateBackupTarget: grpc.handleUnaryCall<_swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
@@ -816,6 +866,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   BackupVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
+  CreateAlertChannel: MethodDefinition<_swarm_v1_CreateAlertChannelRequestInput, _swarm_v1_CreateAlertChannelResponseInput, _swarm_v1_CreateAlertChannelRequest, _swarm_v1_CreateAlertChannelResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateConfig: MethodDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_CreateConfigRequest, _swarm_v1_Config>
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
@@ -836,6 +887,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetUnlockKey: MethodDefinition<_swarm_v1_GetUnlockKeyRequestInput, _swarm_v1_GetUnlockKeyResponseInput, _swarm_v1_GetUnlockKeyRequest, _swarm_v1_GetUnlockKeyResponse>
   GetVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   IssueApiCertificate: MethodDefinition<_swarm_v1_IssueApiCertificateRequestInput, _swarm_v1_IssueApiCertificateResponseInput, _swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponse>
+  ListAlertChannels: MethodDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponse>
   ListBackupTargets: MethodDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsResponseInput, _swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponse>
   ListBackups: MethodDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponse>
   ListConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
@@ -854,6 +906,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
+  RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>
   RemoveBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponse>
   RemoveConfig: MethodDefinition<_swarm_v1_RemoveConfigRequestInput, _swarm_v1_RemoveConfigResponseInput, _swarm_v1_RemoveConfigRequest, _swarm_v1_RemoveConfigResponse>
   RemoveNetwork: MethodDefinition<_swarm_v1_RemoveNetworkRequestInput, _swarm_v1_RemoveNetworkResponseInput, _swarm_v1_RemoveNetworkRequest, _swarm_v1_RemoveNetworkResponse>
@@ -871,6 +924,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   StreamSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
   StreamServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
   StreamTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
+  TestAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_TestAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_TestAlertChannelResponse>
   Timeline: MethodDefinition<_swarm_v1_TimelineRequestInput, _swarm_v1_TimelineResponseInput, _swarm_v1_TimelineRequest, _swarm_v1_TimelineResponse>
   UpdateBackupTarget: MethodDefinition<_swarm_v1_UpdateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   UpdateCluster: MethodDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_UpdateClusterRequest, _swarm_v1_Cluster>

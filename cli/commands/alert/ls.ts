@@ -1,0 +1,50 @@
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { humanDuration } from '../../render/human.js';
+import { renderList, type Column } from '../../render/list.js';
+import { exact } from '../../render/visible.js';
+import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { listChannels, type ListedChannel } from './channels.js';
+
+function columnsAt(now: Millis): Column<ListedChannel>[] {
+  const ago = (time: string): string => `${humanDuration(now - parseTime(time))} ago`;
+  const lastDelivery = ({ spec, status }: ListedChannel): string => {
+    if (spec.kind !== 'deadman') return ago(status.delivered_at);
+    return status.failure === '' ? 'every minute' : '';
+  };
+  return [
+    { key: 'ID', header: 'ID', value: ({ id }) => id, extra: true },
+    { key: 'Name', header: 'NAME', value: ({ spec }) => spec.name },
+    { key: 'Kind', header: 'KIND', value: ({ spec }) => spec.kind },
+    { key: 'State', header: 'STATE', value: stateOf },
+    { key: 'LastDelivery', header: 'LAST DELIVERY', value: lastDelivery },
+    { key: 'Waiting', header: 'WAITING', value: ({ waiting }) => String(waiting) },
+    { key: 'Lost', header: 'LOST', value: ({ status }) => String(status.lost) },
+    {
+      key: 'Error',
+      header: 'ERROR',
+      value: ({ status }) => status.failure && `since ${ago(status.failing_since).toLowerCase()}: ${status.failure}`,
+    },
+  ];
+}
+
+function stateOf({ status }: ListedChannel): string {
+  if (status.stopped) return 'stopped';
+  return status.failure === '' ? 'ok' : 'failing';
+}
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .option('--format <format>', 'Format output: "table", "json", or a Go template')
+    .option('-q, --quiet', 'Only display IDs')
+    .action(
+      app.action<ListOptions>(async (_, options) => {
+        const { io } = app;
+        const channels = await listChannels(app);
+        io.out(exact(renderList(channels, columnsAt(io.clock.now()), listFormat(options))));
+        if (!isForPeople(options)) return;
+        if (channels.length === 0) io.err('Nobody gets alerts. Add a channel with "swarm alert add URL".\n');
+        for (const { spec } of channels.filter(({ status }) => status.stopped))
+          io.err(`${spec.name} gets no messages until "swarm alert test ${spec.name}" succeeds.\n`);
+      }),
+    );
+};

@@ -1,0 +1,17 @@
+import { swarmError } from '../../../lib/errors.js';
+import { unary } from '../../call.js';
+import { forEach, type AddCommand } from '../shared.js';
+import { listChannels, WITH_TEST } from './channels.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command.argument('[channel...]', 'default: all').action(
+    app.action(async (named) => {
+      const refs = named.length > 0 ? named : (await listChannels(app)).map(({ spec }) => spec.name);
+      if (refs.length === 0) throw swarmError('USAGE', { why: 'there is no channel. Add one with "swarm alert add"' });
+      return forEach(app, refs, async (ref) => {
+        await unary(app.control, 'TestAlertChannel', { ref }, WITH_TEST);
+        app.io.out(`${ref}: delivered\n`);
+      });
+    }),
+  );
+};

@@ -1,0 +1,12 @@
+import { row } from './row.js';
+
+/** Refusals and failures of channels for alerts. No message contains a part of a channel's URL. */
+export const channels = {
+  CHANNEL_URL_INVALID: row('invalid URL of an alert channel: {why}', 'INVALID_ARGUMENT'),
+  CHANNEL_EXISTS: row('the alert channel {name} already has this URL', 'ALREADY_EXISTS'),
+  CHANNEL_NOT_ADDED: row(
+    'the test message ({kind}) was not delivered: {why}. No channel was added',
+    'FAILED_PRECONDITION',
+  ),
+  CHANNEL_TEST_FAILED: row('the test message to {name} was not delivered: {why}', 'FAILED_PRECONDITION'),
+};

@@ -1,0 +1,34 @@
+/**
+ * Finds the addresses of a receiver. Private ones are fine. Link-local ones are refused, because clouds serve the
+ * credentials of a machine there.
+ */
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { BlockList, type LookupFunction } from 'node:net';
+
+type Resolve = (host: string) => Promise<LookupAddress[]>;
+
+/** Returns the URL's host without the brackets of an IPv6 address. */
+export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[(.*)\]$/, '$1');
+
+/**
+ * Returns undefined if an address of the URL's host is link-local. Otherwise, returns a lookup with the addresses that
+ * were checked, since a name server might answer differently the next time.
+ */
+export async function checkedLookup(
+  url: URL,
+  resolve: Resolve = (host) => lookup(host, { all: true }),
+): Promise<LookupFunction | undefined> {
+  const addresses = await resolve(hostOf(url));
+  const [first] = addresses;
+  if (!first || addresses.some(isLinkLocal)) return undefined;
+  return (_, { all }, found) =>
+    process.nextTick(() => (all ? found(null, addresses) : found(null, first.address, first.family)));
+}
+
+function isLinkLocal({ address, family }: LookupAddress): boolean {
+  const blocks = new BlockList(); // it also finds IPv4 addresses that are written as IPv6
+  blocks.addSubnet('169.254.0.0', 16, 'ipv4');
+  blocks.addSubnet('fe80::', 10, 'ipv6');
+  return blocks.check(address.replace(/%.*/, ''), family === 6 ? 'ipv6' : 'ipv4');
+}

@@ -1,0 +1,141 @@
+/**
+ * Sends the stored notices to their channels, and the pings and repeats.
+ *
+ * Owns: the status of channels, and notices once they are stored. Watches: notices, channels, the end of incidents.
+ * Never: waits for a receiver inside the loop; records a message as sent before the receiver has taken it.
+ */
+import type { Millis } from '../../lib/clock.js';
+import type { Note } from '../../model/timeline/types.js';
+import type { AlertChannel, Notice } from '../../proto/types.js';
+import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
+import type { StoreEvent } from '../store/types.js';
+import { KINDS } from './kinds/table.js';
+import { messageOfNotice, testMessage } from './messages.js';
+import { Pace, REGULAR_MS } from './pace.js';
+import { afterAttempt, expiryOf, nextNotice, sweep, takesMessages } from './queue.js';
+import type { Message, Outcome, Send } from './types.js';
+
+interface Options extends LoopOptions {
+  send: Send;
+  /** Resolves once a majority has confirmed that this manager leads. */
+  confirmLead: () => Promise<void>;
+}
+
+/** What this leader knows of one channel beyond the store. Times are monotonic. */
+interface Lane {
+  pace: Pace;
+  stop: AbortController;
+  notBefore: Millis;
+  regularAt: Millis;
+  sending?: Promise<void> | undefined;
+  /** The last attempt, until it is stored. `notice` is missing for pings and repeats. */
+  unrecorded?: { outcome: Outcome; notice: Notice | undefined; now: Millis } | undefined;
+}
+
+/** The other keys are ids of channels. */
+const SWEEP = 'sweep';
+
+export class Deliverer extends KeyedLoop<Options> {
+  readonly name = 'deliverer';
+  readonly #lanes = new Map<string, Lane>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    await Promise.all([...this.#lanes.keys()].map((id) => this.#close(id)));
+  }
+
+  protected markAll(): void {
+    this.mark(SWEEP);
+    for (const id of this.#lanes.keys()) this.mark(id);
+    for (const { id } of this.options.store.view.alertChannels.values()) this.mark(id);
+  }
+
+  protected take({ kind, action }: StoreEvent): void {
+    if (kind === 'alert_channel' || kind === 'notice' || (kind === 'incident' && action === 'remove')) this.markAll();
+  }
+
+  protected async reconcile(key: string): Promise<void> {
+    if (key === SWEEP) return this.#sweep();
+    const { store, clock } = this.options;
+    await this.#record(key);
+    const channel = store.view.alertChannels.get(key);
+    if (!channel) return this.#close(key);
+    const lane = this.#laneOf(channel);
+    if (lane.sending || lane.unrecorded || channel.status.stopped) return;
+    if (lane.notBefore > clock.monotonic()) return this.markAfter(key, lane.notBefore - clock.monotonic());
+    const notice = takesMessages(channel) ? nextNotice(store.view, channel) : undefined;
+    if (notice) return this.#send(channel, lane, [messageOfNotice(store.view, notice)], notice);
+    const regular = this.#regularMessages(channel);
+    if (regular.length === 0) return;
+    if (lane.regularAt > clock.monotonic()) return this.markAfter(key, lane.regularAt - clock.monotonic());
+    await this.options.confirmLead();
+    this.#send(channel, lane, regular);
+  }
+
+  async #sweep(): Promise<void> {
+    const { store, clock } = this.options;
+    await store.update((view) => sweep(view, clock.now()), { loop: this.name });
+    for (const notice of store.view.notices.values()) this.markAfter(SWEEP, expiryOf(notice) - clock.now());
+  }
+
+  #regularMessages({ spec, status }: AlertChannel): Message[] {
+    const { store, clock } = this.options;
+    if (KINDS[spec.kind].regularly === 'ping') return [testMessage(store.view, 'ping', clock.now())];
+    return status.firing.map((notice) => messageOfNotice(store.view, notice as Notice));
+  }
+
+  #send({ id, spec }: AlertChannel, lane: Lane, messages: readonly Message[], notice?: Notice): void {
+    const { clock, send, onFatal } = this.options;
+    const began = clock.monotonic();
+    const sendAll = async (): Promise<void> => {
+      let outcome: Outcome = { result: 'sent' };
+      for (const message of messages) {
+        outcome = await send(spec, message, lane.stop.signal);
+        if (outcome.result === 'failed') break;
+      }
+      if (lane.stop.signal.aborted) return;
+      if (!notice && outcome.result !== 'failed') lane.regularAt = began + REGULAR_MS;
+      lane.notBefore = clock.monotonic() + lane.pace.after(outcome);
+      lane.unrecorded = { outcome, notice, now: clock.now() };
+      lane.sending = undefined;
+      this.mark(id);
+    };
+    lane.sending = sendAll().catch(onFatal);
+  }
+
+  async #record(id: string): Promise<void> {
+    const { store, log } = this.options;
+    const [lane, channel] = [this.#lanes.get(id), store.view.alertChannels.get(id)];
+    const attempt = lane?.unrecorded;
+    if (!attempt || !channel) return;
+    const { outcome, notice } = attempt;
+    const notes = notice && outcome.result === 'sent' ? [sentNote(channel, notice)] : [];
+    await store.update((view) => afterAttempt(view, id, attempt), { loop: this.name, notes });
+    lane.unrecorded = undefined;
+    if (outcome.result !== 'sent' && outcome.why !== channel.status.failure)
+      log.warn({ channel: channel.spec.name, reason: outcome.why }, 'an alert channel fails');
+  }
+
+  #laneOf({ id, spec }: AlertChannel): Lane {
+    const pace = new Pace(spec, this.options.random);
+    const lane = this.#lanes.get(id) ?? { pace, stop: new AbortController(), notBefore: 0, regularAt: 0 };
+    this.#lanes.set(id, lane);
+    return lane;
+  }
+
+  async #close(id: string): Promise<void> {
+    const lane = this.#lanes.get(id);
+    this.#lanes.delete(id);
+    lane?.stop.abort();
+    await lane?.sending;
+  }
+}
+
+const sentNote = ({ id, spec }: AlertChannel, { kind, title, labels }: Notice): Note => ({
+  type: 'alert.sent',
+  subject: { kind: 'alert_channel', id, name: spec.name },
+  stack: labels['stack'] ?? '',
+  service: labels['service'] ?? '',
+  node: labels['node'] ?? '',
+  facts: { channel: spec.name, kind, title },
+});

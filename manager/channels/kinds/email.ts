@@ -1,0 +1,84 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { hostOf } from '../addresses.js';
+import { oneLine } from '../messages.js';
+import type { Attempt, ChannelKind, Failure, Outcome } from '../types.js';
+
+const ADDRESS = /^[^\s\p{Cc}@<>(),;:"\\]+@[\p{L}\p{N}.-]+$/u;
+const KEYS = ['from', 'to', 'tls'];
+
+/** smtps:// begins with TLS. smtp:// demands STARTTLS, unless it has tls=off. */
+export const email: ChannelKind = {
+  protocols: ['smtp:', 'smtps:'],
+  recognizes: ({ protocol }) => protocol.startsWith('smtp'),
+  problem(url) {
+    const { from, to, tls } = settingsOf(url);
+    if ([...url.searchParams.keys()].some((key) => !KEYS.includes(key)))
+      return `after "?", use only ${KEYS.join(', ')}`;
+    if (to.length === 0 || ![from, ...to].every((each) => ADDRESS.test(each)))
+      return 'it must end with ?from=ADDRESS&to=ADDRESS,ADDRESS. Put it in quotes, because of the "&"';
+    if (tls === undefined) return undefined;
+    if (tls !== 'off' || url.protocol === 'smtps:') return 'tls can only be "off", and only with smtp://';
+    return url.username === '' ? undefined : 'with tls=off, the password would be sent in plain text';
+  },
+  gap: 1_000,
+  send,
+};
+
+function settingsOf(url: URL): { from: string; to: string[]; tls: string | undefined } {
+  const query = new URLSearchParams(url.search.replaceAll('+', '%2B')); // "+" is a part of an address, not a space
+  const to = query.getAll('to').flatMap((list) => list.split(','));
+  return { from: query.get('from') ?? '', to, tls: query.get('tls')?.toLowerCase() };
+}
+
+async function send({ url, message, now, connection: { ca, ...connection } }: Attempt): Promise<Outcome> {
+  const { createTransport } = await import('nodemailer');
+  const { from, to, tls } = settingsOf(url);
+  const secure = url.protocol === 'smtps:';
+  const server = { host: hostOf(url), port: Number(url.port) || (secure ? 465 : 587) };
+  const socket = connect({ ...server, ...connection }).on('error', () => undefined); // it is aborted after each attempt
+  await once(socket, 'connect');
+  const transport = createTransport({
+    ...server,
+    connection: socket,
+    secure,
+    requireTLS: tls !== 'off',
+    ignoreTLS: tls === 'off',
+    tls: { ca },
+    ...(url.username && { auth: { user: decodeURIComponent(url.username), pass: decodeURIComponent(url.password) } }),
+  });
+  const idOf = (id: string): string => `<${id}@${message.swarm}.swarm.invalid>`;
+  try {
+    await transport.sendMail({
+      from,
+      to,
+      subject: oneLine(message.title),
+      text: message.text,
+      date: new Date(now),
+      messageId: idOf(message.id),
+      references: idOf(`incident-${message.incident_id}`), // keeps an incident in one thread
+      headers: { 'Auto-Submitted': 'auto-generated' },
+    });
+    return { result: 'sent' };
+  } catch (error) {
+    return failureOf(error as SmtpError);
+  }
+}
+
+interface SmtpError {
+  code?: string;
+  responseCode?: number;
+}
+
+const NO_TLS = 'the connection with TLS has failed. Check the port, and name a private authority with --ca-file';
+const CAUSES: Readonly<Record<string, string>> = {
+  EAUTH: 'the mail server does not accept the user and password',
+  EENVELOPE: 'the mail server does not accept the sender or the recipients',
+  ETLS: `${NO_TLS}. For a relay without TLS, add &tls=off`,
+  ESOCKET: NO_TLS,
+};
+
+function failureOf({ code = '', responseCode: status }: SmtpError): Failure {
+  const cause = CAUSES[code] ?? 'the mail server has not taken the message';
+  return { result: (status ?? 0) >= 500 ? 'refused' : 'failed', why: `${cause} (${status ?? code})` };
+}

@@ -1,0 +1,16 @@
+import { HTTP, request } from '../http.js';
+import { wholeText } from '../messages.js';
+import type { ChannelKind } from '../types.js';
+
+/** An incoming webhook. */
+export const slack: ChannelKind = {
+  protocols: HTTP,
+  recognizes: ({ hostname }) => hostname === 'hooks.slack.com',
+  gap: 1_000,
+  send(attempt) {
+    // Even without markup, "<!channel>" would call everybody.
+    const text = wholeText(attempt.message).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+    const body = JSON.stringify({ text, mrkdwn: false, unfurl_links: false, unfurl_media: false });
+    return request(attempt, { body, gone: [404, 410] });
+  },
+};

@@ -1,0 +1,13 @@
+// Original file: proto/channel.proto
+
+import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
+
+export interface CreateAlertChannelResponseInput {
+  'channel'?: (_swarm_v1_AlertChannelInput | null);
+  'signing_secret'?: (string);
+}
+
+export interface CreateAlertChannelResponse {
+  'channel': (_swarm_v1_AlertChannel | null);
+  'signing_secret': (string);
+}

@@ -1,0 +1,8 @@
+// Original file: proto/channel.proto
+
+
+export interface TestAlertChannelResponseInput {
+}
+
+export interface TestAlertChannelResponse {
+}
