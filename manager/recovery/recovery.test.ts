@@ -18,7 +18,7 @@ import { createCluster } from '../ca/cluster.js';
 import { MemoryStore } from '../store/memory-store.js';
 import { storeWith } from '../testing/store.js';
 import { encodeTransaction } from '../store/transaction.js';
-import type { StoreChange } from '../store/types.js';
+import type { StoreChange, StoreView } from '../store/types.js';
 import { backupOf, openBackup } from './backup.js';
 import { forceNewCluster, foundRestored, type OfflineOptions } from './offline.js';
 import { soleManager } from './sole-manager.js';
@@ -90,6 +90,16 @@ async function writeLog(offline: OfflineOptions, kept: MemoryStore): Promise<voi
   await storage.close();
 }
 
+/** The cluster object is the one from before, with the time of the recovery. */
+function assertRecovered(view: StoreView, before: StoreView): void {
+  const cluster = view.cluster();
+  assert.deepEqual(cluster, {
+    ...before.cluster(),
+    version: cluster?.version,
+    recovered_at: '2026-01-01T00:00:00.000Z',
+  });
+}
+
 test('recovery: a survivor continues alone with all it has; the other managers become workers and keep their tasks', async (t) => {
   const offline = await options(t);
   const kept = await clusterOf();
@@ -103,7 +113,7 @@ test('recovery: a survivor continues alone with all it has; the other managers b
   assert.deepEqual(members, { members: ['m1'] });
   const { view } = store;
   assert.deepEqual([...view.services.values()].map(({ id }) => id).sort(), ['acknowledged', 'committed', 'web']);
-  assert.deepEqual(view.cluster(), kept.view.cluster());
+  assertRecovered(view, kept.view);
   assert.equal(view.nodes.get('m1')?.manager_status?.addr, '10.9.9.9:2377');
   assert.equal(view.nodes.get('m1')?.spec.role, 'manager');
   for (const id of ['m2', 'm3']) {
@@ -170,7 +180,7 @@ test("recovery: a backup's content is restored, with this manager alone; version
   await foundRestored(offline, survivor, opened.store);
   const { store, members } = await started(offline);
   assert.deepEqual(members, { members: ['m1'] });
-  assert.deepEqual(store.view.cluster(), kept.view.cluster());
+  assertRecovered(store.view, kept.view);
   assert.deepEqual(store.view.services.get('web'), kept.view.services.get('web'));
   assert.deepEqual(store.view.tasks.get('t2'), kept.view.tasks.get('t2'));
   assert.ok(store.view.nodes.get('m1')!.version.index > kept.view.index);
