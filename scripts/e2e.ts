@@ -77,6 +77,7 @@ const LONG = [
   'schedule',
   'shutdown',
   'stack-history',
+  'stop-start',
   'volume-backups',
   'volume-move',
   'volume-options',

@@ -151,6 +151,6 @@ function hasDataError(mount: Mount, wanted: Settings, present: Settings): SwarmE
 }
 
 function inUseError(mount: Mount, wanted: Settings, { present, users }: Blocked): SwarmError {
-  const remedy = `It cannot be changed while containers use it: ${namesOf(users)}. Give the volume another name, or scale its services to 0 first`;
+  const remedy = `It cannot be changed while containers use it: ${namesOf(users)}. Give the volume another name, or stop its services first`;
   return differs(mount, wanted, present, remedy);
 }

@@ -191,8 +191,7 @@ export class Volumes {
     const users = await this.#engine.containers({ volume: name });
     if (users.length === 0) return;
     const services = [...new Set(users.flatMap(({ Labels: labels }) => labels[SERVICE_NAME_LABEL] ?? []))];
-    const how =
-      services.length > 0 ? `: swarm service scale ${services.map((service) => `${service}=0`).join(' ')}` : '';
+    const how = services.length > 0 ? `: swarm service stop ${services.join(' ')}` : '';
     throw inUse(name, users, `. Stop them first${how}${more}`);
   }
 }

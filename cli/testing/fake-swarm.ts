@@ -349,6 +349,10 @@ export class FakeSwarm {
           return this.put(stored.previous_spec, stored, { state: 'rollback_completed', message: 'rollback completed' });
         },
       ),
+      SetStopped: noted('SetStopped', ({ refs, stopped }: { refs: string[]; stopped: boolean }) => {
+        for (const ref of refs) this.services.set(ref, { ...this.#find(ref), stopped });
+        return {};
+      }),
       RemoveService: noted('RemoveService', ({ ref }: { ref: string }) => {
         const service = this.#find(ref);
         this.services.delete(service.id);

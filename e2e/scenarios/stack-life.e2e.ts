@@ -24,7 +24,7 @@ test('stack: with depends_on, tasks start only when their dependencies are healt
     '    command: "true"',
     '  migrate:',
     '    image: busybox',
-    '    command: sh -c "sleep 1"',
+    '    command: sh -c "sleep 1; echo migrated"',
     '    depends_on: {db: {condition: service_healthy}}',
     '    deploy: {mode: replicated-job}',
     '  db:',
@@ -69,6 +69,11 @@ test('stack: with depends_on, tasks start only when their dependencies are healt
   cluster.onEvent(() => {
     if (runs('shop_web') && !runs('shop_db')) left++;
   });
+  await cluster.swarm('stack', 'stop', 'shop');
+  assert.deepEqual([runs('shop_web'), runs('shop_db')], [false, false]);
+  await cluster.swarm('stack', 'start', 'shop');
+  assert.deepEqual([cluster.running('shop_web').length, cluster.tasks('shop_migrate').length], [3, 1]);
+  assert.match(await cluster.swarm('stack', 'logs', 'shop'), /^migrate\.1\.\w+@h\d +\| migrated\n$/);
   await cluster.swarm('service', 'scale', 'shop_db=0', 'shop_web=0');
   await cluster.until('all have stopped', () => !runs('shop_web') && !runs('shop_db'));
   assert.equal(left, 0);

@@ -33,18 +33,19 @@ test('volumes: the data of a service moves to another node, to a file, and back'
   assert.match(used.stderr, /volume 'shop_db' is in use by the following containers: db\.1\..*--live/);
   assert.match((await volume('ls')).stdout, /^h1 +shop_db +local +db\.1 /m);
 
-  await cluster.on('h1', 'service', 'scale', 'db=0');
+  await cluster.on('h1', 'service', 'stop', 'db');
   assert.match((await volume('cp', 'h1:shop_db', 'h2:')).stderr, /^Copied .* to h2:/m);
   assert.equal(await show('h2', 'shop_db'), before);
   const labels = await cluster.lab.must('h2', ['docker', 'volume', 'inspect', '-f', '{{json .Labels}}', 'shop_db']);
   assert.deepEqual(JSON.parse(labels), { shop: 'yes' });
   assert.match((await volume('cp', 'h1:shop_db', 'h2:')).stderr, /shop_db already exists on that node.*--replace/);
 
-  const move = ['--constraint-rm', 'node.hostname==h1', '--constraint-add', 'node.hostname==h2', '--replicas', '1'];
+  const move = ['--constraint-rm', 'node.hostname==h1', '--constraint-add', 'node.hostname==h2'];
   await cluster.on('h1', 'service', 'update', ...move, 'db');
+  await cluster.on('h1', 'service', 'start', 'db');
   assert.equal(await cluster.on('h1', 'exec', 'db', 'cat', '/v/link'), 'row\n');
   await cluster.on('h1', 'exec', 'db', 'sh', '-c', 'echo more >>/v/data/table');
-  await cluster.on('h1', 'service', 'scale', 'db=0');
+  await cluster.on('h1', 'service', 'stop', 'db');
   const after = await show('h2', 'shop_db');
 
   // Copies it back, and replaces the old data there.

@@ -1,11 +1,9 @@
 /** Stops services, and starts them again. The orchestrator does the rest (orchestrator/stopped.ts). */
 import type { Clock } from '../../lib/clock.js';
-import { wantsNoTasks } from '../../model/service/stopped.js';
 import type { SetStoppedRequest } from '../../proto/gen/swarm/v1/SetStoppedRequest.js';
 import type { Service } from '../../proto/types.js';
-import { startedWithCanaries } from '../orchestrator/canary.js';
+import { inPhase, missedCanaries } from '../orchestrator/canary.js';
 import type { Moment } from '../orchestrator/plan.js';
-import { isDirty } from '../orchestrator/task.js';
 import { resolveService } from '../resolve.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { Store } from '../store/types.js';
@@ -37,11 +35,7 @@ export async function setStopped(
  * by `awaitsTrial`: a paused update would start the old one unasked, perhaps on data that the new one has upgraded.
  */
 function started(moment: Moment, stored: Service): Service {
-  const { view } = moment;
   const service = { ...stored, stopped: false };
-  if (wantsNoTasks(service) || !service.spec.canary || service.update_status) return service;
-  const last = [...view.tasks.byService(service.id)].findLast((task) => !task.canary);
-  if (!last || !isDirty(last, service, view)) return service;
-  const update_status = begun(moment, 'updating', 'update in progress');
-  return startedWithCanaries(moment, { ...service, update_status }, last);
+  if (!missedCanaries(service, moment.view)) return service;
+  return inPhase({ ...service, update_status: begun(moment, 'updating', '') }, 'starting', moment.now);
 }

@@ -69,7 +69,7 @@ export class Observer {
     const failure = isOver || revision.rollback_on_failure ? failureOf(judged, revision) : undefined;
     if (failure) return { end: failure };
     const open = judged.filter(({ verdict }) => verdict.phase === 'waiting' || awaitsPromotion(verdict));
-    if (isOver && open.length === 0) return { end: { state: 'succeeded', message: '' } };
+    if (isOver && open.length === 0) return { end: { state: 'succeeded', message: untriedNote(services) } };
     const unsettled = new Set(open.map(({ service }) => service.spec.name));
     const isOnHold = open.length > 0 && open.every(({ verdict }) => awaitsPromotion(verdict));
     this.#noteProgress(verdicts, holdMs !== undefined);
@@ -105,6 +105,11 @@ export class Observer {
     const leftMs = this.#progress.at + limits.deploy_progress_ms - this.#clock.monotonic();
     return { leftMs, why: `it has made no progress for ${formatDuration(limits.deploy_progress_ms * 1e6)}` };
   }
+}
+
+function untriedNote(services: readonly Service[]): string {
+  const names = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
+  return names.length === 0 ? '' : `not tried, since stopped: ${names.join(', ')}`;
 }
 
 const awaitsPromotion = ({ phase }: Verdict): boolean => phase === 'awaits_promotion';

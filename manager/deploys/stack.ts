@@ -18,8 +18,13 @@ export function observedOf(view: StoreView, serviceIds: readonly string[], since
   const byId = <T extends { id: string }>(all: Iterable<T>) => new Map([...all].map((one) => [one.id, one]));
   const tasks = new Map(serviceIds.map((id) => [id, byId(view.tasks.byService(id))]));
   const old = [...tasks.values()].flatMap((own) => [...own.values()]).filter(({ created_at }) => created_at < since);
+  const services = serviceIds.flatMap((id) => view.services.get(id) ?? []);
+  // A wait for a stopped service would never end.
+  const needed = services.flatMap(({ spec }) =>
+    spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []),
+  );
   return {
-    services: byId(serviceIds.flatMap((id) => view.services.get(id) ?? [])),
+    services: byId([...services, ...needed.filter(({ stopped }) => stopped)]),
     tasks,
     nodes: byId(view.nodes.values()),
     revisions: new Map(),

@@ -11,12 +11,13 @@ import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import { isSameTask } from '../../model/revision/version.js';
 import { canaryPhase, isUp } from '../../model/service/canary.js';
+import { wantsNoTasks } from '../../model/service/stopped.js';
 import { isPutOff } from '../../model/service/update-state.js';
 import { runsUnready } from '../../model/task/readiness.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Canary, CanaryStatus, Service, Task, TaskSpec } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
-import type { Moment, Plan, Slot } from './plan.js';
+import type { Plan, Slot } from './plan.js';
 import { removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { dismiss, fillSlot, slotState, tendSlot } from './slot.js';
@@ -71,13 +72,11 @@ function differsFromStable(service: Service, view: StoreView): boolean {
   return stable !== undefined && differs(stable.spec.task_template, service);
 }
 
-/**
- * Returns the service with canaries, if it wants them, for an update that begins with its start after a stop. `last`:
- * the last task before the stop.
- */
-export function startedWithCanaries({ view, now }: Moment, service: Service, last: Task): Service {
-  const hasNews = differs(last.spec, service) && differsFromStable(service, view);
-  return service.spec.canary && hasNews ? inPhase(service, 'starting', now) : service;
+/** Whether a version that should have canaries came while the service was stopped. */
+export function missedCanaries(service: Service, view: StoreView): boolean {
+  if (!service.spec.canary || service.update_status || wantsNoTasks(service)) return false;
+  const last = [...view.tasks.byService(service.id)].findLast((task) => !task.canary);
+  return last !== undefined && differs(last.spec, service) && differsFromStable(service, view);
 }
 
 /**
@@ -239,7 +238,7 @@ export function promoted(service: Service, now: Millis): Service {
   return inPhase(service, switches ? 'switched' : 'promoted', now);
 }
 
-function inPhase(service: Service, phase: CanaryStatus['phase'], now: Millis): Service {
+export function inPhase(service: Service, phase: CanaryStatus['phase'], now: Millis): Service {
   const messages = { starting: STARTING, holding: holdMessage(service), switched: SWITCHED, promoted: IN_PROGRESS };
   const change = { ...say(messages[phase]), canary: { phase, since: rfc3339(now) } };
   return { ...service, update_status: service.update_status && { ...service.update_status, ...change } };

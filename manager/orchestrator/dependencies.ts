@@ -81,9 +81,10 @@ export function admit(plan: Plan, service: Service): void {
 export function waitsForDependents(plan: Plan, service: Service): boolean {
   const { view, now } = plan;
   if (!wantsNoTasks(service) || ![...view.tasks.byService(service.id)].some(isWanted)) return false;
+  // In a cycle, which managers refuse, all would wait for each other.
   const dependents = [...view.services.values()].filter(
     (other) =>
-      wantsNoTasks(other) && dependsOn(other, service.spec.name, view) && !dependsOn(service, other.spec.name, view), // in a cycle, which managers refuse, all would wait for each other
+      wantsNoTasks(other) && dependsOn(other, service.spec.name, view) && !dependsOn(service, other.spec.name, view),
   );
   const isStopping = (task: Task): boolean => isAlive(task, view) && (isWanted(task) || givenUpAt(task, now) > now);
   const left = dependents.flatMap(({ id }) => [...view.tasks.byService(id)].filter(isStopping));

@@ -179,6 +179,14 @@ test('start: a service waits for a dependency that is stopped, and says so, unle
   assert.equal(running(w, 'web').length, 1);
 });
 
+test('start: a wait for a stopped service behind a migration is reported too', async () => {
+  const w = await world(SHOP);
+  await stopAndSettle(w, ...ALL);
+  const verdict = await start(w, 'migrate', 'web');
+  await w.settle();
+  assert.match(verdict('web').message, /^it waits for service db, which is stopped/);
+});
+
 test('stop: dependents keep running, and their new version does not ship without its stopped migration', async () => {
   const w = await world(SHOP);
   await stopAndSettle(w, 'db', 'migrate');

@@ -98,5 +98,7 @@ function waitedFor(seen: Observed, { id, spec, update_status }: Service): string
   const tasks = [...(seen.tasks.get(id)?.values() ?? [])].filter(isWanted);
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
   const awaited = new Set(statuses.flatMap((status) => (status ? awaitedServices(status) : [])));
-  return spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
+  const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
+  // After a stop, tasks also wait for what their jobs depend on.
+  return [...new Set([...direct, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
 }

@@ -30,10 +30,10 @@ is complete.
 
 To move the volume of a service, use "swarm volume move": it copies while the task runs, and stops it only for a
 moment. The same by hand, with the service stopped for the whole copy:
-  swarm service scale shop_db=0
+  swarm service stop shop_db
   swarm volume cp host-1:shop_db host-2:
-  swarm service update --constraint-rm node.hostname==host-1 --constraint-add node.hostname==host-2 \\
-    --replicas 1 shop_db
+  swarm service update --constraint-rm node.hostname==host-1 --constraint-add node.hostname==host-2 shop_db
+  swarm service start shop_db
 
 Save a volume, and restore it while the service is stopped:
   swarm volume cp host-1:shop_db ./shop_db.tar.gz
