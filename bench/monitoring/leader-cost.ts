@@ -1,0 +1,140 @@
+/** Measures a real leader, with two more managers, in a cluster of simulated workers. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { processesOf } from '../../e2e/lab/cgroups.js';
+import type { Lab } from '../../e2e/lab/lab.js';
+import { processTimes } from '../../e2e/lab/processes.js';
+import { must } from '../../lib/assert.js';
+import { trySystemCall } from '../../lib/system-errors.js';
+import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import { Control } from '../../proto/load.js';
+import { connect, unary } from '../../proto/rpc/client.js';
+import type { FleetOrder, FleetState } from './fleet.js';
+
+const MANAGERS = ['h1', 'h2', 'h3'];
+const LEADER = 'h1';
+const FLEET = 'h4';
+export const HOSTS = MANAGERS.length + 1;
+const REPLICAS = 10;
+const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
+/** How often, in seconds, Prometheus scrapes the leader, a task fails, and a service is updated. */
+const EVERY = { scrape: 15, failure: 20, update: 60 };
+
+export interface Size {
+  nodes: number;
+  tasks: number;
+  /** Seconds of the same work before the measurement, and of the measurement. */
+  settling: number;
+  seconds: number;
+}
+
+export interface Cost {
+  /** Percent of one core. */
+  processor: number;
+  /** Mean of the resident memory, in MB. */
+  memory: number;
+  metricsBytes: number;
+}
+
+type Fleet = (order: FleetOrder) => Promise<FleetState>;
+
+/** `release`: the programs of another commit; undefined: those of this checkout. */
+export async function leaderCost(lab: Lab, release: string | undefined, size: Size): Promise<Cost> {
+  await formManagers(lab, release);
+  const swarmd = `/proc/${pidOfLeader(lab)}`;
+  const control = connect(Control, { unix: `${swarmd}/root/run/swarm/swarm.sock` });
+  try {
+    const fleet = await startFleet(lab, size.nodes);
+    await fleet('count');
+    const services = Math.ceil(size.tasks / REPLICAS);
+    for (let i = 0; i < services; i++) await unary(control, 'CreateService', { spec: specOf(i, 0) });
+    while ((await fleet('count')).running < services * REPLICAS) await sleep(1000);
+    await fleet('sample');
+
+    let second = 0;
+    const work = async (seconds: number): Promise<number[]> => {
+      const memory: number[] = [];
+      for (const end = second + seconds; second < end; second++) {
+        const next = sleep(1000);
+        if (second % EVERY.scrape === 0) await fleet('scrape');
+        if (second % EVERY.failure === 0) await fleet('fail');
+        if (second % EVERY.update === 0) await update(control, (second / EVERY.update) % services, second + 1);
+        memory.push(residentBytes(swarmd));
+        await next;
+      }
+      return memory;
+    };
+    const look = async () => ({
+      ...(await fleet('count')),
+      ticks: must(processTimes(swarmd), 'the leader').own,
+      at: performance.now(),
+    });
+    await work(size.settling);
+    const before = await look();
+    const memory = await work(size.seconds);
+    const after = await look();
+    if (after.sessionsBegun !== before.sessionsBegun || !(await leads(lab)))
+      throw new Error('sessions ended, or the leader changed: repeat the benchmark on a quieter machine');
+    return {
+      processor: (100 * (after.ticks - before.ticks)) / TICKS_PER_SECOND / ((after.at - before.at) / 1000),
+      memory: memory.reduce((sum, bytes) => sum + bytes) / memory.length / 1e6,
+      metricsBytes: after.metricsBytes,
+    };
+  } finally {
+    control.close();
+  }
+}
+
+async function formManagers(lab: Lab, release: string | undefined): Promise<void> {
+  for (const host of MANAGERS) lab.install(host, release);
+  await Promise.all(MANAGERS.map((host) => lab.startSwarmd(host, ['--metrics', '0.0.0.0:9323'])));
+  await lab.swarm(LEADER, ['init', '--advertise-addr', lab.address(LEADER), '--availability', 'drain']);
+  const token = (await lab.swarm(LEADER, ['join-token', '-q', 'manager'])).trim();
+  for (const host of MANAGERS.filter((other) => other !== LEADER))
+    await lab.swarm(host, ['join', '--availability', 'drain', '--token', token, `${lab.address(LEADER)}:2377`]);
+}
+
+async function startFleet(lab: Lab, nodes: number): Promise<Fleet> {
+  const token = (await lab.swarm(LEADER, ['join-token', '-q', 'worker'])).trim();
+  const program = [process.execPath, join(import.meta.dirname, 'fleet.js')];
+  const child = lab.start(FLEET, [...program, lab.address(LEADER), token, String(nodes)]);
+  child.stderr?.pipe(process.stderr);
+  const answers = createInterface({ input: must(child.stdout, 'its output') })[Symbol.asyncIterator]();
+  return async (order) => {
+    child.stdin?.write(`${order}\n`);
+    const answer = await answers.next();
+    if (answer.done) throw new Error('the simulated nodes have ended');
+    return JSON.parse(answer.value) as FleetState;
+  };
+}
+
+const specOf = (service: number, version: number): ServiceSpecInput => ({
+  name: `service${service}`,
+  mode: { replicated: { replicas: REPLICAS } },
+  task_template: { container_spec: { image: 'app:1', env: [`VERSION=${version}`] } },
+});
+
+async function update(control: ControlClient, service: number, to: number): Promise<void> {
+  const { id, version } = await unary(control, 'GetService', { ref: `service${service}` });
+  await unary(control, 'UpdateService', { ref: id, version: version?.index ?? 0, spec: specOf(service, to) });
+}
+
+async function leads(lab: Lab): Promise<boolean> {
+  const list = await lab.swarm(LEADER, ['node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}']);
+  return list.split('\n').includes(`${LEADER} Leader`);
+}
+
+function pidOfLeader(lab: Lab): number {
+  const isSwarmd = (pid: number): boolean =>
+    trySystemCall(
+      () => /^\S*node\0.*\/node\/main\.js/.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8')),
+      () => false, // it has ended
+    );
+  return must([...processesOf(lab.name, LEADER)].find(isSwarmd), 'the process of swarmd');
+}
+
+const residentBytes = (process: string): number =>
+  1024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`${process}/status`, 'utf8'))?.[1]);
