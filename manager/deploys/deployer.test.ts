@@ -87,6 +87,30 @@ test('a first deploy that fails ends with no services, and its history stays for
   assert.deepEqual(world.history, []);
 });
 
+test('a failed migration takes the stack back before a new task has started, and may be tried again', async () => {
+  const world = await DeployWorld.start();
+  await world.deploy([shop('migrate', 'migrate:1', JOB), shop('web', 'web:1', MIGRATED)]);
+  const second = [shop('migrate', 'migrate:bad', JOB), shop('web', 'web:2', MIGRATED)];
+  await world.deploy(second, ATOMIC);
+  assert.match(lastMessage(world), /^service migrate: a task failed and will not restart/);
+  assert.deepEqual([world.images, world.tasks(world.named('web').id).length], [['migrate:1', 'web:1'], 1]);
+  world.fails = () => false;
+  await world.deploy(second, ATOMIC);
+  assert.deepEqual([world.history.at(-1), world.serving], ['4 deployed succeeded', ['web:2']]);
+});
+
+test('the tasks of an earlier attempt do not fail the next one', async () => {
+  const world = await DeployWorld.start();
+  const web = (tag: string) => shop('web', `web:${tag}`, { task_template: JOB.task_template });
+  await world.deploy([web('1')]);
+  await world.deploy([web('bad')], ATOMIC);
+  world.fails = () => false;
+  await world.begin([web('bad')], ATOMIC);
+  await world.clock.advance(1_000); // the orchestrator is busy
+  await world.finish();
+  assert.equal(world.history.at(-1), '4 deployed succeeded');
+});
+
 test('a rollback that fails is not rolled back', async () => {
   const world = await DeployWorld.start();
   await world.deploy([shop('web', 'web:1')]);

@@ -1,14 +1,14 @@
 /**
- * Follows the services that a revision has changed so far, and finds out how it goes. It remembers only since when they
- * have been steady and when they last made progress. A new leader counts both from the start, which only delays the end.
+ * Follows the services that a revision has changed so far, and finds out how it goes. It remembers since when they have
+ * been steady, and when they last made progress. A new leader counts both from the start, which only delays the end.
  */
-import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
+import { millisToNanos, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import { slotErrors } from '../../model/convergence/converge.js';
 import { failLate, Judge, timeoutText } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
-import { changedBy, hasVersion } from '../../model/revision/stack-history.js';
+import { changedBy, hasVersion, needsProgress } from '../../model/revision/stack-history.js';
 import { isSameTask } from '../../model/revision/version.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
 import type { Service, StackRevision } from '../../proto/types.js';
@@ -90,20 +90,12 @@ export class Observer {
     }
   }
 
-  #limitOf({
-    timeout,
-    deadline,
-    rollback_on_failure,
-    cause,
-  }: StackRevision): { leftMs: Millis; why: string } | undefined {
-    if (timeout > 0) {
-      return deadline === ''
-        ? undefined
-        : { leftMs: parseTime(deadline) - this.#clock.now(), why: timeoutText(timeout) };
-    }
-    if (!rollback_on_failure && cause !== 'rolled_back') return undefined;
+  #limitOf(revision: StackRevision): { leftMs: Millis; why: string } | undefined {
+    const { timeout, deadline } = revision;
+    if (deadline !== '') return { leftMs: parseTime(deadline) - this.#clock.now(), why: timeoutText(timeout) };
+    if (!needsProgress(revision)) return undefined;
     const leftMs = this.#progress.at + limits.deploy_progress_ms - this.#clock.monotonic();
-    return { leftMs, why: `it has made no progress for ${formatDuration(limits.deploy_progress_ms * 1e6)}` };
+    return { leftMs, why: `it has made no progress for ${formatDuration(millisToNanos(limits.deploy_progress_ms))}` };
   }
 }
 

@@ -39,7 +39,11 @@ export function accept(moment: Moment, request: DeployStackRequest, author: stri
   const found = state ? [revisionOf(stack, next, state)] : [];
   const plain = revisionOf(stack, next + found.length, {
     ...contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back'),
-    ...{ author, request_id: id, restores, rollback_on_failure, timeout },
+    author,
+    request_id: id,
+    restores,
+    rollback_on_failure,
+    timeout,
     logins: Object.fromEntries(
       work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),
     ),

@@ -63,6 +63,11 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
   const missing = slots.map((slot) => bySlot.get(slot)).filter((slot) => !slot?.running);
   if (missing.length === 0) {
     if (!surplus) verdict.phase = update.rolledBack && !rollback ? 'failed' : 'converged';
+  } else if (
+    !service.update_status &&
+    missing.some((slot) => slot && isEarlierAttempt(service, slot.best, reachable))
+  ) {
+    return verdict;
   } else if (missing.every((slot) => slot !== undefined && hasGivenUp(slot))) {
     const failed = missing.find((slot) => slot?.best.status.state !== 'complete');
     verdict.phase = failed ? 'failed' : 'ended';
@@ -129,6 +134,15 @@ function latestBySlot(service: Service, tasks: readonly Task[]): Map<string, Slo
   }
   return slots;
 }
+
+/**
+ * Whether another version has had the task's slot since. Then the service has returned to the task's version, and its
+ * update is about to begin.
+ */
+const isEarlierAttempt = (service: Service, task: Task, all: readonly Task[]): boolean =>
+  all.some(
+    (other) => slotOf(other) === slotOf(task) && other.created_at > task.created_at && !isCurrent(service, other),
+  );
 
 /** Returns whether a slot will stay empty, because its task has ended by itself, and its policy does not restart it. */
 function hasGivenUp({ best }: Slot): boolean {

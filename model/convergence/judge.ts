@@ -38,6 +38,8 @@ export class Judge {
   readonly #case: Case;
   readonly #steadiness: Steadiness;
   readonly #probation: Probation;
+  /** Services that have failed too often, by id. That stands, although the next attempt may run for a while. */
+  readonly #givenUp = new Map<string, Verdict>();
 
   constructor(clock: Clock, which: Case) {
     this.#case = which;
@@ -55,6 +57,9 @@ export class Judge {
       serviceIds,
       each.map(({ verdict }) => verdict),
     );
+    verdicts.forEach((verdict, i) => {
+      if (verdict.phase === 'failed' && each[i]?.hasRelapsed) this.#givenUp.set(serviceIds[i] ?? '', verdict);
+    });
     if (verdicts.some(({ phase }) => phase === 'waiting')) return { verdicts, holdMs: undefined };
     // a job stays complete
     const runs = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
@@ -62,7 +67,9 @@ export class Judge {
     return { verdicts, holdMs: Math.max(runs ? this.#steadiness.holdMs : LEAST_MS, ...watches) };
   }
 
-  #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis } {
+  #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis; hasRelapsed?: boolean } {
+    const givenUp = this.#givenUp.get(id);
+    if (givenUp) return { verdict: givenUp };
     const { rollback = false, deployed, started } = this.#case;
     const service = seen.services.get(id);
     const before = started?.find((one) => one.id === id);
@@ -74,7 +81,7 @@ export class Judge {
     const tasks = [...(seen.tasks.get(id)?.values() ?? [])];
     this.#probation.note(seen, tasks);
     const loop = verdict.phase === 'waiting' ? (verdict.loop ?? this.#probation.loopOf(service, tasks)) : undefined;
-    if (loop !== undefined) return { verdict: { ...verdict, loop } };
+    if (loop !== undefined) return { verdict: { ...verdict, loop }, hasRelapsed: verdict.loop === undefined };
     const watch = verdict.phase === 'converged' ? this.#probation.watchOf(service, tasks) : undefined;
     if (!watch) return { verdict };
     const pause = watchPauseOf(Math.ceil(watch.totalMs / 1000) * 1e9);

@@ -6,6 +6,10 @@ type History = readonly StackRevision[];
 
 export const isUnderWay = ({ state }: StackRevision): boolean => state === 'applying' || state === 'converging';
 
+/** Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. A timeout replaces that rule. */
+export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
+  timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
+
 export const lastSucceeded = (history: History): StackRevision | undefined =>
   history.findLast(({ state }) => state === 'succeeded');
 

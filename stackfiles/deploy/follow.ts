@@ -1,8 +1,9 @@
 /** Follows a revision that the leader carries out. Changes nothing. */
-import type { Millis } from '../../lib/clock.js';
+import { nanosToMillis, type Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
 import { Judge } from '../../model/convergence/judge.js';
 import { emptyObserved, type Observed, type Verdict } from '../../model/convergence/observed.js';
-import { changedBy, isUnderWay } from '../../model/revision/stack-history.js';
+import { changedBy, isUnderWay, needsProgress } from '../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Context } from './context.js';
 import type { Obstacle } from './obstacle.js';
@@ -23,7 +24,7 @@ export interface Standing {
 export type FollowProgress = ({ type: 'standing' } & Standing) | { type: 'reconnecting'; obstacle: Obstacle };
 
 interface Following {
-  revision: Pick<StackRevision, 'stack' | 'number' | 'created_at'>;
+  revision: StackRevision;
   /** `stored`: only until all services have their specifications. */
   until: 'stored' | 'ended';
   /** As in `Case`. */
@@ -36,9 +37,10 @@ interface Following {
  */
 export async function followRevision(
   context: Context<'watch'>,
-  { revision: { stack, number, created_at }, until, deployed = [] }: Following,
+  { revision: started, until, deployed = [] }: Following,
   report: (progress: FollowProgress) => void,
 ): Promise<Waited & Standing> {
+  const { stack, number, created_at, timeout } = started;
   let standing: Standing = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
   let last = emptyObserved();
   let judging: { key: string; judge: Judge } | undefined;
@@ -64,6 +66,8 @@ export async function followRevision(
     return phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
   };
   const onBreak = (obstacle: Obstacle): void => report({ type: 'reconnecting', obstacle });
-  const end = await watchUntil(context, { serviceIds: [], stack, judge, onBreak });
+  // Without a leader, nobody enforces the revision's time limit.
+  const outageMs = needsProgress(started) ? limits.deploy_progress_ms : nanosToMillis(timeout) || Infinity;
+  const end = await watchUntil(context, { serviceIds: [], stack, judge, onBreak, outageMs });
   return { ...standing, interrupted: end === 'interrupted', warnings: warningsIn(last) };
 }

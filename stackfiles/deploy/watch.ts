@@ -20,6 +20,8 @@ interface Watch {
   /** Returns how long the observed state must hold, or undefined if it is not the requested state yet. */
   judge: (seen: Observed) => Millis | undefined;
   timeoutMs?: Millis;
+  /** How long there may be no watch while a daemon runs. Default: any time. */
+  outageMs?: Millis;
   /** Called before each new attempt while there is no watch. */
   onBreak?: (obstacle: Obstacle) => void;
 }
@@ -59,6 +61,7 @@ async function watchWithRetries(context: Context<'watch'>, watch: Watch, signal:
   const backoff = new Backoff({ first: 100, most: 2_000, random: context.random });
   let broken = 0;
   let absent = 0;
+  let brokenAt = 0;
   const onSynced = (): void => {
     broken = 0;
     backoff.reset();
@@ -69,7 +72,9 @@ async function watchWithRetries(context: Context<'watch'>, watch: Watch, signal:
     } catch (error) {
       const obstacle = obstacleOf(error);
       absent = obstacle === 'daemon-absent' ? absent + 1 : 0;
-      if (obstacle === undefined || absent >= TRIES_MAX) throw error;
+      if (broken === 0) brokenAt = context.clock.monotonic();
+      const isTooLong = context.clock.monotonic() - brokenAt > (watch.outageMs ?? Infinity);
+      if (obstacle === undefined || absent >= TRIES_MAX || isTooLong) throw error;
       if (++broken > 1) watch.onBreak?.(obstacle); // most watches are back at once
       await sleep(context.clock, backoff.next(), signal);
     }

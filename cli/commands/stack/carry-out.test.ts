@@ -34,7 +34,11 @@ async function start(t: TestContext, around = (_: ClusterApi): Partial<ClusterAp
     let result: Result | undefined;
     const running = fake.swarm(argv, { env, random, clock: world.clock, ...files }).then((end) => (result = end));
     // Tasks move only while the command watches. Otherwise they would outrun its calls.
-    while (!result) await (watches > 0 ? world.tick(250) : world.clock.advance(1));
+    const end = world.clock.now() + 300_000;
+    while (!result) {
+      assert.ok(world.clock.now() < end, `no end: ${argv.join(' ')}: ${world.history.join(', ')}`);
+      await (watches > 0 ? world.tick(250) : world.clock.advance(1));
+    }
     return running;
   };
   const deploy = (text: string, ...flags: string[]): Promise<Result> =>
@@ -113,6 +117,27 @@ test('service create fails for a version that crashes after 20 s, and at its tim
   const late = await create('--name', 'b', '--timeout', '5s', 'b:huge');
   assert.equal(late.err, 'Error: b: it is not done after 5s (--timeout): no suitable node\n');
   assert.deepEqual([crashing.code, late.code], [1, 1]);
+});
+
+test('a deploy fails for a version that crashes after 20 s, and ignores the runs of a job with a schedule', async (t) => {
+  const { world, deploy } = await start(t);
+  const job = `  job: {image: 'job:bad', deploy: {mode: replicated-job, x-schedule: '* * * * *'}}\n`;
+  const slow = ', deploy: {replicas: 2, update_config: {delay: 30s}}';
+  assert.equal((await deploy(file('1', slow) + job)).code, 0);
+  await world.until(() => world.tasks(world.named('shop_job').id).some(({ status }) => status.state === 'failed'));
+  assert.equal((await deploy(file('1', slow) + job)).code, 0);
+  const { code, err } = await deploy(file('late', slow) + job);
+  assert.match(err, /Error: shop_web: a task fails again and again/);
+  assert.deepEqual([code, world.history.at(-1)], [1, '2 deployed failed']);
+});
+
+test('a command with a timeout does not wait for ever for a leader', async (t) => {
+  const { deploy } = await start(t, () => ({
+    watch: () => Promise.reject(swarmError('RAFT_NOT_LEADER', { hint: '' })),
+  }));
+  const { code, err } = await deploy(file('1'), '--timeout', '1s');
+  assert.match(err, /^Error: .*not the leader/m);
+  assert.equal(code, 1);
 });
 
 test('a request whose answer was lost is repeated, and takes effect once', async (t) => {
