@@ -6,6 +6,7 @@ import { channels } from './limits/channels.js';
 import { files } from './limits/files.js';
 import { host } from './limits/host.js';
 import { images } from './limits/images.js';
+import { incidents } from './limits/incidents.js';
 import { logs } from './limits/logs.js';
 import { moves } from './limits/moves.js';
 import { names } from './limits/names.js';
@@ -32,6 +33,7 @@ export const limits = {
   ...files,
   ...host,
   ...images,
+  ...incidents,
   ...logs,
   ...moves,
   ...names,

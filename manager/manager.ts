@@ -27,6 +27,7 @@ import { whoAnswers } from '../proto/rpc/probe.js';
 import { RpcServer } from '../proto/rpc/server.js';
 import type { RaftNode } from '../raft/node.js';
 import type { GrpcRaftTransport } from '../raft/transport-grpc.js';
+import { IncidentLoop } from './alerts/incident-loop.js';
 import { Autolock } from './autolock.js';
 import { Autoscaler } from './autoscale/autoscaler.js';
 import { CpuUse } from './autoscale/cpu-use.js';
@@ -234,6 +235,7 @@ export class Manager {
         new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
         ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId: self, backup: () => this.backup() } }),
         new Deliverer({ ...asLeader, send, confirmLead: () => raft.readBarrier() }),
+        new IncidentLoop({ ...asLeader, useOf: (nodeId) => this.recentUse.ofNode(nodeId) }),
         new RootRotationLoop(asLeader),
         new MembersLoop({ ...asLeader, ...this.#members, term }),
         dispatcher,

@@ -27,6 +27,8 @@ const TASK_REASONS = [
   'start_failed', // its container never ran
   'not_ready', // it starts or runs, and fails its readiness check
   'never_ready', // it is stopped or has failed, since it has not passed that check within its start period
+  'unhealthy', // it is stopped or has failed, since its health check fails
+  'out_of_memory', // it has failed, since the kernel has killed a process of its container
   'container_ended', // it is withdrawn until it is certain that the engine does not start its container again
 ] as const;
 
@@ -115,6 +117,7 @@ const OLDER_TASK_ERRORS: ReadonlyMap<string, TaskReason> = new Map([
   ['stopped first: its successor needs its place', 'stopped_first'],
   ['its container has ended', 'container_ended'],
 ]);
+const OLDER_OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
 const OLDER_NODE_MESSAGES: Messages<NodeReason> = [
   [/^its daemon restarts$/, 'restarting'],
   [/^not alone: /, 'copied'],
@@ -132,6 +135,7 @@ function olderTaskReason({ state, message, err }: OfTask): TaskReason | undefine
   const reason = OLDER_TASK_ERRORS.get(err);
   if (reason) return reason;
   if (state === 'failed' && message === 'starting') return 'start_failed';
+  if (state === 'failed' && OLDER_OUT_OF_MEMORY.test(err)) return 'out_of_memory';
   if (state !== 'new') return undefined;
   if (message === 'created') return 'awaits_addresses';
   return message.startsWith('waiting') ? 'awaits_dependencies' : undefined;

@@ -60,6 +60,7 @@ const OMITTED_AT_ZERO = new Set([
   'undated',
   'has_left',
   'on_loss',
+  'alert_delay',
   'max_pause',
   'not_ready',
 ]);

@@ -173,11 +173,19 @@ test("step: an ended task's files are removed once its container has ended; a re
 test('step: an unhealthy container is withdrawn before it is stopped', () => {
   const unwell = container({ state: 'running', health: 'unhealthy' });
   const view = { ...plain, state: 'running', desired: 'running', cause: '', container: unwell } as const;
-  assert.deepEqual(nextStep(view), { do: 'withdraw', err: 'dockerexec: unhealthy container' });
+  assert.deepEqual(nextStep(view), {
+    do: 'withdraw',
+    err: 'dockerexec: unhealthy container',
+    reason_code: 'unhealthy',
+  });
   assert.equal(nextStep({ ...view, isWithdrawn: true }).do, 'stop');
   const complaint = 'its health check ended with 1';
   const err = `dockerexec: unhealthy container: ${complaint}`;
-  assert.deepEqual(nextStep({ ...view, container: { ...unwell, complaint } }), { do: 'withdraw', err });
+  assert.deepEqual(nextStep({ ...view, container: { ...unwell, complaint } }), {
+    do: 'withdraw',
+    err,
+    reason_code: 'unhealthy',
+  });
 });
 
 test('step: a container that has lost an address is withdrawn, then stopped with the reason', () => {
@@ -227,4 +235,13 @@ test('step: a container waits until the container of an ended task no longer blo
   const view = { ...plain, state: 'starting', desired: 'running', cause: '' } as const;
   assert.equal(nextStep({ ...view, container: container({}), obstacle: 'web.1.old' }).do, 'wait');
   assert.equal(nextStep({ ...view, container: container({}) }).do, 'start');
+});
+
+test('step: a task that the kernel has killed has the reason out_of_memory', () => {
+  const view = { ...plain, state: 'running', desired: 'running', cause: '' } as const;
+  const reasonAfter = (exitCode: number): unknown => {
+    const step = nextStep({ ...view, container: exited(exitCode, { oomKilled: true }) });
+    return 'reason_code' in step ? step.reason_code : undefined;
+  };
+  assert.deepEqual([reasonAfter(137), reasonAfter(0)], ['out_of_memory', undefined]);
 });

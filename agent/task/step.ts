@@ -151,13 +151,17 @@ function nextOfStarted(view: TaskView, container: Container): Step {
       if (cause !== '') return { ...report('failed', 'starting', cause), reason_code: 'start_failed' };
       return view.obstacle === '' ? { do: 'start' } : { do: 'wait' };
     case 'running':
-      if (fault !== undefined) return isWithdrawn ? { do: 'stop', cause: fault } : { do: 'withdraw', err: fault };
+      if (fault !== undefined && isWithdrawn) return { do: 'stop', cause: fault };
+      if (fault !== undefined)
+        return { do: 'withdraw', err: fault, ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }) };
       return state === 'running' ? nextOfRunning(view) : nextOfStarting(view, container);
     case 'exited':
       if (view.endedWithEngine) return { ...ended(container, cause || STOPPED), unheard: true };
       // Its end is reported only when it is certain. Otherwise a successor would run beside a container that returns.
-      if (!view.mayReturn)
-        return { ...ended(container, cause), ...(view.reason === 'never_ready' && { reason_code: view.reason }) };
+      if (!view.mayReturn) {
+        const reason_code = reasonOfEnd(view, container);
+        return { ...ended(container, cause), ...(reason_code && { reason_code }) };
+      }
       return state === 'running' && !isWithdrawn ? { do: 'withdraw', ...ENDED } : { do: 'await-return' };
     default:
       return assertNever(container.state);
@@ -188,6 +192,12 @@ function faultOf({ state, pid, reason, lostAddress }: TaskView, container: Conta
   // start.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;
   return lostAddress === undefined ? undefined : disconnected(lostAddress);
+}
+
+/** A task that the agent has stopped for a failed check keeps that reason. */
+function reasonOfEnd({ reason }: TaskView, { exitCode, oomKilled }: Container): TaskReason | undefined {
+  if (reason === 'never_ready' || reason === 'unhealthy') return reason;
+  return oomKilled && exitCode !== 0 ? 'out_of_memory' : undefined;
 }
 
 function ended({ exitCode, error, oomKilled }: Container, cause: string) {

@@ -330,6 +330,7 @@ test('task: with a health check, it runs once it is healthy, and is stopped and 
   await clock.advance(0);
   assert.equal(engine.ofTask('t1').state, 'exited');
   assert.equal(statuses.last('t1')?.err, 'task: non-zero exit (143): dockerexec: unhealthy container');
+  assert.equal(statuses.last('t1')?.reason_code, 'unhealthy');
 });
 
 test('task: if it must stop while its health is being inspected, it ends as stopped, not as failed', async () => {

@@ -16,6 +16,7 @@ import { nextUnlockKey } from '../ca/unlock-key.js';
 import type { Store, StoreView } from '../store/types.js';
 import { checkLabels } from './validate/labels.js';
 import { knownWord } from './validate/problem.js';
+import { checkAlertDelay } from '../../model/health/times.js';
 import { CLUSTER_ON_LOSS } from '../../model/volume/policy.js';
 import { assertVersion } from './versions.js';
 
@@ -65,8 +66,9 @@ export class SettingsApi {
       if (request.rotate_worker_token) ca.worker_join_token = rotateJoinToken(ca.digest, this.#random);
       if (request.rotate_manager_token) ca.manager_join_token = rotateJoinToken(ca.digest, this.#random);
       const asked = request.spec ?? cluster.spec;
-      // A client that does not know the setting must not end the waiting.
-      const spec = asked.on_loss === 'inherit' ? { ...asked, on_loss: cluster.spec.on_loss } : asked;
+      // Docker's clients do not know these settings, and must not reset them.
+      const on_loss = asked.on_loss === 'inherit' ? cluster.spec.on_loss : asked.on_loss;
+      const spec = { ...asked, on_loss, alert_delay: asked.alert_delay || cluster.spec.alert_delay };
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root's key may also have the key of the Docker API's CA.
@@ -117,6 +119,7 @@ export function validateClusterSpec(spec: ClusterSpec): void {
       expected: 'at least 100ms',
     });
   }
+  if (spec.alert_delay !== 0) checkAlertDelay(spec.alert_delay);
   if ((spec.task_history_retention_limit ?? 0) < 0) {
     throw swarmError('INVALID_FIELD', {
       field: 'task-history-limit',

@@ -43,7 +43,7 @@ export class DeployWorld extends World {
   readonly stacks = new StackApi(this);
   readonly services = new ServiceApi(this);
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
-  override fitsNode = (task: Task): boolean => !imageOf(task).endsWith(':huge');
+  override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
   #loops: LeaderLoop[] = [];
 
   static async start(): Promise<DeployWorld> {

@@ -33,6 +33,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'x-canary', level: 3, marks: ['ServiceSpec.canary'] },
   { name: 'the timeline', level: 3, marks: ['Cluster.recovered_at'] },
   { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
+  { name: 'the setting --alert-delay', level: 3, marks: ['ClusterSpec.alert_delay'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -3,6 +3,7 @@
  * `warningsAbout`, so they give one verdict. A new warning is one function, and one line in `RULES`.
  */
 import type { ServiceSpec } from '../../proto/types.js';
+import { alertLabelWarnings } from '../health/labels.js';
 import { firstVersionWarnings } from './canary.js';
 import { dependencyWarnings } from './dependencies.js';
 import { encryptionWarnings } from './encryption.js';
@@ -22,6 +23,7 @@ type ServiceRule = (spec: ServiceSpec, proposal: Proposal, access: RuleAccess) =
 /** The rules by their topics, in the order in which users read the warnings. */
 const RULES = {
   settings: eachService([hostPortWarning, monitorWarning, placementWarnings, dependencyWarnings, policyWarnings]),
+  alerts: eachService([alertLabelWarnings]),
   staying: eachUpdate(stayingWarnings),
   canary: firstVersionWarnings,
   encryption: encryptionWarnings,

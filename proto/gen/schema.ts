@@ -1250,6 +1250,10 @@ export const schema: object = {
         "on_loss": {
          "type": "VolumePolicy.OnLoss",
          "id": 11
+        },
+        "alert_delay": {
+         "type": "int64",
+         "id": 12
         }
        }
       },
@@ -3544,6 +3548,25 @@ export const schema: object = {
         "text": {
          "type": "string",
          "id": 10
+        },
+        "causes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 11
+        },
+        "problems": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 12
+        },
+        "channel_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 13
+        },
+        "afterwards": {
+         "type": "string",
+         "id": 14
         }
        }
       },
@@ -3636,6 +3659,36 @@ export const schema: object = {
         "updated_at": {
          "type": "string",
          "id": 4
+        },
+        "scope": {
+         "type": "Scope",
+         "id": 5
+        },
+        "name": {
+         "type": "string",
+         "id": 6
+        },
+        "until": {
+         "type": "string",
+         "id": 7
+        },
+        "comment": {
+         "type": "string",
+         "id": 8
+        },
+        "author": {
+         "type": "string",
+         "id": 9
+        }
+       },
+       "nested": {
+        "Scope": {
+         "values": {
+          "cluster": 0,
+          "service": 1,
+          "stack": 2,
+          "node": 3
+         }
         }
        }
       },

@@ -1,5 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
+import { checkAlertDelay } from '../../../model/health/times.js';
 import { runsCommands } from '../../../model/volume/policy.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { ClusterSpec } from '../../../proto/types.js';
@@ -7,6 +8,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { addFlags, applyFlags, collect, isAnyGiven, text, withoutDefaults } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
+import { parseDuration } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
 import { clusterFlags, warnOfSnapshots } from './options.js';
@@ -21,6 +23,14 @@ const flags = [
       if (value !== 'on' && value !== 'off')
         throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on or off' });
       spec.exec_off = value === 'off';
+    },
+  ),
+  text<ClusterSpec>(
+    '--alert-delay <duration>',
+    'How long a node or service may be down before an alert. All other times of alerts change with it (default 30s)',
+    (spec, value, flag) => {
+      spec.alert_delay = parseDuration(flag, value);
+      checkAlertDelay(spec.alert_delay);
     },
   ),
 ];

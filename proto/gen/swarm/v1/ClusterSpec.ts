@@ -18,6 +18,7 @@ export interface ClusterSpecInput {
   'force_rotate'?: (number | string | Long);
   'exec_off'?: (boolean);
   'on_loss'?: (_swarm_v1_VolumePolicy_OnLossInput);
+  'alert_delay'?: (number | string | Long);
   '_task_history_retention_limit'?: "task_history_retention_limit";
 }
 
@@ -33,4 +34,5 @@ export interface ClusterSpec {
   'force_rotate': (number);
   'exec_off': (boolean);
   'on_loss': (_swarm_v1_VolumePolicy_OnLoss);
+  'alert_delay': (number);
 }

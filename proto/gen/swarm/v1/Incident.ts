@@ -14,6 +14,10 @@ export interface IncidentInput {
   'since'?: (string);
   'title'?: (string);
   'text'?: (string);
+  'causes'?: (string)[];
+  'problems'?: (string)[];
+  'channel_ids'?: (string)[];
+  'afterwards'?: (string);
 }
 
 export interface Incident {
@@ -27,4 +31,8 @@ export interface Incident {
   'since': (string);
   'title': (string);
   'text': (string);
+  'causes': (string)[];
+  'problems': (string)[];
+  'channel_ids': (string)[];
+  'afterwards': (string);
 }

@@ -1,0 +1,30 @@
+/** The rules about backups of volumes, and of the managers' state. */
+import { parseTime } from '../../lib/clock.js';
+import type { BackupProblem } from '../volume/backup-health.js';
+import type { Facts, Finding } from './problem.js';
+
+export interface BackupState {
+  /** "volume shop_data" or "the managers" */
+  of: string;
+  problems: readonly BackupProblem[];
+  /** The last time at which something happened to it. */
+  changedAt: string;
+}
+
+const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
+  failed: (of) => `the backup of ${of} has failed`,
+  overdue: (of) => `the backup of ${of} is overdue`,
+  damaged: (of) => `the backups of ${of} are damaged`,
+  'not restored': (of) => `${of} was not restored after the loss of its node`,
+};
+
+/** The cause is only a detail, since it may quote the output of a dump. */
+export const backupRule =
+  (kind: BackupProblem['kind']) =>
+  ({ of, problems, changedAt }: BackupState, { now }: Facts): Finding | undefined => {
+    const problem = problems.find((one) => one.kind === kind);
+    if (!problem) return undefined;
+    const title = TITLES[kind](of);
+    const since = changedAt === '' ? now : parseTime(changedAt);
+    return { title, text: title, detail: problem.text, since, advice: 'Use "swarm volume backups" to see why' };
+  };

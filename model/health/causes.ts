@@ -1,0 +1,172 @@
+/** Puts the problems that have one cause together. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import type { Incident, Service } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import { isUnderWay } from '../revision/stack-history.js';
+import { tasksLostWith } from './nodes.js';
+import { keyOf, type Facts, type Problem } from './problem.js';
+import type { Survey } from './rules.js';
+import { isOnLostNode } from './slots.js';
+
+/** Nodes that are lost within this time are lost together. */
+const TOGETHER: Millis = 30_000;
+/** What begins to fail within these times belongs to the loss of a node that it can have needed, or to a deploy. */
+const AFTER_LOSS: Millis = 2 * 60_000;
+const AFTER_DEPLOY: Millis = 15 * 60_000;
+
+export interface Traced extends Problem {
+  /** The problem that explains it, and the one that explains that, and so on. */
+  behind: readonly Problem[];
+  /** The key of a problem of a node or a backup, or that of a service or stack. */
+  cause: string;
+}
+
+/** One cause with all that it hurts. */
+export interface Trouble {
+  /** Undefined: it has none yet. */
+  incident: Incident | undefined;
+  /** Those that no other explains come first. */
+  problems: readonly Traced[];
+}
+
+/**
+ * A problem stays with the incident that has taken it in, even when its cause is gone or no longer evident. Each open
+ * incident has a trouble, also if it has no problems at present.
+ */
+export function troublesOf(found: Survey, facts: Facts): Trouble[] {
+  const incidents = [...facts.view.incidents.values()];
+  const byProblem = new Map(incidents.flatMap((one) => one.problems.map((key) => [key, one] as const)));
+  const byCause = new Map(incidents.flatMap((one) => one.causes.map((key) => [key, one] as const)));
+  const tracer = new Tracer(found, facts);
+  const traced = found.problems
+    .map((problem) => tracer.trace(problem))
+    .sort((a, b) => a.behind.length - b.behind.length);
+  // The problems of a service without another cause belong together, also when the deploy before them is long past.
+  for (const { subject, key, cause } of traced) {
+    const incident = byProblem.get(key);
+    if (incident && subject.kind === 'service' && cause === keyOf(subject)) byCause.set(cause, incident);
+  }
+  const groups = groupBy(traced, (problem) => {
+    const known = [problem, ...problem.behind].find(({ key }) => byProblem.has(key));
+    return (known ? byProblem.get(known.key) : byCause.get(problem.cause)) ?? problem.cause;
+  });
+  return [
+    ...incidents.map((incident) => ({ incident, problems: groups.get(incident) ?? [] })),
+    ...[...groups].flatMap(([key, problems]) => (typeof key === 'string' ? [{ incident: undefined, problems }] : [])),
+  ];
+}
+
+class Tracer {
+  readonly #found: Survey;
+  readonly #facts: Facts;
+  readonly #bySubject: ReadonlyMap<string, readonly Problem[]>;
+  /** One problem for each lost node, the earliest first. */
+  readonly #losses: readonly Problem[];
+  readonly #reach = new Map<Problem, ReadonlySet<string>>();
+
+  constructor(found: Survey, facts: Facts) {
+    this.#found = found;
+    this.#facts = facts;
+    this.#bySubject = groupBy(found.problems, ({ subject }) => keyOf(subject));
+    const lost = groupBy(found.problems.filter(isLoss), ({ key }) => key);
+    this.#losses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
+  }
+
+  trace(problem: Problem): Traced {
+    const chain = [problem];
+    for (let next = this.#explanationOf(problem); next && !chain.includes(next); next = this.#explanationOf(next))
+      chain.push(next);
+    return { ...problem, behind: chain.slice(1), cause: this.#ownCauseOf(chain.at(-1) ?? problem) };
+  }
+
+  #explanationOf(problem: Problem): Problem | undefined {
+    const { kind, id } = problem.subject;
+    if (isLoss(problem)) {
+      const own = this.#lossOf(id) ?? problem;
+      const first = this.#losses.find(({ since }) => own.since - since <= TOGETHER);
+      return first === own ? undefined : first;
+    }
+    if (kind === 'volume') return this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
+    if (kind === 'stack') return this.#lossDuringDeploy(problem);
+    const state = kind === 'service' ? this.#found.services.get(id) : undefined;
+    if (!state) return undefined;
+    const direct = problem.rule.topic === 'tasks' ? this.#lossOfTasks(id) : undefined;
+    return direct ?? this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service);
+  }
+
+  #lossOf(nodeId: string): Problem | undefined {
+    return this.#losses.find(({ subject }) => subject.id === nodeId);
+  }
+
+  /** A slot's task is on a lost node, or it has found no other place since, or its data is there. */
+  #lossOfTasks(serviceId: string): Problem | undefined {
+    for (const { state, task, tasks } of this.#found.services.get(serviceId)?.slots ?? []) {
+      if (state !== 'lost' && state !== 'awaits_data') continue;
+      const last = tasks.findLast((one) => isOnLostNode(one, this.#facts));
+      const loss = this.#lossOf(task.data_node_id) ?? this.#lossOf(last?.node_id ?? '');
+      if (loss) return loss;
+    }
+    return undefined;
+  }
+
+  #failedDependency({ spec }: Service): Problem | undefined {
+    for (const { service: name } of spec.depends_on) {
+      const id = this.#facts.view.services.byName(name)?.id ?? '';
+      const problem = this.#problemsOf(id).find(({ rule }) => rule.topic !== 'update');
+      if (problem && this.#found.services.get(id)?.up === 0) return problem;
+    }
+    return undefined;
+  }
+
+  /** Most services do not declare what they need. It is likely to be in their stack, or in one of their networks. */
+  #lossBefore({ since }: Problem, service: Service): Problem | undefined {
+    const changed = this.#facts.view.serviceRevisions.byService(service.id).at(-1);
+    return this.#losses.find((loss) => {
+      if (since < loss.since - TOGETHER || since > loss.since + AFTER_LOSS) return false;
+      if (changed && parseTime(changed.created_at) > loss.since) return false;
+      return circlesOf(service).some((circle) => this.#reachOf(loss).has(circle));
+    });
+  }
+
+  #reachOf(loss: Problem): ReadonlySet<string> {
+    const known = this.#reach.get(loss);
+    if (known) return known;
+    const { nodes, services } = this.#facts.view;
+    const node = nodes.get(loss.subject.id);
+    const tasks = node?.status.state === 'down' ? tasksLostWith(node, this.#facts) : [];
+    const reach = new Set(tasks.flatMap(({ service_id }) => services.get(service_id) ?? []).flatMap(circlesOf));
+    this.#reach.set(loss, reach);
+    return reach;
+  }
+
+  #lossDuringDeploy({ subject }: Problem): Problem | undefined {
+    const services = this.#found.stacks.get(subject.id)?.services ?? [];
+    const isFailing = services.some(({ id }) => this.#problemsOf(id).some(({ rule }) => rule.topic === 'failures'));
+    return isFailing ? undefined : services.flatMap(({ id }) => this.#lossOfTasks(id) ?? [])[0];
+  }
+
+  #ownCauseOf({ subject, key }: Problem): string {
+    if (subject.kind !== 'service') return subject.kind === 'stack' ? keyOf(subject) : key;
+    const { spec, stack_revision: madeBy = 0 } = this.#found.services.get(subject.id)?.service ?? {};
+    const stack = this.#found.stacks.get(spec?.labels[STACK_LABEL] ?? '');
+    const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');
+    if (!deploy) return keyOf(subject);
+    const since = Math.min(...this.#problemsOf(subject.id).map((problem) => problem.since));
+    const hasFailed = deploy.state === 'failed' && deploy.number === madeBy;
+    const isOfDeploy = hasFailed || isUnderWay(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY;
+    return keyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject);
+  }
+
+  #problemsOf(serviceId: string): readonly Problem[] {
+    return this.#bySubject.get(keyOf({ kind: 'service', id: serviceId })) ?? [];
+  }
+}
+
+const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
+
+function circlesOf({ id, spec }: Service): string[] {
+  const stack = spec.labels[STACK_LABEL];
+  const networks = spec.task_template.networks.map(({ target }) => `network/${target}`);
+  return [`service/${id}`, ...(stack === undefined ? [] : [`stack/${stack}`]), ...networks];
+}

@@ -1,0 +1,75 @@
+/** The labels by which a service changes its alerts. */
+import { nanosToMillis, type Millis } from '../../lib/clock.js';
+import { parseDuration } from '../../lib/units.js';
+import type { ServiceSpec } from '../../proto/types.js';
+
+const PREFIX = 'swarm.alerts';
+
+export interface AlertSettings {
+  isOff?: boolean;
+  /** Names of the channels that get its alerts. */
+  channels?: readonly string[];
+  /** Replaces the waiting times of all rules. */
+  after?: Millis;
+  /** With this many tasks, it does not have too few. */
+  minTasks?: number;
+}
+
+interface Label {
+  expected: string;
+  /** Undefined: the value is invalid. */
+  read: (value: string) => AlertSettings | undefined;
+}
+
+const LABELS: ReadonlyMap<string, Label> = new Map<string, Label>([
+  [
+    PREFIX,
+    { expected: 'on or off', read: (value) => (/^(on|off)$/i.test(value) ? { isOff: /off/i.test(value) } : undefined) },
+  ],
+  [
+    `${PREFIX}.channel`,
+    {
+      expected: 'names of channels, separated by commas',
+      read: (value) => (value === '' ? undefined : { channels: value.split(',').map((name) => name.trim()) }),
+    },
+  ],
+  [
+    `${PREFIX}.after`,
+    {
+      expected: 'a duration such as 10m',
+      read: (value) => {
+        const after = parseDuration(value) ?? -1;
+        return after < 0 ? undefined : { after: nanosToMillis(after) };
+      },
+    },
+  ],
+  [
+    `${PREFIX}.min-tasks`,
+    {
+      expected: 'a number from 1',
+      read: (value) => (/^[1-9]\d*$/.test(value) ? { minTasks: Number(value) } : undefined),
+    },
+  ],
+]);
+
+/** An invalid label has no effect. */
+export function alertSettingsOf({ labels }: ServiceSpec): AlertSettings {
+  const settings: AlertSettings = {};
+  for (const [name, { read }] of LABELS) {
+    const value = labels[name];
+    if (value !== undefined) Object.assign(settings, read(value.trim()));
+  }
+  return settings;
+}
+
+/** Returns a sentence for each label that is meant for alerts, and has no effect. */
+export function alertLabelWarnings({ name: service, labels }: ServiceSpec): string[] {
+  return Object.entries(labels).flatMap(([name, value]) => {
+    if (!name.startsWith('swarm.alert')) return [];
+    const label = LABELS.get(name);
+    if (!label) return [`${service}: the label ${name} has no effect. Alerts know ${[...LABELS.keys()].join(', ')}`];
+    return label.read(value.trim())
+      ? []
+      : [`${service}: the label ${name}=${value} has no effect: expected ${label.expected}`];
+  });
+}

@@ -1,0 +1,107 @@
+/** The rules about nodes. */
+import { X509Certificate } from 'node:crypto';
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { someOf } from '../../lib/some-of.js';
+import type { Node, Task } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
+import { nodeReason } from '../reasons.js';
+import type { Facts, Finding } from './problem.js';
+import { wasLostWith } from './slots.js';
+import { spanText } from './times.js';
+
+const FULL = 0.9;
+/** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
+const CERTIFICATE_LEFT = 0.1;
+
+/** Whether a user has taken the node out of service. Managers are often drained for good, and still needed. */
+export const isExcused = ({ spec, status, manager_status }: Node): boolean =>
+  manager_status === null && (status.has_left || spec.availability === 'drain');
+
+export const tasksLostWith = (node: Node, facts: Facts): Task[] =>
+  [...facts.view.tasks.byNode(node.id)].filter((task) => task.service_id !== '' && wasLostWith(task, facts));
+
+export function nodeDown(node: Node, facts: Facts): Finding | undefined {
+  const { state, message, down_since } = node.status;
+  if (state !== 'down' || isExcused(node)) return undefined;
+  const name = nodeName(node);
+  const title = `${node.manager_status ? 'manager' : 'node'} ${name} is down`;
+  const services = [...new Set(tasksLostWith(node, facts).map(({ service_name }) => service_name))].sort();
+  const removal = `${node.manager_status ? `"swarm node demote ${name}" and ` : ''}"swarm node rm ${name}"`;
+  return {
+    title,
+    text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It ran tasks of ${someOf(services, 8)}` : ''}`,
+    since: parseTime(down_since || node.updated_at),
+    advice: `Check its host, its swarmd and its network. If it is gone for good, use ${removal}`,
+  };
+}
+
+export function managerUnreachable(node: Node): Finding | undefined {
+  if (node.manager_status?.reachability !== 'unreachable' || nodeReason(node.status) === 'restarting') return undefined;
+  const title = `manager ${nodeName(node)} is unreachable`;
+  const notice = node.description?.notice;
+  return {
+    title,
+    text: notice ? `${title}: ${notice}` : title,
+    since: parseTime(node.updated_at),
+    advice: 'Run "swarm status" on that host. The cluster needs more than half of its managers',
+  };
+}
+
+const DISK_ADVICE = 'Free some space there. "docker system df" shows what images and volumes use';
+
+export function diskFull(node: Node, { useOf, now }: Facts): Finding | undefined {
+  if (node.status.state === 'down') return undefined;
+  const { engine_disk, state_disk } = useOf(node.id) ?? {};
+  const part = Math.max(...[engine_disk, state_disk].map((disk) => (disk?.total ? disk.used / disk.total : 0)));
+  if (part <= FULL) return undefined;
+  const title = `the disk of node ${nodeName(node)} is nearly full`;
+  return { title, text: `${title}: ${percent(part)} are used`, since: now, advice: DISK_ADVICE };
+}
+
+/** A manager reports by itself that its disk has too little room, whatever part of the disk that is. */
+export function nodeNotice(node: Node): Finding | undefined {
+  const notice = node.description?.notice;
+  if (!notice || node.status.state === 'down' || node.manager_status?.reachability === 'unreachable') return undefined;
+  const title = `node ${nodeName(node)} needs attention`;
+  return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: DISK_ADVICE };
+}
+
+export function memoryFull(node: Node, { useOf, now }: Facts): Finding | undefined {
+  const { use, memory_total: total } = useOf(node.id) ?? {};
+  const part = total ? (use?.memory ?? 0) / total : 0;
+  if (part <= FULL || node.status.state === 'down') return undefined;
+  const title = `the memory of node ${nodeName(node)} is nearly full`;
+  const advice = 'Use "swarm stats" to see which tasks use it. Memory reservations keep too many of them off one node';
+  return { title, text: `${title}: ${percent(part)} are used`, since: now, advice };
+}
+
+export function certificateOverdue(node: Node, { now }: Facts): Finding | undefined {
+  const { certificate } = node;
+  if (!certificate || certificate.certificate.length === 0 || node.status.state === 'down') return undefined;
+  const { due, end } = datesOf(certificate.certificate);
+  // A node that is up after the end has another certificate: a manager without a majority signs one for itself.
+  if (now < due || now >= end) return undefined;
+  const title = `node ${nodeName(node)} has not renewed its certificate`;
+  return {
+    title,
+    text: `${title}, which expires in ${spanText(end - now)}`,
+    since: due,
+    advice:
+      'Look for the reason in the log of its swarmd, and check its clock. Without a certificate it must join again',
+  };
+}
+
+/** Reading a certificate takes longer than all other rules about its node. */
+const knownDates = new WeakMap<Buffer, { due: Millis; end: Millis }>();
+
+function datesOf(pem: Buffer): { due: Millis; end: Millis } {
+  const known = knownDates.get(pem);
+  if (known) return known;
+  const { validFrom, validTo } = new X509Certificate(pem);
+  const end = Date.parse(validTo);
+  const dates = { due: end - CERTIFICATE_LEFT * (end - Date.parse(validFrom)), end };
+  knownDates.set(pem, dates);
+  return dates;
+}
+
+const percent = (part: number): string => `${Math.floor(100 * part)}%`;

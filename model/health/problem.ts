@@ -1,0 +1,85 @@
+/** What the rules read, and what they find. */
+import type { Millis } from '../../lib/clock.js';
+import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
+import type {
+  BackupTarget,
+  Cluster,
+  Incident,
+  Node,
+  Service,
+  ServiceRevision,
+  Silence,
+  StackRevision,
+  Task,
+  Volume,
+} from '../../proto/types.js';
+import type { Times } from './times.js';
+
+interface All<T> {
+  get(id: string): T | undefined;
+  values(): Iterable<T>;
+}
+
+/** The part of a manager's store that tells whether all is well. */
+export interface HealthView {
+  nodes: All<Node>;
+  services: All<Service> & { byName(name: string): Service | undefined };
+  tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
+  volumes: All<Volume>;
+  backupTargets: All<BackupTarget>;
+  serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
+  stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };
+  incidents: All<Incident>;
+  silences: All<Silence>;
+  cluster(): Cluster | undefined;
+}
+
+export interface Facts {
+  view: HealthView;
+  now: Millis;
+  times: Times;
+  /** What a node uses now. Only the leader knows. */
+  useOf: (nodeId: string) => HostSample | undefined;
+}
+
+export interface Subject {
+  kind: 'node' | 'service' | 'stack' | 'volume' | 'backup_target';
+  id: string;
+  name: string;
+}
+
+/** What one rule says about one subject. */
+export interface Finding {
+  /** A few words that begin with the subject: "shop_web is out of memory". */
+  title: string;
+  /** The title with figures and the reason. It leaves the cluster, so it contains nothing that a task has printed. */
+  text: string;
+  /** The error as it is stored, which may quote a task's output. Only users of the cluster see it. */
+  detail?: string;
+  /** As far as the stored objects tell. */
+  since: Millis;
+  advice: string;
+  /** What remains to be said when it is over. */
+  afterwards?: string;
+}
+
+export interface Rule<About> {
+  /** Stored, and a label of alerts: never rename one. */
+  code: string;
+  /** Rules with one topic describe the same thing in its stages. So users see only the first of them that applies. */
+  topic: string;
+  severity: Incident['severity'];
+  /** How long it must last before an alert, in multiples of `Times.delay`. */
+  waits: number;
+  find: (about: About, facts: Facts) => Finding | undefined;
+}
+
+export interface Problem extends Finding {
+  rule: Omit<Rule<never>, 'find'>;
+  subject: Subject;
+  /** Of its subject and topic, such as "node/ID/disk". */
+  key: string;
+}
+
+export const keyOf = ({ kind, id }: Pick<Subject, 'kind' | 'id'>, topic?: string): string =>
+  topic === undefined ? `${kind}/${id}` : `${kind}/${id}/${topic}`;

@@ -1,0 +1,118 @@
+/** The rules about updates of services and deploys of stacks. */
+import { parseTime } from '../../lib/clock.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
+import { nextSteps } from '../convergence/paused.js';
+import { isUnderWay } from '../revision/stack-history.js';
+import { wantsNoTasks } from '../service/stopped.js';
+import { isUpdatePaused } from '../service/update-state.js';
+import type { Facts, Finding } from './problem.js';
+import { hasFailed, type ServiceState } from './slots.js';
+import { failureOf, seeWhy } from './tasks.js';
+
+const NOT_IN_FORCE = 'The change that failed is not in force';
+
+export function updatePaused({ service }: ServiceState, facts: Facts): Finding | undefined {
+  const { spec, update_status: status } = service;
+  if (!status || !isUpdatePaused(service) || wantsNoTasks(service)) return undefined;
+  const title = `the ${status.state === 'paused' ? 'update' : 'rollback'} of ${spec.name} is paused`;
+  return {
+    title,
+    text: withFailure(title, [service], status.started_at, facts),
+    detail: status.message,
+    since: parseTime(service.updated_at),
+    advice: nextSteps(service) ?? seeWhy(service),
+  };
+}
+
+/**
+ * Returns the rollback that has made the present version. `failed`: the version that the leader has undone by it.
+ * Without that, a user has asked for the rollback, which is no problem.
+ */
+export function lastRollback(service: Service, facts: Facts): { at: string; failed?: ServiceRevision } | undefined {
+  const history = facts.view.serviceRevisions.byService(service.id);
+  const [before, last] = [history.at(-2), history.at(-1)];
+  if (last?.cause !== 'rolled_back') return undefined;
+  const at = last.created_at;
+  if (last.author !== '' || !before || before.outcome === 'well') return { at };
+  // A version whose image could not be pulled stays untried. So does one that a user without a name has aborted.
+  return before.outcome === 'failed' || failedTask([service], before.created_at, facts)
+    ? { at, failed: before }
+    : { at };
+}
+
+export function updateRolledBack({ service }: ServiceState, facts: Facts): Finding | undefined {
+  const { spec, update_status: status } = service;
+  if (status?.state !== 'rollback_started' && status?.state !== 'rollback_completed') return undefined;
+  const isOver = status.state === 'rollback_completed';
+  if (isOver && facts.now - parseTime(status.completed_at) > facts.times.event) return undefined;
+  const rollback = lastRollback(service, facts);
+  if (!rollback?.failed) return undefined;
+  const title = `the update of ${spec.name} has failed, and ${isOver ? 'was' : 'is being'} rolled back`;
+  return {
+    title,
+    text: withFailure(title, [service], rollback.failed.created_at, facts),
+    since: parseTime(rollback.at),
+    advice: seeWhy(service),
+    afterwards: NOT_IN_FORCE,
+  };
+}
+
+export interface StackState {
+  name: string;
+  /** The oldest first. */
+  history: readonly StackRevision[];
+  services: readonly Service[];
+}
+
+/** A deploy that has left its stack half changed stays a problem until the next one. Otherwise its services tell. */
+export function deployFailed({ name, history, services }: StackState, facts: Facts): Finding | undefined {
+  const last = history.at(-1);
+  if (last?.state !== 'failed') return undefined;
+  const isHalfDone = last.steps_done < last.steps.length && services.length > 0;
+  if (!isHalfDone && !(services.length > 0 && isRecent(last, facts))) return undefined;
+  const hasAborted = (service: Service): boolean => {
+    const rollback = lastRollback(service, facts);
+    return rollback !== undefined && !rollback.failed && rollback.at >= last.created_at;
+  };
+  if (last.cause === 'deployed' && services.some(hasAborted)) return undefined;
+  const title = `the ${last.cause === 'rolled_back' ? 'rollback' : 'deploy'} of stack ${name} has failed`;
+  return {
+    title,
+    text: withFailure(title, services, last.created_at, facts),
+    detail: last.message,
+    since: parseTime(last.ended_at),
+    advice: `${seeHistory(name)}. Then deploy again, or use "swarm stack rollback ${shellQuote(name)}"`,
+  };
+}
+
+export function deployRolledBack({ name, history, services }: StackState, facts: Facts): Finding | undefined {
+  const [failed, last] = [history.at(-2), history.at(-1)];
+  if (failed?.state !== 'failed' || !failed.rollback_on_failure || !last) return undefined;
+  if (!isUnderWay(last) && !(last.state === 'succeeded' && isRecent(last, facts))) return undefined;
+  const title = `the deploy of stack ${name} has failed, and ${isUnderWay(last) ? 'is being' : 'was'} rolled back`;
+  return {
+    title,
+    text: withFailure(title, services, failed.created_at, facts),
+    detail: failed.message,
+    since: parseTime(failed.ended_at),
+    advice: seeHistory(name),
+    afterwards: NOT_IN_FORCE,
+  };
+}
+
+const isRecent = ({ ended_at }: StackRevision, { now, times }: Facts): boolean =>
+  now - parseTime(ended_at) <= times.event;
+const seeHistory = (stack: string): string => `Use "swarm stack history ${shellQuote(stack)}" to see why`;
+
+/** Returns a failed task that was created since the time `from`. */
+const failedTask = (services: readonly Service[], from: string, { view }: Facts): Task | undefined =>
+  services
+    .flatMap(({ id }) => [...view.tasks.byService(id)])
+    .find((task) => task.created_at >= from && hasFailed(task));
+
+function withFailure(title: string, services: readonly Service[], from: string, facts: Facts): string {
+  const task = failedTask(services, from, facts);
+  if (!task) return title;
+  return `${title}: ${failureOf(task)}${services.length > 1 ? ` (${task.service_name})` : ''}`;
+}

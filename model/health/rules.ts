@@ -1,0 +1,98 @@
+/**
+ * All rules. A new one is a function, and a row here. Within a table, and from table to table, the rule that tells most
+ * comes first: it leads the message.
+ */
+import { groupBy } from '../../lib/group-by.js';
+import type { Node } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import { nodeName } from '../node/name.js';
+import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
+import { backupRule, type BackupState } from './backups.js';
+import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown, nodeNotice } from './nodes.js';
+import { keyOf, type Facts, type Problem, type Rule, type Subject } from './problem.js';
+import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type StackState } from './releases.js';
+import { stateOf, type ServiceState } from './slots.js';
+import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
+
+const NODE_RULES: readonly Rule<Node>[] = [
+  { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
+  { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
+  { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: diskFull },
+  { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: nodeNotice },
+  { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: memoryFull },
+  { code: 'certificate_overdue', topic: 'certificate', severity: 'warning', waits: 20, find: certificateOverdue },
+];
+
+const SERVICE_RULES: readonly Rule<ServiceState>[] = [
+  { code: 'out_of_memory', topic: 'failures', severity: 'critical', waits: 1, find: outOfMemory },
+  { code: 'crash_loop', topic: 'failures', severity: 'critical', waits: 1, find: crashLoop },
+  { code: 'job_failed', topic: 'failures', severity: 'warning', waits: 1, find: jobFailed },
+  { code: 'awaits_data', topic: 'tasks', severity: 'critical', waits: 1, find: awaitsData },
+  { code: 'no_task', topic: 'tasks', severity: 'critical', waits: 1, find: noTask },
+  { code: 'too_few_tasks', topic: 'tasks', severity: 'warning', waits: 4, find: tooFewTasks },
+  { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: taskPending },
+  { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: updatePaused },
+  { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: updateRolledBack },
+];
+
+const STACK_RULES: readonly Rule<StackState>[] = [
+  { code: 'deploy_failed', topic: 'deploy', severity: 'critical', waits: 1, find: deployFailed },
+  { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: deployRolledBack },
+];
+
+const BACKUP_RULES: readonly Rule<BackupState>[] = [
+  { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: backupRule('not restored') },
+  { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: backupRule('damaged') },
+  { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('failed') },
+  { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
+];
+
+export interface Survey {
+  /** In the order of the rules. */
+  problems: Problem[];
+  /** By their ids. */
+  services: ReadonlyMap<string, ServiceState>;
+  stacks: ReadonlyMap<string, StackState>;
+}
+
+/** Finds what is wrong at this moment. */
+export function survey(facts: Facts): Survey {
+  const { view, now } = facts;
+  const services = [...view.services.values()].map((service) => stateOf(service, facts));
+  const members = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
+  const stacks = [...new Set(Array.from(view.stackRevisions.values(), ({ stack }) => stack))].map(
+    (name): StackState => ({ name, history: view.stackRevisions.byStack(name), services: members.get(name) ?? [] }),
+  );
+  const volumes = [...view.volumes.values()].map((volume) => ({
+    subject: { kind: 'volume', id: volume.id, name: volume.id } as const,
+    of: `volume ${volume.id}`,
+    problems: volumeBackupProblems(volume, now),
+    changedAt: volume.updated_at,
+  }));
+  const targets = [...view.backupTargets.values()].map((target) => ({
+    subject: { kind: 'backup_target', id: target.id, name: target.spec.name } as const,
+    of: `the managers to ${target.spec.name}`,
+    problems: managersBackupProblems(target, now),
+    changedAt: target.updated_at,
+  }));
+  const apply = <About>(rules: readonly Rule<About>[], all: readonly About[], subjectOf: (about: About) => Subject) =>
+    rules.flatMap((rule) =>
+      all.flatMap((about): Problem[] => {
+        const finding = rule.find(about, facts);
+        if (!finding) return [];
+        const subject = subjectOf(about);
+        return [{ ...finding, since: Math.min(finding.since, now), rule, subject, key: keyOf(subject, rule.topic) }];
+      }),
+    );
+  const problems = [
+    ...apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) })),
+    ...apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name })),
+    ...apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name })),
+    ...apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject),
+  ];
+  return {
+    problems,
+    services: new Map(services.map((state) => [state.service.id, state])),
+    stacks: new Map(stacks.map((stack) => [stack.name, stack])),
+  };
+}

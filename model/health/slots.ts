@@ -1,0 +1,106 @@
+/** Tells for each slot of a service whether it serves, and if not, whether that is as planned. */
+import { parseTime, type Millis, type Nanos } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import type { Service, Task } from '../../proto/types.js';
+import { slotOf } from '../convergence/observed.js';
+import { taskReason } from '../reasons.js';
+import { isUp } from '../service/canary.js';
+import { isJob } from '../service/mode.js';
+import { wantedReplicas, wantsNoTasks } from '../service/stopped.js';
+import { isOwnEnd, isTerminal, isWanted } from '../task/state.js';
+import type { Facts } from './problem.js';
+
+/** Time for a task to get its image and to become ready. It is no waiting time of alerts, and does not change with them. */
+const START_MAX: Millis = 15 * 60_000;
+/** With such a restart delay, a task that ends well is meant to run from time to time. */
+const REST_MIN: Nanos = 30e9;
+
+/** The slot lacks a task, and nobody has planned that. */
+const HURT = ['lost', 'awaits_data', 'no_place', 'not_ready', 'failed', 'slow'] as const;
+
+export interface Slot {
+  /** `starting`: as planned, such as in an update, a drain or a hold. `idle`: it needs no task at present. */
+  state: 'up' | 'starting' | 'idle' | (typeof HURT)[number];
+  /** The task that shows the state. */
+  task: Task;
+  /** All of them, the oldest first. */
+  tasks: readonly Task[];
+}
+
+export interface ServiceState {
+  service: Service;
+  /** None if it wants no tasks. Canaries are left out: their failure pauses the update. */
+  slots: readonly Slot[];
+  /** The slots that lack a task although they should have one. None for a job. */
+  hurt: readonly Slot[];
+  up: number;
+  wanted: number;
+}
+
+export function stateOf(service: Service, facts: Facts): ServiceState {
+  const all = wantsNoTasks(service) ? [] : [...facts.view.tasks.byService(service.id)];
+  const kept = all.filter(({ canary, desired_state }) => !canary && desired_state !== 'remove');
+  const slots = [...groupBy(kept, slotOf).values()].flatMap((tasks) => slotWith(tasks.sort(byAge), facts) ?? []);
+  const count = (state: Slot['state']): number => slots.filter((slot) => slot.state === state).length;
+  const [up, wanted] = [count('up'), Math.max(0, (wantedReplicas(service) ?? slots.length) - count('idle'))];
+  const isShort = up < wanted && !isJob(service.spec);
+  return { service, slots, up, wanted, hurt: isShort ? slots.filter(isHurt) : [] };
+}
+
+const isHurt = ({ state }: Slot): boolean => HURT.some((one) => one === state);
+const byAge = (a: Task, b: Task): number => (a.created_at < b.created_at ? -1 : a.created_at > b.created_at ? 1 : 0);
+
+export const isOnLostNode = ({ node_id }: Task, { view }: Facts): boolean =>
+  view.nodes.get(node_id)?.status.state === 'down';
+
+/** Whether the task ended without an order, and not with its node or engine. */
+export const hasEndedByItself = ({ status }: Task): boolean => isOwnEnd(status.state) && !status.unheard;
+export const hasFailed = (task: Task): boolean => hasEndedByItself(task) && task.status.state !== 'complete';
+export const hasNoPlace = ({ status }: Task): boolean =>
+  status.err !== '' &&
+  (status.state === 'pending'
+    ? taskReason(status) !== 'volume_held' && taskReason(status) !== 'awaits_volume'
+    : taskReason(status) === 'awaits_addresses');
+
+/** Whether the task has done its work, and is not meant to start again at once. */
+export function isDone(task: Task): boolean {
+  const { condition = 'any', delay = 0 } = task.spec.restart_policy ?? {};
+  return task.status.state === 'complete' && !task.status.unheard && (condition !== 'any' || delay >= REST_MIN);
+}
+
+function slotWith(tasks: readonly Task[], facts: Facts): Slot | undefined {
+  const slot = (state: Slot['state'], task: Task): Slot => ({ state, task, tasks });
+  const serving = tasks.findLast((task) => isWanted(task) && isUp(task) && !isOnLostNode(task, facts));
+  if (serving) return slot('up', serving);
+  const task = tasks.findLast(isWanted) ?? tasks.at(-1);
+  if (!task) return undefined;
+  // A global service needs no task on a node that is away.
+  const node = facts.view.nodes.get(task.node_id);
+  if (task.slot === 0 && (!node || node.status.state === 'down' || node.spec.availability === 'drain'))
+    return slot('idle', task);
+  if (taskReason(task.status) === 'awaits_volume') return slot('awaits_data', task);
+  if (isOnLostNode(task, facts)) return slot('lost', task);
+  if (isDone(task)) return slot('idle', task);
+  if (hasEndedByItself(task)) return slot('failed', task);
+  if (!isWanted(task)) return slot(task.slot === 0 ? 'idle' : 'starting', task);
+  if (task.status.state === 'running') return slot(task.status.unheard ? 'starting' : 'not_ready', task);
+  return slot(...onItsWay(task, tasks[tasks.indexOf(task) - 1], facts));
+}
+
+/** Judges a task that does not run yet by what has happened to the one before it. */
+function onItsWay(task: Task, before: Task | undefined, facts: Facts): [Slot['state'], Task] {
+  if (before && isOnLostNode(before, facts) && wasLostWith(before, facts)) return ['lost', before];
+  const isStopping = before !== undefined && before.status.state === 'running';
+  if (hasNoPlace(task) && !isStopping) return ['no_place', task];
+  if (before && isDone(before)) return ['idle', task];
+  if (before && hasEndedByItself(before)) return ['failed', before];
+  if (task.crashes > 0) return ['failed', task];
+  const reason = taskReason(task.status);
+  const waitsForOthers = reason === 'awaits_dependencies' || reason === 'volume_held';
+  return [!waitsForOthers && facts.now - parseTime(task.updated_at) > START_MAX ? 'slow' : 'starting', task];
+}
+
+/** Whether the task still ran when its node went down. After a drain, it did not. */
+export function wasLostWith({ status, updated_at, node_id }: Task, { view }: Facts): boolean {
+  return !isTerminal(status.state) || updated_at >= (view.nodes.get(node_id)?.status.down_since ?? '');
+}

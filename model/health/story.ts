@@ -1,0 +1,75 @@
+/** The words about one cause, which alerts and `swarm status` share. */
+import type { Millis } from '../../lib/clock.js';
+import { cut } from '../../lib/cut.js';
+import { groupBy } from '../../lib/group-by.js';
+import { limits } from '../../lib/limits.js';
+import { someOf } from '../../lib/some-of.js';
+import type { Incident } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import { changeBefore } from './change-before.js';
+import { keyOf, type Facts, type Problem, type Subject } from './problem.js';
+import { earliest } from './tasks.js';
+import { spanText } from './times.js';
+
+export interface Story {
+  /** The problem that tells most. */
+  lead: Problem;
+  severity: Incident['severity'];
+  since: Millis;
+  title: string;
+  /** What was changed before. */
+  before: string | undefined;
+  /** What else is wrong for the same cause. */
+  others: Problem[];
+}
+
+/** `problems`: those of one trouble, in its order. Undefined: there are none. */
+export function storyOf(problems: readonly Problem[], facts: Facts): Story | undefined {
+  // A line about a service's failures also says how many tasks it has.
+  const lineOf = ({ subject, rule }: Problem): string =>
+    keyOf(subject, rule.topic === 'failures' ? 'tasks' : rule.topic);
+  const [lead, ...others] = [...groupBy(problems, lineOf).values()].flatMap((same) => same.slice(0, 1));
+  if (!lead) return undefined;
+  const lost = [lead, ...others].filter(({ rule }) => rule.topic === 'lost').map(({ subject }) => subject.name);
+  return {
+    lead,
+    severity: problems.some(({ rule }) => rule.severity === 'critical') ? 'critical' : 'warning',
+    since: earliest(problems.map(({ since }) => since)),
+    title: lost.length > 1 ? `${lost.length} nodes are lost: ${someOf(lost.sort())}` : lead.title,
+    before: changeBefore(lead, facts),
+    others,
+  };
+}
+
+/** Returns the text of an alert. Of the other problems, it tells as many as fit. */
+export function textOf({ lead, before, others }: Story): string {
+  const most = limits.notice_text_bytes_max;
+  const advice = `\n${cut(lead.advice, most / 3)}.`;
+  const more = (count: number): string => (count > 0 ? `\n- and ${count} more: see "swarm status"` : '');
+  const room = most - Buffer.byteLength(advice + more(others.length));
+  let text = cut(before === undefined ? `${lead.text}.` : `${lead.text}. ${before}.`, room);
+  let told = 0;
+  for (const other of others) {
+    const longer = `${text}\n- ${other.text}`;
+    if (Buffer.byteLength(longer) > room) break;
+    [text, told] = [longer, told + 1];
+  }
+  return text + more(others.length - told) + advice;
+}
+
+export const afterwardsOf = (problems: readonly Problem[]): string | undefined =>
+  problems.find(({ afterwards }) => afterwards !== undefined)?.afterwards;
+
+/** Returns the title and text of the message that an incident is over. */
+export function allClearOf({ title, afterwards }: Incident, lasted: Millis): { title: string; text: string } {
+  return {
+    title: cut(`Over: ${title}`, limits.notice_title_bytes_max),
+    text: `Over after ${spanText(lasted)}: ${title}.${afterwards && ` ${afterwards}.`}`,
+  };
+}
+
+/** Returns the names by which receivers and silences can select a subject. */
+export function labelsOf({ kind, id, name }: Subject, { view }: Facts): Record<string, string> {
+  const stack = kind === 'service' ? view.services.get(id)?.spec.labels[STACK_LABEL] : undefined;
+  return { [kind]: name, ...(stack !== undefined && { stack }) };
+}

@@ -1,0 +1,193 @@
+/** The rules about the tasks of services and jobs. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { cut } from '../../lib/cut.js';
+import type { Service, Task } from '../../proto/types.js';
+import { isCurrent } from '../convergence/converge.js';
+import { wayBack } from '../convergence/paused.js';
+import { nodeName } from '../node/name.js';
+import { taskReason } from '../reasons.js';
+import { isJob } from '../service/mode.js';
+import { taskName } from '../task/name.js';
+import { isTerminal, isWanted } from '../task/state.js';
+import { alertSettingsOf } from './labels.js';
+import type { Facts, Finding } from './problem.js';
+import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
+import { counted } from './times.js';
+
+/** So many short lives in a row are a loop. */
+const LOOP_MIN = 3;
+const SHORT_LIFE: Millis = 5 * 60_000;
+/** A task that ends well so soon was not meant to. */
+const MOMENT: Millis = 10_000;
+const REASON_BYTES_MAX = 250;
+
+export function outOfMemory(state: ServiceState, { now, times }: Facts): Finding | undefined {
+  const { service, slots, hurt } = state;
+  if (isJob(service.spec)) return undefined;
+  const isKilled = (task: Task): boolean => hasFailed(task) && taskReason(task.status) === 'out_of_memory';
+  const isRecent = (task: Task): boolean => isKilled(task) && now - endOf(task) < times.event;
+  const killed = [
+    ...hurt.map(({ task }) => task).filter(isKilled),
+    ...slots.flatMap(({ tasks }) => tasks.filter((task) => isRecent(task) && isCurrent(service, task))),
+  ];
+  if (killed.length === 0) return undefined;
+  const { name, task_template: template } = service.spec;
+  const hasLimit = killed.some(({ spec }) => spec.resources?.limits?.memory_bytes);
+  const remedy = hasLimit ? 'Raise its memory limit' : 'Give its node more memory, or reserve memory for the service';
+  const back = hasLimit && template.resources?.limits?.memory_bytes ? wayBack(service) : undefined;
+  return {
+    title: `${name} is out of memory`,
+    text: `${runs(state)}: ${hurt.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,
+    since: earliest(killed.map(endOf)),
+    advice: back ? `${remedy}, or use ${back}` : remedy,
+  };
+}
+
+export function crashLoop(state: ServiceState, { now }: Facts): Finding | undefined {
+  const { service, slots } = state;
+  if (isJob(service.spec)) return undefined;
+  const loops = slots.map((slot) => crashesOf(slot, service, now)).filter((crashes) => crashes.length > 0);
+  const last = loops[0]?.at(-1);
+  if (!last) return undefined;
+  return {
+    title: `${service.spec.name} fails again and again`,
+    text: `${runs(state)}, and fails again and again: ${failureOf(last)}`,
+    detail: last.status.err,
+    since: earliest(loops.flat().map(endOf)),
+    advice: seeWhy(service),
+  };
+}
+
+/** Returns the tasks of a slot's loop, or none. The loop is over when a task has lived twice as long as these. */
+function crashesOf({ state, tasks }: Slot, service: Service, now: Millis): Task[] {
+  const newest = tasks.at(-1);
+  if (!newest || state === 'idle' || (tasks.length < LOOP_MIN && newest.crashes < LOOP_MIN)) return [];
+  const isCrash = (task: Task): boolean =>
+    hasEndedByItself(task) && !isDone(task) && lifeOf(task) < (hasFailed(task) ? SHORT_LIFE : MOMENT);
+  const ended = tasks.filter(({ status }) => isTerminal(status.state));
+  const crashes = ended.slice(ended.findLastIndex((task) => !isCrash(task)) + 1);
+  if (Math.max(crashes.length, newest.crashes) < LOOP_MIN) return [];
+  const hasOutlived =
+    now - parseTime(newest.running_since || newest.updated_at) > 2 * Math.max(MOMENT, ...crashes.map(lifeOf));
+  if (state === 'up' && hasOutlived) return [];
+  // A new version gets its own attempts.
+  const last = crashes.at(-1);
+  return last && (last === newest || isCurrent(service, last) || !isCurrent(service, newest)) ? crashes : [];
+}
+
+/** A job with a schedule counts as failed until a later run has done that work. */
+export function jobFailed({ service, slots }: ServiceState): Finding | undefined {
+  const { spec, job_status: status } = service;
+  if (!isJob(spec)) return undefined;
+  const isOfRun = (task: Task): boolean => task.job_iteration?.index === status?.job_iteration?.index;
+  const failed = slots.flatMap(({ tasks }) => {
+    const ended = tasks.filter((task) => hasEndedByItself(task) && (isOfRun(task) || spec.schedule !== ''));
+    const failures = ended.slice(ended.findLastIndex((task) => !hasFailed(task)) + 1);
+    const last = failures.at(-1);
+    if (!last || !(isOfRun(last) || tasks.some(isOfRun) || last.slot === 1)) return [];
+    const isRetried = isOfRun(last) && tasks.some((task) => isWanted(task) && !isTerminal(task.status.state));
+    const hasFailedBefore = failures.length >= LOOP_MIN || !failures.every(isOfRun);
+    return isRetried && !hasFailedBefore ? [] : failures;
+  });
+  const last = failed.at(-1);
+  if (!last) return undefined;
+  const title = `job ${spec.name} has failed`;
+  return {
+    title,
+    text: `${title}: ${failureOf(last)}`,
+    detail: last.status.err,
+    since: earliest(failed.map(endOf)),
+    advice: `${seeWhy(service)}, and "swarm service update --force ${spec.name}" to run it again`,
+  };
+}
+
+export function awaitsData(state: ServiceState): Finding | undefined {
+  const slot = state.slots.find((one) => one.state === 'awaits_data');
+  if (!slot) return undefined;
+  const { name } = state.service.spec;
+  return {
+    title: `${name} waits for its data`,
+    text: `${isJob(state.service.spec) ? `job ${name} cannot run` : runs(state)}: a task waits for its data`,
+    detail: slot.task.status.err,
+    since: parseTime(slot.task.updated_at),
+    advice: `Use "swarm task why ${taskName(slot.task)}" to see where the data is, and how to go on without it`,
+  };
+}
+
+export function noTask(state: ServiceState, facts: Facts): Finding | undefined {
+  return state.up === 0 ? shortOf(state, state.hurt, 'is down', facts) : undefined;
+}
+
+/** Tasks without a place have a rule of their own, which waits longer. */
+export function tooFewTasks(state: ServiceState, facts: Facts): Finding | undefined {
+  if (state.up >= (alertSettingsOf(state.service.spec).minTasks ?? state.wanted)) return undefined;
+  const hurt = state.hurt.filter((slot) => slot.state !== 'no_place');
+  return shortOf(state, hurt, 'has too few tasks', facts);
+}
+
+function shortOf(state: ServiceState, hurt: readonly Slot[], words: string, facts: Facts): Finding | undefined {
+  const [slot] = hurt;
+  if (!slot) return undefined;
+  const { service } = state;
+  return {
+    title: `${service.spec.name} ${words}`,
+    text: `${runs(state)}: ${whyHurt(slot, facts)}`,
+    detail: slot.task.status.err,
+    since: earliest(hurt.map(({ task }) => parseTime(task.not_ready_since || task.updated_at))),
+    advice: slot.state === 'no_place' ? seeWhyNowhere(slot.task) : seeWhy(service),
+  };
+}
+
+/** This also finds the task of a job, and one that an update waits for while the old one still serves. */
+export function taskPending({ service, slots, up }: ServiceState, { now }: Facts): Finding | undefined {
+  if (up >= (alertSettingsOf(service.spec).minTasks ?? Infinity)) return undefined;
+  const pending = slots.flatMap(({ state, tasks }) => {
+    const task = tasks.at(-1);
+    if (!task || state === 'idle' || !isWanted(task) || !hasNoPlace(task)) return [];
+    // The place may be about to become free.
+    const isPlanned = task.replaces !== '' || now - parseTime(task.created_at) < SHORT_LIFE;
+    return (state === 'up' || state === 'starting') && isPlanned ? [] : [task];
+  });
+  const [first] = pending;
+  if (!first) return undefined;
+  const title = `${service.spec.name} has no place for ${counted(pending.length, 'task')}`;
+  return {
+    title,
+    text: `${title}: ${cut(first.status.err, REASON_BYTES_MAX)}`,
+    since: earliest(pending.map(({ created_at }) => parseTime(created_at))),
+    advice: seeWhyNowhere(first),
+  };
+}
+
+function whyHurt({ state, task }: Slot, { view }: Facts): string {
+  if (state === 'awaits_data') return 'a task waits for its data';
+  if (state === 'no_place') return cut(task.status.err, REASON_BYTES_MAX);
+  if (state === 'slow') return `a task does not get beyond the state ${task.status.state}`;
+  if (state === 'not_ready') return task.status.not_ready ? 'a task is not ready' : 'a task is being stopped';
+  const node = view.nodes.get(task.node_id);
+  return state === 'lost' && node ? `node ${nodeName(node)} is down` : failureOf(task);
+}
+
+/** Says why a task has ended. Its error may quote what it has printed, unless it never had a container. */
+export function failureOf({ status }: Task): string {
+  const reason = taskReason(status);
+  if (reason === 'out_of_memory') return 'out of memory';
+  if (reason === 'unhealthy') return 'its health check fails';
+  if (reason === 'never_ready') return 'it does not become ready';
+  if (reason === 'start_failed') return 'its container does not start';
+  if (status.state === 'rejected')
+    return status.final ? 'its templates are invalid' : cut(status.err, REASON_BYTES_MAX);
+  const code = status.container_status?.exit_code ?? 0;
+  return code !== 0 || status.state === 'complete' ? `exit code ${code}` : 'a task has failed';
+}
+
+export const seeWhy = ({ spec: { name } }: Service): string =>
+  `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
+const seeWhyNowhere = (task: Task): string => `Use "swarm task why ${taskName(task)}" to see what each node lacks`;
+const runs = ({ service, up, wanted }: ServiceState): string =>
+  `${service.spec.name} runs ${up} of ${counted(wanted, 'task')}`;
+
+/** By the managers' clock, unlike the time in its status. */
+const endOf = ({ updated_at }: Task): Millis => parseTime(updated_at);
+const lifeOf = (task: Task): Millis => (task.running_since === '' ? 0 : endOf(task) - parseTime(task.running_since));
+export const earliest = (times: readonly Millis[]): Millis => times.reduce((a, b) => Math.min(a, b));
