@@ -78,6 +78,7 @@ const LONG = [
   'shutdown',
   'stack-history',
   'stop-start',
+  'timeline-copies',
   'volume-backups',
   'volume-move',
   'volume-options',

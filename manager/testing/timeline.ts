@@ -33,6 +33,8 @@ export interface Copy {
   timeline: Timeline;
   stream: ClusterApi['timeline'];
   read: (request?: Partial<TimelineRequest>) => Promise<TimelineEntry[]>;
+  /** Writes the waiting entries now. */
+  flush: () => Promise<unknown>;
   close: () => Promise<void>;
 }
 
@@ -91,7 +93,9 @@ export class TimelineWorld {
       this.#copies.delete(name);
       return timeline.close();
     };
-    const copy: Copy = { store, timeline, stream, read: (request) => readTimeline(stream, request), close };
+    // A manager writes before it answers another one.
+    const flush = () => timeline.firstRun('changes', { after: '', through: '' });
+    const copy: Copy = { store, timeline, stream, flush, read: (request) => readTimeline(stream, request), close };
     this.#copies.set(name, copy);
     return copy;
   }

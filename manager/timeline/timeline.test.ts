@@ -47,9 +47,6 @@ const brief = (entries: readonly TimelineEntry[]): string[] =>
     [type, service, repeats > 0 ? `+${repeats}` : ''].filter(Boolean).join(' '),
   );
 
-/** A manager writes before it answers another one. */
-const flush = ({ timeline }: Copy) => timeline.firstRun('changes', { after: '', through: '' });
-
 function follow({ stream }: Copy, request: Partial<TimelineRequest>, isReading = () => true) {
   const got: TimelineResponse[] = [];
   const gone = new AbortController();
@@ -63,7 +60,7 @@ test('timeline: entries of both budgets come in order, from the disk and from me
   const world = await setUp(t);
   const a = world.start('a');
   await writeNotes(world.store, change('web'), failure('web'), { type: 'touched', event: { type: 'node' } });
-  await flush(a);
+  await a.flush();
   await world.clock.advance(MINUTE);
   const since = rfc3339(world.clock.now());
   await writeNotes(world.store, failure('db', '1', 'n2'), change('webs'));
@@ -96,7 +93,7 @@ test('timeline: equal failures of a minute are one entry, however they were writ
       failure('web', '1', `n${i}`),
       ...(i === 1 ? [failure('web', '137'), failure('db')] : []),
     );
-    if (i % 2 === 0) await flush(a);
+    if (i % 2 === 0) await a.flush();
     await world.clock.advance(10_000);
   }
   const failures = await a.read({ types: ['task'] });
@@ -179,7 +176,7 @@ test('timeline: a month of crashes stays within the bound on the disk, and pushe
   for (let day = 1; day <= 30; day++) {
     world.clock.adjust(DAY);
     await writeNotes(world.store, change(`day${day}`), bulky(100_000), bulky(100_000));
-    await flush(a);
+    await a.flush();
     most = Math.max(most, await sizeOf(join(world.dir, 'a')));
   }
   assert.ok(most < 2 * 2 ** 20, `6 MB were written, and ${most} bytes were on the disk`);
@@ -195,11 +192,11 @@ test('timeline: it shrinks on a disk that gets full, and fetches the rest again 
   const [a, b] = [world.start('a', { freeBytes: () => free }), world.start('b')];
   await writeNotes(world.store, change('web'));
   for (let i = 0; i < 10; i++) await writeNotes(world.store, bulky(300_000));
-  await flush(a);
+  await a.flush();
   const before = await sizeOf(join(world.dir, 'a'));
 
   free = limits.history_leaves_free_bytes / 2;
-  await flush(a);
+  await a.flush();
   assert.ok((await sizeOf(join(world.dir, 'a'))) < before - 1e6);
   const left = await a.read();
   assert.deepEqual(brief(left.slice(0, 3)), ['gap', 'cluster.created', 'service.updated web']);
