@@ -26,6 +26,7 @@ const FILES_PER_CORE = 1;
  * cores for minutes, cover rare faults, or try other programs with ours.
  */
 const LONG = [
+  'alerts',
   'auto-update',
   'autoscale',
   'busy',

@@ -104,7 +104,8 @@ export class NoLeaderAlert {
       pause = REGULAR_MS;
       // A leader reports by itself that this manager is cut off.
       if (over.signal.aborted || answers.some((each) => each?.has_leader)) continue;
-      if (answers.some((each) => each?.told_channel_ids.includes(id))) return;
+      if (answers.some((each) => each?.told_channel_ids.includes(id)))
+ return log.info({ channel: spec.name }, 'another manager has sent the alert that there is no leader');
       told.add(id);
       // An attempt is finished even if the outage ends, so that it is known whether an all-clear is due.
       const outcome = await send(spec, messageOfNotice(store.view, notice), this.#stopping.signal);
@@ -144,8 +145,8 @@ export class NoLeaderAlert {
       ...notice,
       id: `${notice.id}-over`,
       kind: 'resolved',
-      title: 'Resolved: the swarm has a leader again',
-      text: `It had none for about ${Math.round((clock.now() - since) / 60_000)} min.`,
+      title: `Over: ${notice.title}`,
+      text: `The swarm has a leader again, after about ${Math.round((clock.now() - since) / 60_000)} min.`,
       channel_ids: [...told],
     });
     for (let pause = 0; await this.#waits(pause, this.#stopping.signal); pause = STORE_AGAIN_MS) {
