@@ -37,7 +37,9 @@ async function addChannels(t: TestContext, cluster: Cluster): Promise<Receiver[]
 async function expectAlerts(receivers: readonly Receiver[], wanted: readonly RegExp[]): Promise<void> {
   for (const receiver of receivers) {
     const alerts = async (): Promise<string[]> =>
-      (await receiver.messages()).filter(({ title }) => !TEST.test(title)).map(({ title, text }) => `${title}\n${text}`);
+      (await receiver.messages())
+        .filter(({ title }) => !TEST.test(title))
+        .map(({ title, text }) => `${title}\n${text}`);
     await until(`${wanted.length} alerts arrive`, async () => (await alerts()).length >= wanted.length, {
       everyMs: 1_000,
     });

@@ -117,8 +117,13 @@ export class Deliverer extends KeyedLoop<Options> {
   }
 
   #laneOf({ id, spec }: AlertChannel): Lane {
-    const pace = new Pace(spec, this.options.random);
-    const lane = this.#lanes.get(id) ?? { pace, stop: new AbortController(), notBefore: 0, regularAt: 0 };
+    const { random } = this.options;
+    const lane = this.#lanes.get(id) ?? {
+      pace: new Pace(spec, random),
+      stop: new AbortController(),
+      notBefore: 0,
+      regularAt: 0,
+    };
     this.#lanes.set(id, lane);
     return lane;
   }

@@ -18,10 +18,7 @@ export const testMessage = (view: StoreView, id: string, now: Millis): Message =
   labels: {},
   since: rfc3339(now),
   title: 'Test message from your swarm',
-  text: 'Alerts will arrive here: one message when something breaks, and one when it is over.',
+  text: 'This is a test. Your swarm will send one message here when something breaks, and one when it is over.',
 });
-
-/** For receivers that have no field for a title. */
-export const wholeText = ({ title, text }: Message): string => `${title}\n${text}`.trim();
 
 export const oneLine = (text: string): string => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();

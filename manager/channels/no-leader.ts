@@ -105,7 +105,7 @@ export class NoLeaderAlert {
       // A leader reports by itself that this manager is cut off.
       if (over.signal.aborted || answers.some((each) => each?.has_leader)) continue;
       if (answers.some((each) => each?.told_channel_ids.includes(id)))
- return log.info({ channel: spec.name }, 'another manager has sent the alert that there is no leader');
+        return log.info({ channel: spec.name }, 'another manager has sent the alert that there is no leader');
       told.add(id);
       // An attempt is finished even if the outage ends, so that it is known whether an all-clear is due.
       const outcome = await send(spec, messageOfNotice(store.view, notice), this.#stopping.signal);

@@ -4,7 +4,7 @@ import type { AlertChannel, Notice } from '../../proto/types.js';
 
 export type ChannelSpec = AlertChannel['spec'];
 
-/** What is sent: a notice, a test or a ping. */
+/** What is sent: a notice, a test or a ping. The text is complete without the title, which not every kind has. */
 export interface Message extends Pick<
   Notice,
   'id' | 'incident_id' | 'rule' | 'severity' | 'labels' | 'since' | 'title' | 'text'

@@ -1,6 +1,5 @@
 import { cut } from '../../../lib/cut.js';
 import { HTTP, request } from '../http.js';
-import { wholeText } from '../messages.js';
 import type { ChannelKind } from '../types.js';
 
 /** Discord cannot be told to show plain text, but a backslash keeps each of these from being markup. */
@@ -14,7 +13,7 @@ export const discord: ChannelKind = {
   send(attempt) {
     const url = new URL(attempt.url);
     url.searchParams.set('wait', 'true'); // otherwise a message that was not saved gives no error
-    const content = cut(wholeText(attempt.message).replace(MARKUP, '\\$&'), 2_000);
+    const content = cut(attempt.message.text.replace(MARKUP, '\\$&'), 2_000);
     const body = JSON.stringify({ content, allowed_mentions: { parse: [] }, flags: SUPPRESS_EMBEDS });
     return request(attempt, { url, body, gone: [404] });
   },

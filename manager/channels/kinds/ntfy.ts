@@ -18,7 +18,7 @@ export const ntfy: ChannelKind = {
     const url = new URL(attempt.url);
     const [, root = '', topic] = TOPIC.exec(url.pathname) ?? [];
     url.pathname = root;
-    const words = { title: cut(oneLine(message.title), 250), message: cut(message.text || message.title, 4_000) };
+    const words = { title: cut(oneLine(message.title), 250), message: cut(message.text, 4_000) };
     return request(attempt, { url, body: JSON.stringify({ topic, ...words, ...looks(message) }) });
   },
 };

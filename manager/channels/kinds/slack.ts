@@ -1,5 +1,4 @@
 import { HTTP, request } from '../http.js';
-import { wholeText } from '../messages.js';
 import type { ChannelKind } from '../types.js';
 
 /** An incoming webhook. */
@@ -9,7 +8,7 @@ export const slack: ChannelKind = {
   gap: 1_000,
   send(attempt) {
     // Even without markup, "<!channel>" would call everybody.
-    const text = wholeText(attempt.message).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+    const text = attempt.message.text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
     const body = JSON.stringify({ text, mrkdwn: false, unfurl_links: false, unfurl_media: false });
     return request(attempt, { body, gone: [404, 410] });
   },

@@ -1,6 +1,5 @@
 import { cut } from '../../../lib/cut.js';
 import { HTTP, request } from '../http.js';
-import { wholeText } from '../messages.js';
 import type { ChannelKind } from '../types.js';
 
 const BOT = /^(.*\/bot[^/]+)(?:\/sendMessage)?\/?$/i;
@@ -22,7 +21,7 @@ export const telegram: ChannelKind = {
     const body = JSON.stringify({
       chat_id: query.get('chat_id'),
       ...(thread && { message_thread_id: Number(thread) }),
-      text: cut(wholeText(attempt.message).replace(MENTION, '@\u2060'), 4_096),
+      text: cut(attempt.message.text.replace(MENTION, '@\u2060'), 4_096),
       link_preview_options: { is_disabled: true },
     });
     return request(attempt, { url, body });
