@@ -3,6 +3,7 @@
  * copy of the channels. Managers take turns, and ask each other whom they have told. Those that cannot reach each other
  * both send: a duplicate is better than a loss.
  */
+import { once } from 'node:events';
 import { rfc3339, sleep, type Cancel, type Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { nodeName } from '../../model/node/name.js';
@@ -89,7 +90,7 @@ export class NoLeaderAlert {
     );
     await Promise.all(channels.map((channel) => this.#tell(channel, notice, outage, others)));
     if (outage.told.size === 0) return;
-    while (await this.#waits(REGULAR_MS, signal));
+    if (!signal.aborted) await once(signal, 'abort');
     await this.#storeAllClear(notice, outage);
   }
 

@@ -24,7 +24,7 @@ const SENT = { result: 'sent' };
 function send(
   kind: ChannelSpec['kind'],
   url: string,
-  { clock = new SimClock() as Clock, text = TEXT, ca = '' } = {},
+  { clock = new SimClock(), text = TEXT, ca = '' }: { clock?: Clock; text?: string; ca?: string } = {},
 ): Promise<Outcome> {
   const channel = { ...parseChannelUrl(url, kind), name: kind, signing_secret: SECRET, ca_certificate: ca };
   return sender(clock)(channel, { ...MESSAGE, text }, new AbortController().signal);

@@ -28,10 +28,10 @@ export class ChannelWorld {
     onFatal: (error: unknown): never => {
       throw error;
     },
-    send: ((channel, message, signal) => {
+    send: (channel: ChannelSpec, message: Message, signal: AbortSignal): Promise<Outcome> => {
       this.attempts.push({ channel: channel.name, second: (this.clock.now() - this.#start) / 1000, message });
       return this.receivers.get(channel.name)?.(channel, message, signal) ?? Promise.resolve({ result: 'sent' });
-    }) satisfies Send as Send,
+    },
   };
 
   lead(): Deliverer {
