@@ -105,7 +105,7 @@ function rolloutFlags(which: keyof typeof ROLLOUTS): Flag<Draft>[] {
     ),
     text(
       `--${which}-monitor <duration>`,
-      `Duration after each task ${which} to monitor for failure (ns|us|ms|s|m|h) (default 5s, and the time that checks need to fail)`,
+      `Duration after each task ${which} to monitor for failure (ns|us|ms|s|m|h) (default 5s) (and the time that checks need to fail)`,
       (draft, value, flag) => {
         rollout(draft, which).monitor = parseDuration(flag, value);
       },

@@ -65,7 +65,7 @@ test('a line break in a field does not begin another line', async () => {
     ['service', 'inspect', '--pretty', 'web'],
     ['config', 'inspect', '--pretty', 'site'],
     ['task', 'why', 'web'],
-    ['stack', 'plan', '-c', 'a.yml', 'shop'],
+    ['stack', 'plan', '--verbose', '-c', 'a.yml', 'shop'],
   ]) {
     const { out, err } = await fake.swarm(argv, io);
     assert.match(out + err, /Forged/, argv.join(' '));

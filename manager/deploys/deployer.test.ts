@@ -308,3 +308,32 @@ test('the last good revision outlives any number of failed ones', async () => {
   await world.deploy([shop('web', 'web:bad')], ATOMIC);
   assert.deepEqual([world.history.at(-1), world.serving], ['14 rolled_back to 1 succeeded', ['web:1']]);
 });
+
+test('a deploy of a stopped stack is no state to return to, until it has run', async () => {
+  const world = await DeployWorld.start();
+  const setStopped = (stopped: boolean) =>
+    world.write({ action: 'update', kind: 'service', object: { ...world.named('web'), stopped } });
+  await world.deploy([shop('web', 'web:1')]);
+  await setStopped(true);
+  await world.deploy([shop('web', 'web:2')]);
+  await world.deploy([shop('web', 'web:3')]);
+  await setStopped(false);
+  await world.pass(20_000);
+  await world.deploy([shop('web', 'web:bad')], ATOMIC);
+  assert.deepEqual(world.history.slice(1), [
+    '2 deployed untried',
+    '3 deployed untried',
+    '4 found succeeded',
+    '5 deployed failed',
+    '6 rolled_back to 4 succeeded',
+  ]);
+});
+
+test('a return to a state from before the history does not skip a migration that had failed there', async () => {
+  const world = await DeployWorld.start();
+  const release = (tag: string) => [shop('migrate', `${tag}:bad`, JOB), shop('web', `${tag}:ok`, MIGRATED)];
+  for (const spec of release('old')) await world.services.create({ spec });
+  await world.pass(20_000);
+  await world.deploy(release('new'), ATOMIC);
+  assert.deepEqual([world.images, world.serving], [['old:bad', 'old:ok'], []]);
+});

@@ -21,7 +21,10 @@ export function foundState(
   const services = live.map(({ spec }) => withLogin(spec, ''));
   const [last, good] = [history.at(-1), lastSucceeded(history)];
   if ((!last && live.length === 0) || (good && isSameStack(good.services, services))) return undefined;
-  const unwell = live.find((service) => !hasVersion(good?.services ?? [], service.spec) && !runsWell(moment, service));
+  const unproven = live
+    .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !runsWell(moment, service))
+    .map(({ spec }) => spec.name);
+  const [unwell] = unproven;
   if (last && isSameStack(last.services, services)) {
     // A deploy that was given up may have come to run after all.
     if (isUnderWay(last) || unwell) return undefined;
@@ -30,7 +33,8 @@ export function foundState(
     cause: 'found',
     services,
     state: unwell ? 'failed' : 'succeeded',
-    message: unwell ? `service ${unwell.spec.name} did not run well` : '',
+    message: unwell ? `service ${unwell} did not run well` : '',
+    unproven,
     ended_at: rfc3339(moment.now),
   };
 }
@@ -45,8 +49,9 @@ function isMixOf(revisions: readonly StackRevision[], specs: readonly ServiceSpe
   );
 }
 
-function runsWell({ view, now }: Moment, { id, spec }: Service): boolean {
+function runsWell({ view, now }: Moment, { id, spec, stopped }: Service): boolean {
   if (spec.schedule !== '') return true;
+  if (stopped) return view.serviceRevisions.byService(id).at(-1)?.outcome === 'well';
   const hasJustFailed = (task: Task): boolean =>
     task.status.state === 'failed' &&
     parseTime(task.updated_at) + QUIET_MS > now &&

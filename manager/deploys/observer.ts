@@ -69,7 +69,7 @@ export class Observer {
     const failure = isOver || revision.rollback_on_failure ? failureOf(judged, revision) : undefined;
     if (failure) return { end: failure };
     const open = judged.filter(({ verdict }) => verdict.phase === 'waiting' || awaitsPromotion(verdict));
-    if (isOver && open.length === 0) return { end: { state: 'succeeded', message: untriedNote(services) } };
+    if (isOver && open.length === 0) return { end: goodEndOf(services) };
     const unsettled = new Set(open.map(({ service }) => service.spec.name));
     const isOnHold = open.length > 0 && open.every(({ verdict }) => awaitsPromotion(verdict));
     this.#noteProgress(verdicts, holdMs !== undefined);
@@ -99,9 +99,12 @@ export class Observer {
   }
 }
 
-function untriedNote(services: readonly Service[]): string {
+/** A version that has not run at all must not become the one that rollbacks return to. */
+function goodEndOf(services: readonly Service[]): End {
   const names = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
-  return names.length === 0 ? '' : `not tried, since stopped: ${names.join(', ')}`;
+  if (names.length === 0) return { state: 'succeeded', message: '' };
+  const state = names.length === services.length ? 'untried' : 'succeeded';
+  return { state, message: `not tried, since stopped: ${names.join(', ')}` };
 }
 
 const awaitsPromotion = ({ phase }: Verdict): boolean => phase === 'awaits_promotion';

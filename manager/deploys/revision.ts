@@ -55,7 +55,7 @@ export function contentOf(
 }
 
 export interface End {
-  state: 'succeeded' | 'failed' | 'superseded';
+  state: 'succeeded' | 'failed' | 'superseded' | 'untried';
   message: string;
 }
 

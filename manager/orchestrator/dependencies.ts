@@ -7,7 +7,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { taskReason } from '../../model/reasons.js';
-import { hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
+import { deployOf, hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
 import { jobSize } from '../../model/service/mode.js';
 import type { ServiceDependency, Service, Task } from '../../proto/types.js';
 import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
@@ -135,7 +135,7 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
   const name = `service ${dependency.service}`;
   if (!service) return required ? { what: `${name} to be created`, count: '' } : undefined;
   const what = `${name} to be ${condition}`;
-  const since = lastTaskChange(view.serviceRevisions.byService(dependent.id))?.spec_version.index;
+  const since = deployOf(view.serviceRevisions.byService(dependent.id))?.spec_version.index;
   if (since !== undefined && hasGoneBack(view.serviceRevisions.byService(service.id), since))
     return { what: `${name} to be deployed again, since it was rolled back`, count: '' };
   if (service.run_skipped) return undefined;

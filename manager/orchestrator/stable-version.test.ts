@@ -194,3 +194,14 @@ test('a version that is deployed a second time waits for its migration again', a
   await failToMigrate(w);
   assert.deepEqual(running(w), ['v1 running']);
 });
+
+test('after both have gone back, a rollback to the new code still waits for its migration', async () => {
+  const w = await shop(replicas(1));
+  await failToMigrate(w);
+  for (const name of ['migrate', 'web', 'web']) {
+    await w.rollBack(name);
+    await w.settle();
+  }
+  assert.equal(w.service('web').spec.task_template.container_spec.image, 'v2');
+  assert.deepEqual(running(w), ['v1 running']);
+});

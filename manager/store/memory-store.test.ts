@@ -277,6 +277,7 @@ test('an update of a task can change each field that may change, to any value an
     follows: 't9',
     expected_volumes: ['db'],
     excused: true,
+    canary: true,
     not_ready_since: '2026-01-01T00:00:04Z',
   });
   for (const object of [full, blank]) {

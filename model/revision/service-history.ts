@@ -31,6 +31,16 @@ export function outcomeOfTasks(history: History, template: TaskSpec): ServiceRev
   return tried?.outcome ?? 'untried';
 }
 
+/** The same, but looks behind rollbacks for the revision that brought these tasks before. */
+export function deployOf(history: History): ServiceRevision | undefined {
+  const change = lastTaskChange(history);
+  if (change?.cause !== 'rolled_back') return change;
+  const at = history.findLastIndex(
+    ({ number, spec }) => number < change.number && isSameTask(spec.task_template, change.spec.task_template),
+  );
+  return deployOf(history.slice(0, at + 1)) ?? change;
+}
+
 /** Whether tasks like those of the present version have ever been tried. */
 export function hasBeenTried(history: History): boolean {
   const present = history.at(-1);

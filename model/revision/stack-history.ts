@@ -36,7 +36,8 @@ export function rollbackTarget(history: History): StackRevision | undefined {
 
 /** Whether a job of `target` has done its work with this version, so that a rollback need not run it. */
 export const hasDoneItsWork = (job: ServiceSpec, target: StackRevision, history: History): boolean =>
-  target.cause === 'found' || history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, job));
+  (target.cause === 'found' && !target.unproven.includes(job.name)) ||
+  history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, job));
 
 /** Whether both have the same services in the same versions. */
 export function isSameStack(a: readonly ServiceSpec[], b: readonly ServiceSpec[]): boolean {

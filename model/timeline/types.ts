@@ -25,7 +25,7 @@ const CHANGES = [
   'canary.switched',
   'canary.promoted',
   'deploy.started', // the subject is the stack. cause: deployed or rolled_back; restores; services: those it changes
-  'deploy.succeeded',
+  'deploy.succeeded', // message: which services were not tried
   'deploy.failed', // message
   'deploy.superseded', // message
   'node.joined', // role

@@ -120,7 +120,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "NeededPayload": () => ({ revisions: [], id: "" }),
   "RevisionNumbers": () => ({ numbers: [], kind: "stack", name: "" }),
   "ServiceRevision": () => ({ id: "", version: null, created_at: "", updated_at: "", service_id: "", number: 0, spec: null, spec_version: null, cause: "found", author: "", restores: 0, stack_revision: 0, outcome: "untried" }),
-  "StackRevision": () => ({ services: [], steps: [], logins: {}, former_logins: {}, id: "", version: null, created_at: "", updated_at: "", stack: "", number: 0, cause: "found", author: "", restores: 0, state: "applying", message: "", ended_at: "", request_id: "", steps_done: 0, rollback_on_failure: false, timeout: 0, deadline: "" }),
+  "StackRevision": () => ({ services: [], steps: [], unproven: [], logins: {}, former_logins: {}, id: "", version: null, created_at: "", updated_at: "", stack: "", number: 0, cause: "found", author: "", restores: 0, state: "applying", message: "", ended_at: "", request_id: "", steps_done: 0, rollback_on_failure: false, timeout: 0, deadline: "" }),
   "StackRevision.Step": () => ({ dependents: [], port_givers: [], service: "", removes: false, service_id: "", keeps_replicas: false, replicas: 0, forces: false }),
   "Incident": () => ({ causes: [], problems: [], channel_ids: [], labels: {}, id: "", version: null, created_at: "", updated_at: "", rule: "", severity: "warning", since: "", title: "", text: "", afterwards: "" }),
   "Notice": () => ({ channel_ids: [], labels: {}, id: "", version: null, created_at: "", updated_at: "", kind: "firing", incident_id: "", rule: "", severity: "warning", since: "", title: "", text: "" }),

@@ -3447,6 +3447,11 @@ export const schema: object = {
          "keyType": "string",
          "type": "string",
          "id": 21
+        },
+        "unproven": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 22
         }
        },
        "nested": {
@@ -3463,7 +3468,8 @@ export const schema: object = {
           "converging": 1,
           "succeeded": 2,
           "failed": 3,
-          "superseded": 4
+          "superseded": 4,
+          "untried": 5
          }
         },
         "Step": {

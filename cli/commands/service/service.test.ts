@@ -383,7 +383,7 @@ test('logs of a job are aligned by its number of completions', async () => {
   assert.equal((await fake.swarm(['service', 'logs', 'job'])).out, 'job.2.t2job-id0000@host-1     | hello\n');
 });
 
-test('logs of several tasks are sorted by time, unless they are followed', async () => {
+test('logs of several tasks are sorted by time, also the past of those that are followed', async () => {
   const { id } = fake.put(web(2));
   const line = (task: number, second: number) => ({
     ...{ task_id: `t${task}${id}`, node_id: 'n1', data: Buffer.from(`${task} at ${second}`) },
@@ -391,7 +391,7 @@ test('logs of several tasks are sorted by time, unless they are followed', async
   });
   fake.logs = [{ lines: [line(2, 2), line(2, 4)] }, { lines: [line(1, 1), line(1, 3)] }];
   assert.equal((await fake.swarm(['service', 'logs', '--raw', 'web'])).out, '1 at 1\n2 at 2\n1 at 3\n2 at 4\n');
-  assert.equal((await fake.swarm(['service', 'logs', '--raw', '-f', 'web'])).out, '2 at 2\n2 at 4\n1 at 1\n1 at 3\n');
+  assert.equal((await fake.swarm(['service', 'logs', '--raw', '-f', 'web'])).out, '1 at 1\n2 at 2\n1 at 3\n2 at 4\n');
 });
 
 test('when logs break off, the lines received so far are shown', async () => {

@@ -109,7 +109,8 @@ export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
     event.action === 'create' ? [{ ...common, type: 'deploy.started', facts: { cause, restores, services } }] : [];
   if (state === 'applying' || state === 'converging' || (event.action === 'update' && event.old.state === state))
     return start;
-  return [...start, { ...common, type: `deploy.${state}`, facts: { message } }];
+  // The message of an untried deploy says so.
+  return [...start, { ...common, type: `deploy.${state === 'untried' ? 'succeeded' : state}`, facts: { message } }];
 }
 
 /** Most writes of a cluster come through here, and leave at the first or second check. */

@@ -30,6 +30,7 @@ export const _swarm_v1_StackRevision_State = {
   succeeded: 'succeeded',
   failed: 'failed',
   superseded: 'superseded',
+  untried: 'untried',
 } as const;
 
 export type _swarm_v1_StackRevision_StateInput =
@@ -43,6 +44,8 @@ export type _swarm_v1_StackRevision_StateInput =
   | 3
   | 'superseded'
   | 4
+  | 'untried'
+  | 5
 
 export type _swarm_v1_StackRevision_State = typeof _swarm_v1_StackRevision_State[keyof typeof _swarm_v1_StackRevision_State]
 
@@ -90,6 +93,7 @@ export interface StackRevisionInput {
   'deadline'?: (string);
   'logins'?: ({[key: string]: string});
   'former_logins'?: ({[key: string]: string});
+  'unproven'?: (string)[];
 }
 
 export interface StackRevision {
@@ -114,4 +118,5 @@ export interface StackRevision {
   'deadline': (string);
   'logins': ({[key: string]: string});
   'former_logins': ({[key: string]: string});
+  'unproven': (string)[];
 }
