@@ -80,10 +80,9 @@ test('deploys: a stack goes back as a whole, although the command and the leader
   );
   assert.equal(cluster.tasks('shop_migrate').length, 2, 'the old migration has not run again');
 
-  // The next deploy is not refused, and a command that lives tells of the rollback.
+  // The next deploy is not refused, and a command that lives shows the rollback.
   const third = file('3.yml', ...shop(3, '"false"', 'old'));
   const { code, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', third, '--rollback-on-failure', 'shop');
-  t.diagnostic(stderr);
   assert.match(stderr, /revision 4 of stack shop has failed: service shop_web: [^]*is back at revision 3/);
   assert.equal(code, 1);
 
