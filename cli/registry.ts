@@ -56,6 +56,7 @@ export const swarmVerbs: readonly Verb[] = [
     'Display a live stream of resource usage of tasks on all nodes',
     () => import('./commands/container/stats.js'),
   ),
+  verb('status', 'Show whether all is well, and if not, what to do', () => import('./commands/swarm/status.js')),
   verb('top', 'Display the running processes of a task on any node', () => import('./commands/container/top.js')),
   {
     name: 'completion',
@@ -227,6 +228,13 @@ const alertVerbs: readonly Verb[] = [
   verb('add', 'Add a channel for alerts, and test it', () => import('./commands/alert/add.js')),
   verb('ls', 'List channels with their last delivery or failure', () => import('./commands/alert/ls.js'), 'list'),
   verb('rm', 'Remove one or more channels', () => import('./commands/alert/rm.js'), 'remove'),
+  verb(
+    'silence',
+    'Send no alerts about a service, stack or node for a while',
+    () => import('./commands/alert/silence.js'),
+  ),
+  verb('silences', 'List silences', () => import('./commands/alert/silences.js')),
+  verb('unsilence', 'End a silence', () => import('./commands/alert/unsilence.js')),
   verb('test', 'Send a test message to channels', () => import('./commands/alert/send-test.js')),
 ];
 

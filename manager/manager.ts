@@ -222,6 +222,7 @@ export class Manager {
     const cpuUse = new CpuUse({ recent: this.recentUse, view: store.view, dial, clock, log });
     const send = sender(clock);
     this.#noLeader = new NoLeaderAlert({ ...asLeader, store, send, group: raft, ask: askOutage(store.view, identity) });
+    const useOf = this.recentUse.ofNode.bind(this.recentUse);
     this.#leadership = new Leadership(
       [
         this.recentUse,
@@ -235,7 +236,7 @@ export class Manager {
         new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
         ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId: self, backup: () => this.backup() } }),
         new Deliverer({ ...asLeader, send, confirmLead: () => raft.readBarrier() }),
-        new IncidentLoop({ ...asLeader, useOf: (nodeId) => this.recentUse.ofNode(nodeId) }),
+        new IncidentLoop({ ...asLeader, useOf }),
         new RootRotationLoop(asLeader),
         new MembersLoop({ ...asLeader, ...this.#members, term }),
         dispatcher,
@@ -278,6 +279,7 @@ export class Manager {
       identity,
       leaderAddr,
       questions,
+      useOf,
     });
     this.control = controlHandlers(this.api);
     this.renewCertificate = (csr) => renewOwnCertificate(ca, self, csr);

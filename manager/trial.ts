@@ -54,6 +54,7 @@ export async function startTrialManager({
     identity,
     barrier,
     leaderAddr: () => undefined,
+    useOf: () => undefined,
     group: {
       status: () => ({ id, role: 'leader', leader: id, commit, membership: { members: [id] } }),
       readBarrier: barrier,

@@ -20,6 +20,9 @@ import type { CreateNetworkRequest } from '../proto/gen/swarm/v1/CreateNetworkRe
 import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequest } from '../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { EndSilenceRequest } from '../proto/gen/swarm/v1/EndSilenceRequest.js';
+import type { Health } from '../proto/gen/swarm/v1/Health.js';
+import type { SetSilenceRequest } from '../proto/gen/swarm/v1/SetSilenceRequest.js';
 import type { ExplainTaskResponse } from '../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { FindListenersRequest } from '../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../proto/gen/swarm/v1/FindListenersResponse.js';
@@ -74,6 +77,7 @@ import type {
   Secret,
   Service,
   ServiceRevision,
+  Silence,
   StackRevision,
   Task,
   Volume,
@@ -211,6 +215,10 @@ export interface ClusterApi {
   listAlertChannels: Method<object, ListAlertChannelsResponse>;
   testAlertChannel: Method<GetRequest, object>;
   removeAlertChannel: Method<GetRequest, object>;
+  getHealth: Method<object, Health>;
+  setSilence: Method<SetSilenceRequest, Silence>;
+  listSilences: Method<object, { silences: Silence[] }>;
+  endSilence: Method<EndSilenceRequest, Silence>;
 
   createBackupTarget: Method<CreateBackupTargetRequest, BackupTargetResponse>;
   listBackupTargets: Method<object, { targets: BackupTarget[] }>;

@@ -12,5 +12,7 @@ export const incidents = {
   notice_title_bytes_max: 200,
   notice_text_bytes_max: 1_000,
   silences_max: 100,
+  /** What should be quiet for longer needs a label, which stays in sight in its stack file. */
+  silence_ms_max: 90 * 24 * 3_600_000,
   silence_comment_bytes_max: 200,
 } as const;

@@ -19,6 +19,7 @@ import { issueApiCertificate } from './api-certificates.js';
 import { BackupTargetApi } from './backup-targets.js';
 import { BackupApi } from './backups.js';
 import { whileAllowed, whyRefused, type Audience } from './callers.js';
+import { getHealth, type HealthOptions } from './health.js';
 import { resolveImage } from './images.js';
 import { NetworkApi } from './networks.js';
 import { NodeApi } from './nodes.js';
@@ -28,6 +29,7 @@ import { onlyRoots, shownTask } from './redact.js';
 import { forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
 import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
+import { SilenceApi } from './silences.js';
 import { StackApi } from './stacks.js';
 import { setStopped } from './stop-start.js';
 import { TaskApi } from './tasks.js';
@@ -39,7 +41,7 @@ import { moveVolume } from './volume-moves.js';
 import { VolumeApi } from './volumes.js';
 import { serveWatch } from './watch.js';
 
-interface Options extends LeaderOptions {
+interface Options extends LeaderOptions, HealthOptions {
   store: Store;
   random: Random;
   clock: Clock;
@@ -88,6 +90,7 @@ function methodsOn(options: Options): ClusterApi {
   const secrets = secretApi(options);
   const configs = configApi(options);
   const targets = new BackupTargetApi(options);
+  const silences = new SilenceApi(options);
   const channels = new AlertChannelApi(options);
   const backups = new BackupApi(options);
   const networks = new NetworkApi(options);
@@ -191,6 +194,10 @@ function methodsOn(options: Options): ClusterApi {
     listAlertChannels: method('ListAlertChannels', () => channels.list()),
     testAlertChannel: method('TestAlertChannel', ({ ref }, call) => emptyAnswer(channels.test(ref, call))),
     removeAlertChannel: method('RemoveAlertChannel', ({ ref }, call) => emptyAnswer(channels.remove(ref, call))),
+    getHealth: (_, call) => getHealth(options, call),
+    setSilence: method('SetSilence', (request, { author }) => silences.set(request, author)),
+    listSilences: method('ListSilences', () => ({ silences: silences.list() })),
+    endSilence: method('EndSilence', ({ target }, { author }) => silences.end(target, author)),
 
     createBackupTarget: method('CreateBackupTarget', (request, { signal }) => targets.create(request, signal)),
     listBackupTargets: method('ListBackupTargets', () => ({ targets: targets.list() })),

@@ -58,6 +58,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     ...parts,
     features,
     leaderAddr: () => undefined,
+    useOf: () => undefined,
     group: {
       status: () => ({ id: 'a', role: 'leader', leader: 'a', commit, membership: { members: ['a'] } }),
       readBarrier: barrier,

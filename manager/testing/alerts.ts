@@ -15,7 +15,6 @@ const MEMORY_NEEDED = 256 * 2 ** 20;
 export class AlertWorld extends DeployWorld {
   /** Every notice that was ever stored. */
   readonly notices: Notice[] = [];
-  readonly use = new Map<string, HostSample>();
   #loop: IncidentLoop | undefined;
 
   static override async start(): Promise<AlertWorld> {

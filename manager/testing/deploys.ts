@@ -7,6 +7,7 @@ import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay, lastRequested } from '../../model/revision/stack-history.js';
 import { isWanted } from '../../model/task/state.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/types.js';
@@ -42,6 +43,8 @@ export function shop(name: string, image: string, more: ServiceSpecInput = {}): 
 export class DeployWorld extends World {
   readonly stacks = new StackApi(this);
   readonly services = new ServiceApi(this);
+  /** What each node uses. */
+  readonly use = new Map<string, HostSample>();
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
   override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
   #loops: LeaderLoop[] = [];
@@ -65,6 +68,7 @@ export class DeployWorld extends World {
       log: silentLog,
       barrier: () => Promise.resolve(),
       leaderAddr: () => undefined,
+      useOf: (nodeId: string) => this.use.get(nodeId),
     };
     return clusterApi(options as Partial<ApiOptions> as ApiOptions);
   }

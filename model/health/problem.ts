@@ -2,6 +2,7 @@
 import type { Millis } from '../../lib/clock.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type {
+  AlertChannel,
   BackupTarget,
   Cluster,
   Incident,
@@ -31,6 +32,7 @@ export interface HealthView {
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };
   incidents: All<Incident>;
   silences: All<Silence>;
+  alertChannels: All<AlertChannel> & { size: number };
   cluster(): Cluster | undefined;
 }
 

@@ -3876,6 +3876,177 @@ export const schema: object = {
         }
        }
       },
+      "GetHealthRequest": {
+       "fields": {}
+      },
+      "Health": {
+       "fields": {
+        "time": {
+         "type": "string",
+         "id": 1
+        },
+        "troubles": {
+         "rule": "repeated",
+         "type": "Trouble",
+         "id": 2
+        },
+        "counts": {
+         "type": "Counts",
+         "id": 3
+        },
+        "under_way": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "silences": {
+         "rule": "repeated",
+         "type": "Silence",
+         "id": 5
+        },
+        "is_own_copy": {
+         "type": "bool",
+         "id": 6
+        },
+        "notes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
+        }
+       },
+       "nested": {
+        "Counts": {
+         "fields": {
+          "nodes": {
+           "type": "uint32",
+           "id": 1
+          },
+          "nodes_up": {
+           "type": "uint32",
+           "id": 2
+          },
+          "managers": {
+           "type": "uint32",
+           "id": 3
+          },
+          "managers_up": {
+           "type": "uint32",
+           "id": 4
+          },
+          "services": {
+           "type": "uint32",
+           "id": 5
+          },
+          "tasks": {
+           "type": "uint32",
+           "id": 6
+          },
+          "tasks_up": {
+           "type": "uint32",
+           "id": 7
+          },
+          "jobs": {
+           "type": "uint32",
+           "id": 8
+          }
+         }
+        }
+       }
+      },
+      "Trouble": {
+       "fields": {
+        "title": {
+         "type": "string",
+         "id": 1
+        },
+        "severity": {
+         "type": "Severity",
+         "id": 2
+        },
+        "since": {
+         "type": "string",
+         "id": 3
+        },
+        "problems": {
+         "rule": "repeated",
+         "type": "Problem",
+         "id": 4
+        },
+        "before": {
+         "type": "string",
+         "id": 5
+        },
+        "advice": {
+         "type": "string",
+         "id": 6
+        },
+        "incident_id": {
+         "type": "string",
+         "id": 7
+        },
+        "is_muted": {
+         "type": "bool",
+         "id": 8
+        }
+       }
+      },
+      "Problem": {
+       "fields": {
+        "rule": {
+         "type": "string",
+         "id": 1
+        },
+        "labels": {
+         "keyType": "string",
+         "type": "string",
+         "id": 2
+        },
+        "text": {
+         "type": "string",
+         "id": 3
+        },
+        "detail": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "SetSilenceRequest": {
+       "fields": {
+        "target": {
+         "type": "string",
+         "id": 1
+        },
+        "duration": {
+         "type": "int64",
+         "id": 2
+        },
+        "comment": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "ListSilencesRequest": {
+       "fields": {}
+      },
+      "ListSilencesResponse": {
+       "fields": {
+        "silences": {
+         "rule": "repeated",
+         "type": "Silence",
+         "id": 1
+        }
+       }
+      },
+      "EndSilenceRequest": {
+       "fields": {
+        "target": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
       "TimelineEntry": {
        "fields": {
         "key": {
@@ -4557,6 +4728,22 @@ export const schema: object = {
         "RemoveAlertChannel": {
          "requestType": "GetRequest",
          "responseType": "RemoveAlertChannelResponse"
+        },
+        "GetHealth": {
+         "requestType": "GetHealthRequest",
+         "responseType": "Health"
+        },
+        "SetSilence": {
+         "requestType": "SetSilenceRequest",
+         "responseType": "Silence"
+        },
+        "ListSilences": {
+         "requestType": "ListSilencesRequest",
+         "responseType": "ListSilencesResponse"
+        },
+        "EndSilence": {
+         "requestType": "EndSilenceRequest",
+         "responseType": "Silence"
         },
         "CreateBackupTarget": {
          "requestType": "CreateBackupTargetRequest",

@@ -16,15 +16,18 @@ import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, Cr
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from '../../swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from '../../swarm/v1/DeployStackResponse.js';
+import type { EndSilenceRequestInput as _swarm_v1_EndSilenceRequestInput, EndSilenceRequest as _swarm_v1_EndSilenceRequest } from '../../swarm/v1/EndSilenceRequest.js';
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from '../../swarm/v1/ExplainTaskResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from '../../swarm/v1/FindListenersResponse.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from '../../swarm/v1/GetClusterRequest.js';
+import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from '../../swarm/v1/GetHealthRequest.js';
 import type { GetNetworkResponseInput as _swarm_v1_GetNetworkResponseInput, GetNetworkResponse as _swarm_v1_GetNetworkResponse } from '../../swarm/v1/GetNetworkResponse.js';
 import type { GetRequestInput as _swarm_v1_GetRequestInput, GetRequest as _swarm_v1_GetRequest } from '../../swarm/v1/GetRequest.js';
 import type { GetRevisionNeedsRequestInput as _swarm_v1_GetRevisionNeedsRequestInput, GetRevisionNeedsRequest as _swarm_v1_GetRevisionNeedsRequest } from '../../swarm/v1/GetRevisionNeedsRequest.js';
 import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, GetUnlockKeyRequest as _swarm_v1_GetUnlockKeyRequest } from '../../swarm/v1/GetUnlockKeyRequest.js';
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from '../../swarm/v1/GetUnlockKeyResponse.js';
+import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from '../../swarm/v1/Health.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from '../../swarm/v1/ListAlertChannelsRequest.js';
@@ -40,6 +43,8 @@ import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _sw
 import type { ListSecretsResponseInput as _swarm_v1_ListSecretsResponseInput, ListSecretsResponse as _swarm_v1_ListSecretsResponse } from '../../swarm/v1/ListSecretsResponse.js';
 import type { ListServiceRevisionsResponseInput as _swarm_v1_ListServiceRevisionsResponseInput, ListServiceRevisionsResponse as _swarm_v1_ListServiceRevisionsResponse } from '../../swarm/v1/ListServiceRevisionsResponse.js';
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from '../../swarm/v1/ListServicesResponse.js';
+import type { ListSilencesRequestInput as _swarm_v1_ListSilencesRequestInput, ListSilencesRequest as _swarm_v1_ListSilencesRequest } from '../../swarm/v1/ListSilencesRequest.js';
+import type { ListSilencesResponseInput as _swarm_v1_ListSilencesResponseInput, ListSilencesResponse as _swarm_v1_ListSilencesResponse } from '../../swarm/v1/ListSilencesResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from '../../swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from '../../swarm/v1/ListStackRevisionsResponse.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from '../../swarm/v1/ListTasksResponse.js';
@@ -80,8 +85,10 @@ import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret }
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from '../../swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, ServiceLogsResponse as _swarm_v1_ServiceLogsResponse } from '../../swarm/v1/ServiceLogsResponse.js';
+import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSilenceRequest as _swarm_v1_SetSilenceRequest } from '../../swarm/v1/SetSilenceRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
+import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
 import type { TestAlertChannelResponseInput as _swarm_v1_TestAlertChannelResponseInput, TestAlertChannelResponse as _swarm_v1_TestAlertChannelResponse } from '../../swarm/v1/TestAlertChannelResponse.js';
 import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from '../../swarm/v1/TimelineRequest.js';
@@ -191,6 +198,15 @@ export interface ControlClient extends grpc.Client {
   deployStack(argument: _swarm_v1_DeployStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
   deployStack(argument: _swarm_v1_DeployStackRequestInput, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
   
+  EndSilence(argument: _swarm_v1_EndSilenceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  EndSilence(argument: _swarm_v1_EndSilenceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  EndSilence(argument: _swarm_v1_EndSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  EndSilence(argument: _swarm_v1_EndSilenceRequestInput, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  endSilence(argument: _swarm_v1_EndSilenceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  endSilence(argument: _swarm_v1_EndSilenceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  endSilence(argument: _swarm_v1_EndSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  endSilence(argument: _swarm_v1_EndSilenceRequestInput, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  
   ExplainTask(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
   ExplainTask(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
   ExplainTask(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
@@ -235,6 +251,15 @@ export interface ControlClient extends grpc.Client {
   getConfig(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   getConfig(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   getConfig(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
+  
+  GetHealth(argument: _swarm_v1_GetHealthRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  GetHealth(argument: _swarm_v1_GetHealthRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  GetHealth(argument: _swarm_v1_GetHealthRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  GetHealth(argument: _swarm_v1_GetHealthRequestInput, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  getHealth(argument: _swarm_v1_GetHealthRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  getHealth(argument: _swarm_v1_GetHealthRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  getHealth(argument: _swarm_v1_GetHealthRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
+  getHealth(argument: _swarm_v1_GetHealthRequestInput, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
   
   GetNetwork(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetNetworkResponse>): grpc.ClientUnaryCall;
   GetNetwork(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetNetworkResponse>): grpc.ClientUnaryCall;
@@ -397,6 +422,15 @@ export interface ControlClient extends grpc.Client {
   listServices(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
   listServices(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
   listServices(argument: _swarm_v1_ListRequestInput, callback: grpc.requestCallback<_swarm_v1_ListServicesResponse>): grpc.ClientUnaryCall;
+  
+  ListSilences(argument: _swarm_v1_ListSilencesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  ListSilences(argument: _swarm_v1_ListSilencesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  ListSilences(argument: _swarm_v1_ListSilencesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  ListSilences(argument: _swarm_v1_ListSilencesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  listSilences(argument: _swarm_v1_ListSilencesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  listSilences(argument: _swarm_v1_ListSilencesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  listSilences(argument: _swarm_v1_ListSilencesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  listSilences(argument: _swarm_v1_ListSilencesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
   
   ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
   ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
@@ -583,6 +617,15 @@ export interface ControlClient extends grpc.Client {
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   
+  SetSilence(argument: _swarm_v1_SetSilenceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  SetSilence(argument: _swarm_v1_SetSilenceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  SetSilence(argument: _swarm_v1_SetSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  SetSilence(argument: _swarm_v1_SetSilenceRequestInput, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  setSilence(argument: _swarm_v1_SetSilenceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  setSilence(argument: _swarm_v1_SetSilenceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  setSilence(argument: _swarm_v1_SetSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  setSilence(argument: _swarm_v1_SetSilenceRequestInput, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
+  
   SetStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
   SetStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
   SetStopped(argument: _swarm_v1_SetStoppedRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
@@ -736,6 +779,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   DeployStack: grpc.handleUnaryCall<_swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponseInput>;
   
+  EndSilence: grpc.handleUnaryCall<_swarm_v1_EndSilenceRequest, _swarm_v1_SilenceInput>;
+  
   ExplainTask: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponseInput>;
   
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
@@ -745,6 +790,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   GetCluster: grpc.handleUnaryCall<_swarm_v1_GetClusterRequest, _swarm_v1_ClusterInput>;
   
   GetConfig: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ConfigInput>;
+  
+  GetHealth: grpc.handleUnaryCall<_swarm_v1_GetHealthRequest, _swarm_v1_HealthInput>;
   
   GetNetwork: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_GetNetworkResponseInput>;
   
@@ -781,6 +828,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ListServiceRevisions: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponseInput>;
   
   ListServices: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListServicesResponseInput>;
+  
+  ListSilences: grpc.handleUnaryCall<_swarm_v1_ListSilencesRequest, _swarm_v1_ListSilencesResponseInput>;
   
   ListStackRevisions: grpc.handleUnaryCall<_swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponseInput>;
   
@@ -823,6 +872,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   RestoreVolume: grpc.handleUnaryCall<_swarm_v1_RestoreVolumeRequest, _swarm_v1_VolumeInput>;
   
   ServiceLogs: grpc.handleServerStreamingCall<_swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponseInput>;
+  
+  SetSilence: grpc.handleUnaryCall<_swarm_v1_SetSilenceRequest, _swarm_v1_SilenceInput>;
   
   SetStopped: grpc.handleUnaryCall<_swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponseInput>;
   
@@ -873,11 +924,13 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CreateSecret: MethodDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_CreateSecretRequest, _swarm_v1_Secret>
   CreateService: MethodDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_CreateServiceRequest, _swarm_v1_Service>
   DeployStack: MethodDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponse>
+  EndSilence: MethodDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_EndSilenceRequest, _swarm_v1_Silence>
   ExplainTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ExplainTaskResponseInput, _swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
   GetCluster: MethodDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_GetClusterRequest, _swarm_v1_Cluster>
   GetConfig: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ConfigInput, _swarm_v1_GetRequest, _swarm_v1_Config>
+  GetHealth: MethodDefinition<_swarm_v1_GetHealthRequestInput, _swarm_v1_HealthInput, _swarm_v1_GetHealthRequest, _swarm_v1_Health>
   GetNetwork: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_GetNetworkResponseInput, _swarm_v1_GetRequest, _swarm_v1_GetNetworkResponse>
   GetNode: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_NodeInput, _swarm_v1_GetRequest, _swarm_v1_Node>
   GetRevisionNeeds: MethodDefinition<_swarm_v1_GetRevisionNeedsRequestInput, _swarm_v1_RevisionNeedsInput, _swarm_v1_GetRevisionNeedsRequest, _swarm_v1_RevisionNeeds>
@@ -896,6 +949,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
   ListServiceRevisions: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ListServiceRevisionsResponseInput, _swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponse>
   ListServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
+  ListSilences: MethodDefinition<_swarm_v1_ListSilencesRequestInput, _swarm_v1_ListSilencesResponseInput, _swarm_v1_ListSilencesRequest, _swarm_v1_ListSilencesResponse>
   ListStackRevisions: MethodDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponse>
   ListTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   ListVolumes: MethodDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponse>
@@ -917,6 +971,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
+  SetSilence: MethodDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_SetSilenceRequest, _swarm_v1_Silence>
   SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>
   StreamConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
   StreamNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>

@@ -1,0 +1,39 @@
+import { swarmError } from '../../../lib/errors.js';
+import { unary } from '../../call.js';
+import { parseDuration } from '../../flags/units.js';
+import { silencedText } from '../../render/status.js';
+import type { AddCommand } from '../shared.js';
+
+export const SHOWN_BY = { shownBy: 'swarm alert silences' };
+
+/** An empty operand is more likely a variable that is not set than a wish to silence everything. */
+export function targetOf([target]: readonly string[]): string {
+  if (target?.trim() === '')
+    throw swarmError('MISSING_FIELD', { field: 'name', expected: 'a service, stack or node, or no operand at all' });
+  return target?.trim() ?? '';
+}
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('[service|stack|node]')
+    .requiredOption('--for <duration>', 'How long it lasts, such as 30m or 2h')
+    .option('--comment <text>', 'Why, for others who see it in "swarm status"')
+    .addHelpText(
+      'after',
+      `
+Without a name, it silences the whole cluster. It also covers the services that fail with the named one.
+What is still wrong at its end is announced then. A second silence of the same name replaces the first.
+If a name has two meanings, write service/NAME, stack/NAME or node/NAME.
+
+Example:
+  swarm alert silence worker-2 --for 2h --comment "new disk"`,
+    )
+    .action(
+      app.action<{ for: string; comment?: string }>(async (operands, { for: span, comment = '' }) => {
+        const duration = parseDuration('--for', span);
+        const request = { target: targetOf(operands), duration, comment: comment.trim() };
+        const silence = await unary(app.control, 'SetSilence', request, SHOWN_BY);
+        app.io.out(`No alerts about ${silencedText(silence)} until ${silence.until}.\n`);
+      }),
+    );
+};

@@ -1,0 +1,16 @@
+import { unary } from '../../call.js';
+import { silencedText } from '../../render/status.js';
+import type { AddCommand } from '../shared.js';
+import { SHOWN_BY, targetOf } from './silence.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('[service|stack|node]')
+    .addHelpText('after', '\nWithout a name, it ends the silence of the whole cluster. Other silences stay.')
+    .action(
+      app.action(async (operands) => {
+        const silence = await unary(app.control, 'EndSilence', { target: targetOf(operands) }, SHOWN_BY);
+        app.io.out(`The silence of ${silencedText(silence)} has ended.\n`);
+      }),
+    );
+};

@@ -1,0 +1,82 @@
+import { rfc3339 } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { loneTrouble } from '../../../model/health/lone-trouble.js';
+import { toTemplateValue } from '../../../proto/api-json.js';
+import type { Health } from '../../../proto/gen/swarm/v1/Health.js';
+import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
+import type { Trouble } from '../../../proto/gen/swarm/v1/Trouble.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { exitCodes } from '../../exit-codes.js';
+import { renderStatus } from '../../render/status.js';
+import { parseTemplate } from '../../render/template.js';
+import { exact } from '../../render/visible.js';
+import type { AddCommand } from '../shared.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .option('-f, --format <string>', "Format output: 'json' or a Go template such as '{{.IsWell}}'")
+    .option('--no-trunc', 'Show all problems, however many there are')
+    .addHelpText(
+      'after',
+      `
+It shows what is wrong, since when, and what to do. Deploys, drains and holds are no problems.
+The exit code is 0 if all is well, and 1 otherwise. A worker knows only about itself.`,
+    )
+    .action(
+      app.action<{ format?: string; trunc: boolean }>(async (_, { format = '', trunc }) => {
+        const template = format === 'json' ? JSON.stringify : format && parseTemplate(format);
+        const health = await healthOf(app);
+        const is_well = health.troubles.length === 0;
+        if (template) app.io.out(exact(`${template(toTemplateValue({ is_well, ...health }))}\n`));
+        else app.io.out(renderStatus(health, trunc));
+        return is_well ? exitCodes.done : exitCodes.failed;
+      }),
+    );
+};
+
+async function healthOf(app: App): Promise<Health> {
+  const local = await unary(app.local, 'GetStatus', {});
+  if (local.state === 'inactive') throw swarmError('NO_MANAGER', {});
+  const own = troubleOf(local);
+  const troubles = own ? [own] : [];
+  const alone = (note: string): Health => ({
+    time: rfc3339(app.io.clock.now()),
+    troubles,
+    counts: null,
+    under_way: [],
+    silences: [],
+    is_own_copy: false,
+    notes: [note],
+  });
+  if (!local.manager) {
+    const where = local.managers.length > 0 ? `: ${local.managers.join(', ')}` : '';
+    return alone(`No manager runs here. To see the whole cluster, run "swarm status" on a manager${where}`);
+  }
+  try {
+    const health = await unary(app.control, 'GetHealth', {});
+    // Without a majority, this node's own trouble is only a result of that.
+    return health.is_own_copy ? health : { ...health, troubles: [...health.troubles, ...troubles] };
+  } catch (error) {
+    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+    const advice = 'Use "swarm restart-daemon" to start the installed version';
+    troubles.push(loneTrouble('daemon_too_old', `swarmd ${local.version} cannot tell whether all is well`, advice));
+    return alone('Until then, use "swarm node ls" and "swarm service ls"');
+  }
+}
+
+/** Returns what the daemon on this host knows to be wrong with itself. */
+function troubleOf({ state, error, role, manager }: LocalStatus): Trouble | undefined {
+  const advice = 'Use "swarm check" here, and read the log of swarmd';
+  if (state === 'locked')
+    return loneTrouble(
+      'locked',
+      'this manager is locked',
+      'Run "swarm unlock" here. Until then, nothing on this host is started or stopped',
+    );
+  if (state === 'pending') return loneTrouble('this_node', 'this node is joining or leaving', 'Wait a moment');
+  if (error !== '') return loneTrouble('this_node', 'this node does not work as it should', advice, error);
+  return role === 'manager' && !manager
+    ? loneTrouble('this_node', 'the manager of this node does not run', advice)
+    : undefined;
+}

@@ -1,0 +1,68 @@
+/** The screen of `swarm status`. */
+import { parseTime } from '../../lib/clock.js';
+import { counted, spanText } from '../../model/health/times.js';
+import type { Health } from '../../proto/gen/swarm/v1/Health.js';
+import type { Silence } from '../../proto/gen/swarm/v1/Silence.js';
+import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
+import { capital } from './human.js';
+import { asLines } from './visible.js';
+
+/** Longer lists are cut, so that the worst stays on the screen. */
+const TROUBLES_MAX = 8;
+const LINES_MAX = 6;
+
+export function renderStatus(health: Health, trunc: boolean): string {
+  const { troubles, counts, under_way, silences, is_own_copy, notes } = health;
+  const now = parseTime(health.time);
+  const some = <T>(all: readonly T[], most: number, linesOf: (one: T) => string[]): string[] => {
+    const shown = trunc ? all.slice(0, most) : all;
+    const more = all.length - shown.length;
+    return [...shown.flatMap(linesOf), ...(more > 0 ? [`  and ${more} more: use --no-trunc to see all`] : [])];
+  };
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length > 0 ? ['', title, ...some(lines, LINES_MAX, (line) => [`  ${line}`])] : [];
+  const troubleLines = ({ title, severity, since, is_muted, problems, before, advice }: Trouble): string[] => {
+    const [lead, ...others] = problems;
+    const marks = [
+      severity,
+      ...(since ? [`for ${spanText(now - parseTime(since))}`] : []),
+      ...(is_muted ? ['no alerts'] : []),
+    ];
+    return [
+      '',
+      `${title} (${marks.join(', ')})`,
+      ...[lead?.text === title ? '' : lead?.text, lead?.detail, before].flatMap((line) => (line ? [`  ${line}`] : [])),
+      ...some(others, LINES_MAX, ({ text }) => [`  - ${text}`]),
+      `  What to do: ${advice}`,
+    ];
+  };
+  const verdict = troubles.length > 0 ? `${counted(troubles.length, 'problem')}.` : 'All is well.';
+  return asLines([
+    counts ? `${verdict} ${countsText(counts)}` : troubles.length > 0 ? verdict : 'This node is well.',
+    ...(is_own_copy ? ["This is from this manager's own copy of the state, which may be outdated."] : []),
+    ...some(troubles, TROUBLES_MAX, troubleLines),
+    ...section('Under way:', under_way),
+    ...section(
+      'Silenced:',
+      silences.map((silence) => silenceLine(silence, now)),
+    ),
+    ...(notes.length > 0 ? ['', ...notes.map((note) => `${capital(note)}.`)] : []),
+  ]);
+}
+
+function countsText(counts: NonNullable<Health['counts']>): string {
+  const part = (up: number, all: number, noun: string): string =>
+    `${up === all ? '' : `${up} of `}${counted(all, noun)}`;
+  const { nodes, nodes_up, managers, managers_up, services, tasks, tasks_up, jobs } = counts;
+  const work = `${counted(services, 'service')} with ${part(tasks_up, tasks, 'task')}`;
+  return `${part(nodes_up, nodes, 'node')}, ${part(managers_up, managers, 'manager')}, ${work}${jobs > 0 ? `, ${counted(jobs, 'job')}` : ''}.`;
+}
+
+export const silencedText = ({ scope, name }: Silence): string =>
+  scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
+
+function silenceLine(silence: Silence, now: number): string {
+  const { until, author, comment } = silence;
+  const rest = spanText(parseTime(until) - now);
+  return `${silencedText(silence)}, for another ${rest}${author && `, by ${author}`}${comment && `: ${comment}`}`;
+}

@@ -1,0 +1,52 @@
+/** Answers whether all is well. Unlike other calls, this one also works without a majority. */
+import type { Clock } from '../../lib/clock.js';
+import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
+import type { Call } from '../../model/cluster-api.js';
+import type { Facts } from '../../model/health/problem.js';
+import { healthOf } from '../../model/health/report.js';
+import { timesOf } from '../../model/health/times.js';
+import type { Health } from '../../proto/gen/swarm/v1/Health.js';
+import { Control } from '../../proto/load.js';
+import { connect, unary } from '../../proto/rpc/client.js';
+import type { Store } from '../store/types.js';
+import { whyRefused } from './callers.js';
+import type { LeaderOptions } from './through-leader.js';
+
+const LEADER_TIMEOUT_MS = 5_000;
+
+export interface HealthOptions extends Pick<LeaderOptions, 'leaderAddr' | 'identity'>, Pick<Facts, 'useOf'> {
+  store: Store;
+  clock: Clock;
+  barrier: () => Promise<void>;
+}
+
+export async function getHealth(options: HealthOptions, { caller }: Call): Promise<Health> {
+  const { store, clock, useOf } = options;
+  const outage = await options.barrier().then(() => undefined, outageOf);
+  const refusal = whyRefused(store.view, caller, 'managers');
+  if (refusal) throw refusal;
+  // Only the leader knows how full the nodes are. Another manager's call is never forwarded, or it might come back.
+  const answer = outage === undefined && caller.kind !== 'node' ? await askLeader(options) : undefined;
+  const { view } = store;
+  return answer ?? healthOf({ view, now: clock.now(), times: timesOf(view.cluster()), useOf }, outage);
+}
+
+function outageOf(error: unknown): string {
+  if (hasCode(error, 'QUORUM_LOST') || hasCode(error, 'RAFT_NO_QUORUM')) return messageOf(error);
+  throw error;
+}
+
+/** Undefined: this manager leads, or the leader has just gone, or is of an older version. */
+async function askLeader({ leaderAddr, identity }: HealthOptions): Promise<Health | undefined> {
+  const addr = leaderAddr();
+  if (addr === undefined) return undefined;
+  const leader = connect(Control, { addr, identity });
+  try {
+    return await unary(leader, 'GetHealth', {}, { timeoutMs: LEADER_TIMEOUT_MS });
+  } catch (error) {
+    if (error instanceof SwarmError) return undefined;
+    throw error;
+  } finally {
+    leader.close();
+  }
+}

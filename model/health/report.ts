@@ -1,0 +1,88 @@
+/** The verdict for `swarm status`: the problems of the alerts, without their waiting times. */
+import { parseTime, rfc3339 } from '../../lib/clock.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Health } from '../../proto/gen/swarm/v1/Health.js';
+import type { Trouble as Reported } from '../../proto/gen/swarm/v1/Trouble.js';
+import type { AlertChannel, Silence } from '../../proto/types.js';
+import { MONITORING_LEVEL } from '../features/table.js';
+import { isJob } from '../service/mode.js';
+import { troublesOf, type Trouble } from './causes.js';
+import { loneTrouble } from './lone-trouble.js';
+import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
+import type { Facts } from './problem.js';
+import { survey, type Survey } from './rules.js';
+import { labelsOf, storyOf } from './story.js';
+import { underWay } from './under-way.js';
+
+/** `outage`: why this manager has no majority, and what to do about it. */
+export function healthOf(facts: Facts, outage?: string): Health {
+  const { view, now } = facts;
+  const found = survey(facts);
+  const silences = activeSilences(facts);
+  const troubles = troublesOf(found, facts).flatMap((trouble) => reported(trouble, silences, facts) ?? []);
+  const rank = ({ is_muted, severity }: Reported): number => (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
+  return {
+    time: rfc3339(now),
+    troubles: [
+      ...(outage === undefined ? [] : [loneTrouble('no_leader', 'this manager has no majority', outage)]),
+      ...troubles.sort((a, b) => rank(a) - rank(b) || b.since.localeCompare(a.since)),
+      ...[...view.alertChannels.values()].flatMap((channel) => ofChannel(channel) ?? []),
+    ],
+    counts: countsOf(found, facts),
+    under_way: underWay(found, facts),
+    silences,
+    is_own_copy: outage !== undefined,
+    notes: outage === undefined ? notesOf(facts) : [],
+  };
+}
+
+function reported({ incident, problems }: Trouble, silences: readonly Silence[], facts: Facts): Reported | undefined {
+  const story = storyOf(problems, facts);
+  if (!story) return undefined;
+  const { lead, others, title, severity, since, before = '' } = story;
+  return {
+    title,
+    severity,
+    // The tasks that have shown its beginning may be gone.
+    since: rfc3339(incident ? Math.min(since, parseTime(incident.since)) : since),
+    problems: [lead, ...others].map(({ rule, subject, text, detail = '' }) => ({
+      rule: rule.code,
+      labels: labelsOf(subject, facts),
+      text,
+      detail: text.includes(detail) ? '' : detail,
+    })),
+    before,
+    advice: lead.advice,
+    incident_id: incident?.id ?? '',
+    is_muted: problems.every((problem) => isSilenced(problem, silences, facts) || isTurnedOff(problem, facts)),
+  };
+}
+
+function ofChannel({ spec: { name }, status }: AlertChannel): Reported | undefined {
+  if (status.failure === '') return undefined;
+  const advice = `Check its receiver, and use "swarm alert test ${shellQuote(name)}" to try again`;
+  const trouble = loneTrouble('channel_failing', `alerts do not reach channel ${name}`, advice, status.failure);
+  return { ...trouble, severity: 'warning', since: status.failing_since };
+}
+
+function countsOf(found: Survey, { view }: Facts): Health['counts'] {
+  const nodes = [...view.nodes.values()];
+  const managers = nodes.flatMap(({ manager_status }) => manager_status ?? []);
+  const services = [...found.services.values()].filter(({ service }) => !isJob(service.spec));
+  return {
+    nodes: nodes.length,
+    nodes_up: nodes.filter(({ status }) => status.state === 'ready').length,
+    managers: managers.length,
+    managers_up: managers.filter(({ reachability }) => reachability !== 'unreachable').length,
+    services: services.length,
+    tasks: services.reduce((sum, { wanted }) => sum + wanted, 0),
+    tasks_up: services.reduce((sum, { up, wanted }) => sum + Math.min(up, wanted), 0),
+    jobs: found.services.size - services.length,
+  };
+}
+
+function notesOf({ view }: Facts): string[] {
+  if ((view.cluster()?.feature_level ?? 0) < MONITORING_LEVEL)
+    return ['There are no alerts, and no changes are named, until all managers are upgraded and up'];
+  return view.alertChannels.size === 0 ? ['Nobody gets alerts. Add a channel with "swarm alert add URL"'] : [];
+}

@@ -1,0 +1,26 @@
+// Original file: proto/health.proto
+
+import type { SeverityInput as _swarm_v1_SeverityInput, Severity as _swarm_v1_Severity } from '../../swarm/v1/Severity.js';
+import type { ProblemInput as _swarm_v1_ProblemInput, Problem as _swarm_v1_Problem } from '../../swarm/v1/Problem.js';
+
+export interface TroubleInput {
+  'title'?: (string);
+  'severity'?: (_swarm_v1_SeverityInput);
+  'since'?: (string);
+  'problems'?: (_swarm_v1_ProblemInput)[];
+  'before'?: (string);
+  'advice'?: (string);
+  'incident_id'?: (string);
+  'is_muted'?: (boolean);
+}
+
+export interface Trouble {
+  'title': (string);
+  'severity': (_swarm_v1_Severity);
+  'since': (string);
+  'problems': (_swarm_v1_Problem)[];
+  'before': (string);
+  'advice': (string);
+  'incident_id': (string);
+  'is_muted': (boolean);
+}
