@@ -25,7 +25,7 @@ import { Recent, replicasFor, type Load } from './decide.js';
 import { isOnStandby } from '../orchestrator/canary-traffic.js';
 
 const LOOK_EVERY: Millis = 15_000;
-/** Nodes that have not answered within this time are omitted, so that the others' results are not delayed. */
+/** Engines that have not answered within this time are omitted, so that the others' results are not delayed. */
 const ANSWER_WITHIN: Millis = 5_000;
 /** Many programs use a whole processor in their first 30 s, and the latest sample may reach back two periods. */
 const START: Millis = 30_000 + 2 * SAMPLE_EVERY;

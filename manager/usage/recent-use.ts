@@ -4,7 +4,7 @@
  * Owns: the samples. Watches: what the dispatcher passes on. Writes: nothing; it tells its listeners each minute's sums.
  * Never: believes a node about a task of another one, or keeps more than one sample of a node for each period.
  */
-import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { SAMPLE_EVERY, type Use } from '../../model/usage/use.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
@@ -39,9 +39,7 @@ export class RecentUse implements LeaderLoop {
   readonly #clock: Clock;
   readonly #tracks = new Map<string, Track>();
   readonly #listeners = new Set<(minute: Minute) => void>();
-  /** The beginning of the first minute that the listeners have not got. */
-  #untold: Millis = 0;
-  #cancel: Cancel = () => undefined;
+  #term = new AbortController();
 
   constructor({ view, clock }: { view: StoreView; clock: Clock }) {
     this.#view = view;
@@ -49,11 +47,14 @@ export class RecentUse implements LeaderLoop {
   }
 
   start(): void {
-    this.#untold = Math.ceil((this.#clock.now() - REPEATED) / MINUTE) * MINUTE;
-    this.#cancel = this.#clock.after(RETURN, () => this.#finishMinutes());
+    this.#term = new AbortController();
+    const { signal } = this.#term;
+    this.#tellMinutes(signal).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
   }
   stop(): Promise<void> {
-    this.#cancel();
+    this.#term.abort();
     this.#tracks.clear();
     return Promise.resolve();
   }
@@ -119,26 +120,37 @@ export class RecentUse implements LeaderLoop {
     return frames.filter(({ slot }) => slot * SAMPLE_EVERY >= from && slot * SAMPLE_EVERY < until);
   }
 
-  #finishMinutes(): void {
-    const now = this.#clock.now();
-    for (const [nodeId, track] of this.#tracks) {
-      track.frames = this.#framesOf(nodeId, now - WINDOW, Infinity);
-      if (track.frames.length === 0) this.#tracks.delete(nodeId);
+  async #tellMinutes(signal: AbortSignal): Promise<void> {
+    const clock = this.#clock;
+    let next = Math.ceil((clock.now() - REPEATED) / MINUTE) * MINUTE;
+    await sleep(clock, RETURN, signal);
+    for (;;) {
+      this.#forgetOld();
+      // The clock may have jumped either way.
+      const present = Math.floor(clock.now() / MINUTE) * MINUTE;
+      next = Math.min(Math.max(next, present - WINDOW), present);
+      const rest = next + MINUTE + LATE - clock.now();
+      if (rest > 0) await sleep(clock, rest, signal);
+      else {
+        await this.#tell(next, signal);
+        next += MINUTE;
+      }
     }
-    // The clock may have jumped either way.
-    const present = Math.floor(now / MINUTE) * MINUTE;
-    this.#untold = Math.min(Math.max(this.#untold, present - WINDOW), present);
-    if (this.#untold + MINUTE + LATE <= now) {
-      this.#tell(this.#untold);
-      this.#untold += MINUTE;
-    }
-    this.#cancel = this.#clock.after(Math.max(0, this.#untold + MINUTE + LATE - now), () => this.#finishMinutes());
   }
-  #tell(at: Millis): void {
+  async #tell(at: Millis, signal: AbortSignal): Promise<void> {
     const sums = new MinuteSums();
-    for (const nodeId of this.#tracks.keys()) sums.add(nodeId, this.#framesOf(nodeId, at, at + MINUTE));
+    for (const nodeId of [...this.#tracks.keys()]) {
+      sums.add(nodeId, this.#framesOf(nodeId, at, at + MINUTE));
+      await sleep(this.#clock, 0, signal); // all nodes in one turn would hold up the leader
+    }
     const minute = sums.result(at);
     if (minute.nodes.size + minute.services.size > 0) for (const listener of this.#listeners) listener(minute);
+  }
+  #forgetOld(): void {
+    for (const [nodeId, track] of this.#tracks) {
+      track.frames = this.#framesOf(nodeId, this.#clock.now() - WINDOW, Infinity);
+      if (track.frames.length === 0) this.#tracks.delete(nodeId);
+    }
   }
 }
 
