@@ -102,7 +102,7 @@ test('alerts: one message and one all-clear for a lost node; one for a bad deplo
 
   // Messages keep their order, so one about the changes above would come before this one.
   await deploy(2, '8M', '--detach');
-  await expectAlerts(receivers, [lost, OVER, /^(?=[^]*shop_web)(?=[^]*memory)(?=[^]*\bana\b)(?=[^]*deploy)/]);
+  await expectAlerts(receivers, [lost, OVER, /ana lowered its memory limit .*\(revision 3 of stack shop\)/]);
   await untilRecorded(cluster);
   t.diagnostic((await must(receivers.at(-1), 'a receiver').messages()).map(({ text }) => text).join('\n'));
 });

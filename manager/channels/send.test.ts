@@ -94,7 +94,7 @@ test('send: a burst of the longest messages breaks no limit of any receiver', as
 });
 
 test('send: an answer decides whether and when to try again, and its words are never passed on', async (t) => {
-  const [receiver, elsewhere] = [await standIn(t, 'slack', new SimClock()), await standIn(t, 'slack', new SimClock())];
+  const [receiver, other] = [await standIn(t, 'slack', new SimClock()), await standIn(t, 'slack', new SimClock())];
   const cases: [ChannelSpec['kind'], number, OutgoingHttpHeaders, string, string, number?][] = [
     ['webhook', 503, {}, 's3cret', 'failed'],
     ['webhook', 503, { 'retry-after': 'Thu, 01 Jan 2026 00:02:00 GMT' }, '', 'failed', 120_000],
@@ -105,7 +105,7 @@ test('send: an answer decides whether and when to try again, and its words are n
     ['webhook', 404, {}, '', 'refused'],
     ['discord', 404, {}, '', 'gone'],
     ['slack', 400, {}, 's3cret', 'refused'],
-    ['slack', 307, { location: elsewhere.url }, '', 'refused'],
+    ['slack', 307, { location: other.url }, '', 'refused'],
   ];
   for (const [kind, status, headers, body, result, after] of cases) {
     receiver.answer = (response) => response.writeHead(status, headers).end(body);
@@ -114,7 +114,7 @@ test('send: an answer decides whether and when to try again, and its words are n
     assert.equal('after' in outcome ? outcome.after : undefined, after);
     assert.doesNotMatch(whyOf(outcome), /s3cret|127/);
   }
-  assert.deepEqual(elsewhere.taken, []);
+  assert.deepEqual(other.taken, []);
 });
 
 test('send: a silent receiver is left after 15 seconds', async (t) => {
