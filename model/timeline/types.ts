@@ -8,68 +8,67 @@ import type { TimelineEntry as EntryMessage, TimelineEntryInput } from '../../pr
  * Rare, and kept long. An entry whose type ends in `created` or `updated` may have `differences`, and the fact
  * more_differences if they are too many.
  */
-const CHANGES = [
-  'service.created', // image
-  'service.updated', // cause: that of its revision, such as auto_updated or rolled_back; restores: a revision's number
-  'service.restarted', // an update that only forces new tasks
-  'service.scaled', // from, to
-  'service.stopped',
-  'service.started',
-  'service.removed',
-  'update.completed', // the subject of an update and of canaries is the service
-  'update.paused', // message, reason
-  'update.rollback_started', // message, reason
-  'update.rollback_paused', // message, reason
-  'update.rollback_completed',
-  'canary.holding',
-  'canary.switched',
-  'canary.promoted',
-  'deploy.started', // the subject is the stack. cause: deployed or rolled_back; restores; services: those it changes
-  'deploy.succeeded', // message: which services were not tried
-  'deploy.failed', // message
-  'deploy.superseded', // message
-  'node.joined', // role
-  'node.down', // message, reason; left: "true" after `swarm leave`
-  'node.back', // down_since
-  'node.availability', // from, to
-  'node.role', // from, to
-  'node.updated', // its name, labels, or the version of swarmd or of the engine
-  'node.removed',
-  'manager.unreachable', // the subject is the node
-  'manager.reachable',
-  'leader.elected', // a note; the subject is the node
-  'secret.created',
-  'secret.updated',
-  'secret.removed',
-  'config.created',
-  'config.updated',
-  'config.removed',
-  'network.created',
-  'network.removed',
-  'volume.started', // operation: move, backup, restore or test; automatic: "true"; to: the name of a node
-  'volume.succeeded', // the same, and message
-  'volume.failed',
-  'volume.cancelled',
-  'volume.relocated', // another copy has become the true one. from, to: names of nodes
-  'backup_target.created',
-  'backup_target.updated',
-  'backup_target.removed',
-  'managers_backup.succeeded', // the subject is the target
-  'managers_backup.failed', // message
-  'cluster.created',
-  'cluster.updated',
-  'cluster.rotated', // what: worker_token, manager_token, unlock_key or root
-  'cluster.recovered', // from a backup, or with --force-new-cluster
-  'incident.opened', // rule, severity, title, since
-  'incident.closed', // the same
-  'silence.created',
-  'silence.removed',
-  'alert_channel.created',
-  'alert_channel.updated',
-  'alert_channel.removed',
-  'alert.sent', // a note
-  'task.visited', // a note: exec, attach, cp or port-forward
-] as const;
+type Change =
+  | 'service.created' // image
+  | 'service.updated' // cause: that of its revision, such as auto_updated or rolled_back; restores: a revision's number
+  | 'service.restarted' // an update that only forces new tasks
+  | 'service.scaled' // from, to
+  | 'service.stopped'
+  | 'service.started'
+  | 'service.removed'
+  | 'update.completed' // the subject of an update and of canaries is the service
+  | 'update.paused' // message, reason
+  | 'update.rollback_started' // message, reason
+  | 'update.rollback_paused' // message, reason
+  | 'update.rollback_completed'
+  | 'canary.holding'
+  | 'canary.switched'
+  | 'canary.promoted'
+  | 'deploy.started' // the subject is the stack. cause: deployed or rolled_back; restores; services: those it changes
+  | 'deploy.succeeded' // message: which services were not tried
+  | 'deploy.failed' // message
+  | 'deploy.superseded' // message
+  | 'node.joined' // role
+  | 'node.down' // message, reason; left: "true" after `swarm leave`
+  | 'node.back' // down_since
+  | 'node.availability' // from, to
+  | 'node.role' // from, to
+  | 'node.updated' // its name, labels, or the version of swarmd or of the engine
+  | 'node.removed'
+  | 'manager.unreachable' // the subject is the node
+  | 'manager.reachable'
+  | 'leader.elected' // a note; the subject is the node
+  | 'secret.created'
+  | 'secret.updated'
+  | 'secret.removed'
+  | 'config.created'
+  | 'config.updated'
+  | 'config.removed'
+  | 'network.created'
+  | 'network.removed'
+  | 'volume.started' // operation: move, backup, restore or test; automatic: "true"; to: the name of a node
+  | 'volume.succeeded' // the same, and message
+  | 'volume.failed'
+  | 'volume.cancelled'
+  | 'volume.relocated' // another copy has become the true one. from, to: names of nodes
+  | 'backup_target.created'
+  | 'backup_target.updated'
+  | 'backup_target.removed'
+  | 'managers_backup.succeeded' // the subject is the target
+  | 'managers_backup.failed' // message
+  | 'cluster.created'
+  | 'cluster.updated'
+  | 'cluster.rotated' // what: worker_token, manager_token, unlock_key or root
+  | 'cluster.recovered' // from a backup, or with --force-new-cluster
+  | 'incident.opened' // rule, severity, title, since
+  | 'incident.closed' // the same
+  | 'silence.created' // until, comment; what it silences is the entry's stack, service or node, or else the cluster
+  | 'silence.removed'
+  | 'alert_channel.created'
+  | 'alert_channel.updated'
+  | 'alert_channel.removed'
+  | 'alert.sent' // a note
+  | 'task.visited'; // a note: exec, attach, cp or port-forward
 
 /** May come by the thousand. They have a budget of their own, so that they cannot push out a change. */
 const ACTIVITY = [
@@ -85,7 +84,7 @@ const ACTIVITY = [
  * `gap` has no subject, and is never stored: entries between its `time` and its `last_time` are missing, and no other
  * manager has supplied them. beginning: "true" if nothing is known before it; only: the one budget that has the gap.
  */
-export type EntryType = (typeof CHANGES)[number] | (typeof ACTIVITY)[number] | 'gap';
+export type EntryType = Change | (typeof ACTIVITY)[number] | 'gap';
 
 export type TimelineEntry = EntryMessage;
 

@@ -10,7 +10,6 @@ import { nameSuggestion } from '../../lib/suggestion.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Network, NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import { changesBetween, type Change } from '../../model/words/field-changes.js';
-import { isEngineNetwork } from '../engine-networks.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { noChanges, type NetworkOperation } from './operations.js';
 import { networkDifferences } from '../../model/words/differences.js';

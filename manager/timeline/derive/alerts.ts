@@ -19,9 +19,14 @@ export function ofIncident({ action, object }: EventOf<'incident'>): Told[] {
   ];
 }
 
-export function ofSilence({ action, object: { id } }: EventOf<'silence'>): Told[] {
-  if (action === 'update') return [];
-  return [{ type: action === 'create' ? 'silence.created' : 'silence.removed', subject: { kind: 'silence', id } }];
+export function ofSilence({ action, object }: EventOf<'silence'>): Told[] {
+  const { id, scope, name, until, comment } = object;
+  const common = { subject: { kind: 'silence', id, name }, ...(scope !== 'cluster' && { [scope]: name }) };
+  return [
+    action === 'remove'
+      ? { ...common, type: 'silence.removed' }
+      : { ...common, type: 'silence.created', facts: { until, comment } },
+  ];
 }
 
 export function ofChannel(event: EventOf<'alert_channel'>): Told[] {
