@@ -7,8 +7,8 @@ import type { Cancel } from '../lib/clock.js';
 import type { Listing } from '../lib/listing.js';
 import type { BackupTargetResponse } from '../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { CheckBackupTargetRequest } from '../proto/gen/swarm/v1/CheckBackupTargetRequest.js';
-import type { CreateAlertChannelRequest } from '../proto/gen/swarm/v1/CreateAlertChannelRequest.js';
-import type { CreateAlertChannelResponse } from '../proto/gen/swarm/v1/CreateAlertChannelResponse.js';
+import type { AddAlertChannelRequest } from '../proto/gen/swarm/v1/AddAlertChannelRequest.js';
+import type { AddAlertChannelResponse } from '../proto/gen/swarm/v1/AddAlertChannelResponse.js';
 import type { ListAlertChannelsResponse } from '../proto/gen/swarm/v1/ListAlertChannelsResponse.js';
 import type { CreateBackupTargetRequest } from '../proto/gen/swarm/v1/CreateBackupTargetRequest.js';
 import type { ListBackupsRequest } from '../proto/gen/swarm/v1/ListBackupsRequest.js';
@@ -69,6 +69,7 @@ import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../proto/gen/swarm/v1/WatchRequest.js';
 import type { Caller } from '../proto/rpc/caller.js';
 import type {
+  AlertChannel,
   BackupTarget,
   Cluster,
   Config,
@@ -211,8 +212,9 @@ export interface ClusterApi {
   verifyNetworks: Method<object, VerifyNetworksResponseInput>;
   findListeners: Method<FindListenersRequest, FindListenersResponse>;
 
-  createAlertChannel: Method<CreateAlertChannelRequest, CreateAlertChannelResponse>;
+  addAlertChannel: Method<AddAlertChannelRequest, AddAlertChannelResponse>;
   listAlertChannels: Method<object, ListAlertChannelsResponse>;
+  getAlertChannel: Method<GetRequest, AlertChannel>;
   testAlertChannel: Method<GetRequest, object>;
   removeAlertChannel: Method<GetRequest, object>;
   getHealth: Method<object, Health>;

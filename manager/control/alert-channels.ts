@@ -7,9 +7,10 @@ import type { Random } from '../../lib/random.js';
 import type { Call } from '../../model/cluster-api.js';
 import { knownFeatures } from '../../model/features/features.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
-import type { CreateAlertChannelRequest } from '../../proto/gen/swarm/v1/CreateAlertChannelRequest.js';
-import type { CreateAlertChannelResponse } from '../../proto/gen/swarm/v1/CreateAlertChannelResponse.js';
+import type { AddAlertChannelRequest } from '../../proto/gen/swarm/v1/AddAlertChannelRequest.js';
+import type { AddAlertChannelResponse } from '../../proto/gen/swarm/v1/AddAlertChannelResponse.js';
 import type { ListAlertChannelsResponse } from '../../proto/gen/swarm/v1/ListAlertChannelsResponse.js';
+import type { AlertChannel } from '../../proto/types.js';
 import { isSigningSecret, newSigningSecret } from '../channels/kinds/webhook.js';
 import { testMessage } from '../channels/messages.js';
 import { queueOf, statusAfter, withStatus } from '../channels/queue.js';
@@ -42,7 +43,11 @@ export class AlertChannelApi {
     return { channels, waiting: Object.fromEntries(channels.map(({ id }) => [id, queueOf(view, id).length])) };
   }
 
-  async create(request: CreateAlertChannelRequest, { signal, author = '' }: Call): Promise<CreateAlertChannelResponse> {
+  get(ref: string): AlertChannel {
+    return shownChannel(resolveAlertChannel(this.#options.store.view, ref));
+  }
+
+  async add(request: AddAlertChannelRequest, { signal, author = '' }: Call): Promise<AddAlertChannelResponse> {
     const { store, random, clock } = this.#options;
     const given = specOf(store.view, request);
     const made = given.kind === 'webhook' && given.signing_secret === '' ? newSigningSecret(random) : '';
@@ -60,7 +65,7 @@ export class AlertChannelApi {
       },
       { author },
     );
-    return { channel: shownChannel(resolveAlertChannel(store.view, object.id)), signing_secret: made };
+    return { channel: this.get(object.id), signing_secret: made };
   }
 
   /** Records the outcome, so a success lets a stopped channel get messages again. */
@@ -92,7 +97,7 @@ export class AlertChannelApi {
   }
 }
 
-function specOf(view: StoreView, request: CreateAlertChannelRequest): ChannelSpec {
+function specOf(view: StoreView, request: AddAlertChannelRequest): ChannelSpec {
   const { kind, url } = parseChannelUrl(request.url, request.kind);
   const name = request.name.trim() || freeName(view, kind);
   if (!isServiceName(name))

@@ -190,8 +190,9 @@ function methodsOn(options: Options): ClusterApi {
       nodeQuestions(options, call.caller).findListeners(request),
     ),
 
-    createAlertChannel: method('CreateAlertChannel', (request, call) => channels.create(request, call)),
+    addAlertChannel: method('AddAlertChannel', (request, call) => channels.add(request, call)),
     listAlertChannels: method('ListAlertChannels', () => channels.list()),
+    getAlertChannel: method('GetAlertChannel', ({ ref }) => channels.get(ref)),
     testAlertChannel: method('TestAlertChannel', ({ ref }, call) => emptyAnswer(channels.test(ref, call))),
     removeAlertChannel: method('RemoveAlertChannel', ({ ref }, call) => emptyAnswer(channels.remove(ref, call))),
     getHealth: (_, call) => getHealth(options, call),

@@ -1,11 +1,11 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInput, AddAlertChannelRequest as _swarm_v1_AddAlertChannelRequest } from './swarm/v1/AddAlertChannelRequest.js';
+import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from './swarm/v1/AddAlertChannelResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from './swarm/v1/AlertChannel.js';
 import type { AlertChannelSpecInput as _swarm_v1_AlertChannelSpecInput, AlertChannelSpec as _swarm_v1_AlertChannelSpec } from './swarm/v1/AlertChannelSpec.js';
 import type { AlertChannelStatusInput as _swarm_v1_AlertChannelStatusInput, AlertChannelStatus as _swarm_v1_AlertChannelStatus } from './swarm/v1/AlertChannelStatus.js';
-import type { CreateAlertChannelRequestInput as _swarm_v1_CreateAlertChannelRequestInput, CreateAlertChannelRequest as _swarm_v1_CreateAlertChannelRequest } from './swarm/v1/CreateAlertChannelRequest.js';
-import type { CreateAlertChannelResponseInput as _swarm_v1_CreateAlertChannelResponseInput, CreateAlertChannelResponse as _swarm_v1_CreateAlertChannelResponse } from './swarm/v1/CreateAlertChannelResponse.js';
 import type { GetOutageRequestInput as _swarm_v1_GetOutageRequestInput, GetOutageRequest as _swarm_v1_GetOutageRequest } from './swarm/v1/GetOutageRequest.js';
 import type { GetOutageResponseInput as _swarm_v1_GetOutageResponseInput, GetOutageResponse as _swarm_v1_GetOutageResponse } from './swarm/v1/GetOutageResponse.js';
 import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from './swarm/v1/Incident.js';
@@ -25,11 +25,11 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   swarm: {
     v1: {
+      AddAlertChannelRequest: MessageTypeDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelRequest>
+      AddAlertChannelResponse: MessageTypeDefinition<_swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelResponse>
       AlertChannel: MessageTypeDefinition<_swarm_v1_AlertChannelInput, _swarm_v1_AlertChannel>
       AlertChannelSpec: MessageTypeDefinition<_swarm_v1_AlertChannelSpecInput, _swarm_v1_AlertChannelSpec>
       AlertChannelStatus: MessageTypeDefinition<_swarm_v1_AlertChannelStatusInput, _swarm_v1_AlertChannelStatus>
-      CreateAlertChannelRequest: MessageTypeDefinition<_swarm_v1_CreateAlertChannelRequestInput, _swarm_v1_CreateAlertChannelRequest>
-      CreateAlertChannelResponse: MessageTypeDefinition<_swarm_v1_CreateAlertChannelResponseInput, _swarm_v1_CreateAlertChannelResponse>
       GetOutageRequest: MessageTypeDefinition<_swarm_v1_GetOutageRequestInput, _swarm_v1_GetOutageRequest>
       GetOutageResponse: MessageTypeDefinition<_swarm_v1_GetOutageResponseInput, _swarm_v1_GetOutageResponse>
       Incident: MessageTypeDefinition<_swarm_v1_IncidentInput, _swarm_v1_Incident>

@@ -3793,7 +3793,7 @@ export const schema: object = {
         }
        }
       },
-      "CreateAlertChannelRequest": {
+      "AddAlertChannelRequest": {
        "fields": {
         "url": {
          "type": "string",
@@ -3817,7 +3817,7 @@ export const schema: object = {
         }
        }
       },
-      "CreateAlertChannelResponse": {
+      "AddAlertChannelResponse": {
        "fields": {
         "channel": {
          "type": "AlertChannel",
@@ -4713,13 +4713,17 @@ export const schema: object = {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
         },
-        "CreateAlertChannel": {
-         "requestType": "CreateAlertChannelRequest",
-         "responseType": "CreateAlertChannelResponse"
+        "AddAlertChannel": {
+         "requestType": "AddAlertChannelRequest",
+         "responseType": "AddAlertChannelResponse"
         },
         "ListAlertChannels": {
          "requestType": "ListAlertChannelsRequest",
          "responseType": "ListAlertChannelsResponse"
+        },
+        "GetAlertChannel": {
+         "requestType": "GetRequest",
+         "responseType": "AlertChannel"
         },
         "TestAlertChannel": {
          "requestType": "GetRequest",

@@ -46,7 +46,7 @@ Examples:
         const url = await urlOf(io, given, urlFile);
         const [signing_secret, ca_certificate] = [textOf(io, secretFile), textOf(io, caFile)];
         const request = { url, name, kind, signing_secret, ca_certificate };
-        const answer = await unary(app.control, 'CreateAlertChannel', request, WITH_TEST);
+        const answer = await unary(app.control, 'AddAlertChannel', request, WITH_TEST);
         const { spec } = makeAlertChannel(answer.channel ?? {});
         io.out(`${spec.name}\n`);
         io.err(

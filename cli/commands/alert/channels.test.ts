@@ -10,7 +10,7 @@ import type { Io } from '../../app.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 const clock = new SystemClock();
-const METHODS = ['CreateAlertChannel', 'ListAlertChannels', 'TestAlertChannel', 'RemoveAlertChannel'] as const;
+const METHODS = ['AddAlertChannel', 'ListAlertChannels', 'TestAlertChannel', 'RemoveAlertChannel'] as const;
 
 async function open(t: TestContext) {
   const shown: string[] = [];

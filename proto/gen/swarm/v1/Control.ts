@@ -2,13 +2,14 @@
 
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
+import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInput, AddAlertChannelRequest as _swarm_v1_AddAlertChannelRequest } from '../../swarm/v1/AddAlertChannelRequest.js';
+import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from '../../swarm/v1/AddAlertChannelResponse.js';
+import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from '../../swarm/v1/BackupTargetResponse.js';
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from '../../swarm/v1/CheckBackupTargetRequest.js';
 import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Cluster } from '../../swarm/v1/Cluster.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
-import type { CreateAlertChannelRequestInput as _swarm_v1_CreateAlertChannelRequestInput, CreateAlertChannelRequest as _swarm_v1_CreateAlertChannelRequest } from '../../swarm/v1/CreateAlertChannelRequest.js';
-import type { CreateAlertChannelResponseInput as _swarm_v1_CreateAlertChannelResponseInput, CreateAlertChannelResponse as _swarm_v1_CreateAlertChannelResponse } from '../../swarm/v1/CreateAlertChannelResponse.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from '../../swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from '../../swarm/v1/CreateConfigRequest.js';
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
@@ -108,6 +109,15 @@ import type { WatchEventInput as _swarm_v1_WatchEventInput, WatchEvent as _swarm
 import type { WatchRequestInput as _swarm_v1_WatchRequestInput, WatchRequest as _swarm_v1_WatchRequest } from '../../swarm/v1/WatchRequest.js';
 
 export interface ControlClient extends grpc.Client {
+  AddAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  AddAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  AddAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  AddAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  
   BackupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   BackupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   BackupVolume(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -134,15 +144,6 @@ export interface ControlClient extends grpc.Client {
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
-  
-  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  CreateAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
-  createAlertChannel(argument: _swarm_v1_CreateAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateAlertChannelResponse>): grpc.ClientUnaryCall;
   
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
@@ -224,6 +225,15 @@ export interface ControlClient extends grpc.Client {
   findListeners(argument: _swarm_v1_FindListenersRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   findListeners(argument: _swarm_v1_FindListenersRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   findListeners(argument: _swarm_v1_FindListenersRequestInput, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
+  
+  GetAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  GetAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  GetAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  GetAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  getAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  getAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  getAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
+  getAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
   
   GetBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
   GetBackupTarget(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTarget>): grpc.ClientUnaryCall;
@@ -759,13 +769,13 @@ export interface ControlClient extends grpc.Client {
 }
 
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
+  AddAlertChannel: grpc.handleUnaryCall<_swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponseInput>;
+  
   BackupVolume: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
   
   CancelVolumeOperation: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
   
   CheckBackupTarget: grpc.handleUnaryCall<_swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
-  
-  CreateAlertChannel: grpc.handleUnaryCall<_swarm_v1_CreateAlertChannelRequest, _swarm_v1_CreateAlertChannelResponseInput>;
   
   CreateBackupTarget: grpc.handleUnaryCall<_swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
@@ -784,6 +794,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ExplainTask: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponseInput>;
   
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
+  
+  GetAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_AlertChannelInput>;
   
   GetBackupTarget: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_BackupTargetInput>;
   
@@ -914,10 +926,10 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
+  AddAlertChannel: MethodDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponse>
   BackupVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
-  CreateAlertChannel: MethodDefinition<_swarm_v1_CreateAlertChannelRequestInput, _swarm_v1_CreateAlertChannelResponseInput, _swarm_v1_CreateAlertChannelRequest, _swarm_v1_CreateAlertChannelResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateConfig: MethodDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_CreateConfigRequest, _swarm_v1_Config>
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
@@ -927,6 +939,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   EndSilence: MethodDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_EndSilenceRequest, _swarm_v1_Silence>
   ExplainTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ExplainTaskResponseInput, _swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
+  GetAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_AlertChannelInput, _swarm_v1_GetRequest, _swarm_v1_AlertChannel>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
   GetCluster: MethodDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_GetClusterRequest, _swarm_v1_Cluster>
   GetConfig: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ConfigInput, _swarm_v1_GetRequest, _swarm_v1_Config>

@@ -1,7 +1,7 @@
 // Original file: proto/channel.proto
 
 
-export interface CreateAlertChannelRequestInput {
+export interface AddAlertChannelRequestInput {
   'url'?: (string);
   'kind'?: (string);
   'name'?: (string);
@@ -9,7 +9,7 @@ export interface CreateAlertChannelRequestInput {
   'ca_certificate'?: (string);
 }
 
-export interface CreateAlertChannelRequest {
+export interface AddAlertChannelRequest {
   'url': (string);
   'kind': (string);
   'name': (string);
