@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { rfc3339 } from '../../../lib/clock.js';
+import type { HealthInput } from '../../../proto/gen/swarm/v1/Health.js';
+import { FakeSwarm, NOW } from '../../testing/fake-swarm.js';
+
+const counts = { nodes: 3, nodes_up: 3, managers: 1, managers_up: 1, services: 2, tasks: 4, tasks_up: 4 };
+
+async function answering(t: TestContext, health: HealthInput): Promise<FakeSwarm> {
+  const fake = await FakeSwarm.start({ GetHealth: () => ({ time: rfc3339(NOW), counts, ...health }) });
+  t.after(() => fake.stop());
+  return fake;
+}
+
+test('status: says that all is well, also to scripts', async (t) => {
+  const fake = await answering(t, {});
+  const out = 'All is well. 3 nodes, 1 manager, 2 services with 4 tasks.\n';
+  assert.deepEqual(await fake.swarm(['status']), { code: 0, out, err: '' });
+  assert.match((await fake.swarm(['status', '--format', 'json'])).out, /"Troubles":\[\].*"IsWell":true/);
+});
+
+test('status: says what is wrong, since when, and what to do', async (t) => {
+  const problems = [{ text: 'web runs 0 of 3 tasks', detail: 'one\ntwo' }, { text: 'the update of web is paused' }];
+  const trouble = { title: 'web is down', since: rfc3339(NOW - 300_000), problems, before: 'A change', advice: 'Look' };
+  const fake = await answering(t, {
+    troubles: [{ ...trouble, severity: 'critical' }],
+    counts: { ...counts, tasks_up: 1 },
+    under_way: ['node a is being drained: 1 task left'],
+    silences: [{ scope: 'node', name: 'a', until: rfc3339(NOW + 7_200_000), author: 'ana', comment: 'new disk' }],
+  });
+  const { code, out } = await fake.swarm(['status']);
+  assert.equal(code, 1);
+  assert.deepEqual(out.split('\n'), [
+    '1 problem. 3 nodes, 1 manager, 2 services with 1 of 4 tasks.',
+    '',
+    'web is down (critical, for 5 minutes)',
+    '  web runs 0 of 3 tasks',
+    '  one\\x0atwo',
+    '  A change',
+    '  - the update of web is paused',
+    '  What to do: Look',
+    '',
+    'Under way:',
+    '  node a is being drained: 1 task left',
+    '',
+    'Silenced:',
+    '  node a, for another 2 hours, by ana: new disk',
+    '',
+  ]);
+});
+
+test('status: a worker and a locked manager tell what they know', async (t) => {
+  const fake = await answering(t, {});
+  fake.role = 'worker';
+  const status = async (): Promise<string> => fake.swarm(['status']).then(({ code, out, err }) => `${code} ${out}${err}`);
+  assert.match(await status(), /^0 This node is well\..*on a manager: 10\.0\.0\.1:2377/s);
+  fake.error = 'no manager answers';
+  assert.match(await status(), /^1 1 problem\..*no manager answers/s);
+  fake.state = 'locked';
+  assert.match(await status(), /^1 .*this manager is locked.*"swarm unlock"/s);
+  fake.state = 'inactive';
+  assert.match(await status(), /^1 .*"swarm init"/s);
+});
+
+test('alert silence: an empty name does not silence the whole cluster', async (t) => {
+  const fake = await answering(t, {});
+  const { code, err } = await fake.swarm(['alert', 'silence', '', '--for', '1h']);
+  assert.equal(code, 1);
+  assert.match(err, /a service, stack or node/);
+});
