@@ -78,6 +78,7 @@ const LONG = [
   'schedule',
   'shutdown',
   'stack-history',
+  'status',
   'stop-start',
   'timeline-copies',
   'volume-backups',

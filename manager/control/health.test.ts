@@ -36,7 +36,11 @@ test('health: a good deploy and a drain are under way, and no problem at any mom
   await world.setNode(busy, { spec: { name: busy, availability: 'drain' } });
   await watch();
   const lines = [...seen].join('\n');
-  for (const line of [/^stack shop is being deployed by ana \(revision 2/m, /^app is being updated/m, /being drained: 1 task/])
+  for (const line of [
+    /^stack shop is being deployed by ana \(revision 2/m,
+    /^app is being updated/m,
+    /being drained: 1 task/,
+  ])
     assert.match(lines, line);
   const { counts } = await healthOf(world);
   assert.deepEqual([counts?.nodes_up, counts?.services, counts?.tasks_up], [3, 1, 1]);
@@ -57,7 +61,9 @@ test('health: a crash loop is a problem also while its task runs, until one outl
   const world = await AlertWorld.start();
   await world.addService('app', { ...shop('app', 'app:late'), labels: {} });
   await world.until(() => world.tasks('app').length === 4 && world.serving.length === 1, 1_000);
-  assert.deepEqual(await wrongIn(world), ['crash_loop: app runs 1 of 1 task, and fails again and again: a task has failed']);
+  assert.deepEqual(await wrongIn(world), [
+    'crash_loop: app runs 1 of 1 task, and fails again and again: a task has failed',
+  ]);
   await world.clock.advance(MINUTE);
   assert.deepEqual(await wrongIn(world), []);
 });
@@ -90,9 +96,16 @@ test('health: tasks without a place or their data, full nodes, managers and back
   const [state_disk, engine_disk] = [10, 95].map((used) => ({ used, total: 100 }));
   world.use.set('n1', { state_disk: state_disk!, engine_disk: engine_disk!, use: { memory: 91 }, memory_total: 100 });
   await world.setNode('n2', { manager_status: { reachability: 'unreachable' } });
-  await world.setNode('n3', { manager_status: { reachability: 'unreachable' }, status: { state: 'ready', reason_code: 'restarting' } });
+  await world.setNode('n3', {
+    manager_status: { reachability: 'unreachable' },
+    status: { state: 'ready', reason_code: 'restarting' },
+  });
   const spec = { name: 's3', managers_schedule: '0 3 * * *' };
-  const target = makeBackupTarget({ id: 't', spec, managers_status: { last_good_at: rfc3339(world.clock.now() - 3e8) } });
+  const target = makeBackupTarget({
+    id: 't',
+    spec,
+    managers_status: { last_good_at: rfc3339(world.clock.now() - 3e8) },
+  });
   await world.write({ action: 'create', kind: 'backup_target', object: target });
   assert.deepEqual((await wrongIn(world)).sort(), [
     'awaits_data: db runs 0 of 1 task: a task waits for its data',
@@ -110,11 +123,16 @@ test('health: a certificate is overdue in the last tenth of its life', async () 
   const [now, { random }] = [world.clock.now(), world];
   const cluster = await createCluster({ spec: {}, now, random });
   const { certificatePem } = await issueForSelf({ cluster, nodeId: 'n1', now, random });
-  await world.setNode('n1', makeNode({ ...world.store.view.nodes.get('n1'), certificate: { certificate: Buffer.from(certificatePem) } }));
+  await world.setNode(
+    'n1',
+    makeNode({ ...world.store.view.nodes.get('n1'), certificate: { certificate: Buffer.from(certificatePem) } }),
+  );
   await world.clock.advance(80 * 24 * 60 * MINUTE);
   assert.deepEqual(await wrongIn(world), []);
   await world.clock.advance(2 * 24 * 60 * MINUTE);
-  assert.deepEqual(await wrongIn(world), ['certificate_overdue: node n1 has not renewed its certificate, which expires in 8 days']);
+  assert.deepEqual(await wrongIn(world), [
+    'certificate_overdue: node n1 has not renewed its certificate, which expires in 8 days',
+  ]);
 });
 
 test('silences: what ends within one is never told, and what outlasts it is told then', async () => {
@@ -157,5 +175,8 @@ test('silences: names and durations are checked, and a second one replaces the f
   for (const minutes of [5, 1]) await silence(world, 'stack/shop', minutes);
   const { silences } = await world.api().listSilences({}, call);
   const until = rfc3339(world.clock.now() + MINUTE);
-  assert.deepEqual(silences.map((one) => [one.id, one.until, one.author]), [['stack/shop', until, 'ana']]);
+  assert.deepEqual(
+    silences.map((one) => [one.id, one.until, one.author]),
+    [['stack/shop', until, 'ana']],
+  );
 });

@@ -52,7 +52,8 @@ test('status: says what is wrong, since when, and what to do', async (t) => {
 test('status: a worker and a locked manager tell what they know', async (t) => {
   const fake = await answering(t, {});
   fake.role = 'worker';
-  const status = async (): Promise<string> => fake.swarm(['status']).then(({ code, out, err }) => `${code} ${out}${err}`);
+  const status = async (): Promise<string> =>
+    fake.swarm(['status']).then(({ code, out, err }) => `${code} ${out}${err}`);
   assert.match(await status(), /^0 This node is well\..*on a manager: 10\.0\.0\.1:2377/s);
   fake.error = 'no manager answers';
   assert.match(await status(), /^1 1 problem\..*no manager answers/s);
