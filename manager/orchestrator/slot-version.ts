@@ -19,7 +19,7 @@ type Source = Pick<Task, 'spec' | 'spec_version' | 'ports'>;
 
 /**
  * Returns the service in the version that the slot with these tasks should run. If a secret, config or network of an
- * earlier version was removed, it is the present one.
+ * earlier version was removed, it is the present one. `service` must be the stored one, and no result of this function.
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;

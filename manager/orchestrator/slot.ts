@@ -69,20 +69,23 @@ export function dismiss(plan: Plan, task: Task, why?: TaskError): void {
 }
 
 /**
- * Creates a task. Its desired state is `ready` while an old task of the slot must stop first, or until `startAfter`.
- * Otherwise it is `running`.
+ * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is `running`.
  */
-export function fillSlot(plan: Plan, asked: Service, { place, tasks }: Slot, startAfter?: Millis): void {
+export function fillSlot(plan: Plan, service: Service, slot: Slot): void {
+  fillWith(plan, versionFor(slot.tasks, service, plan.view), slot);
+}
+
+/** `service` is in the version that the slot should run. The task also stays `ready` until `startAfter`. */
+function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAfter?: Millis): void {
   const { view } = plan;
-  const service = versionFor(tasks, asked, view);
   const alive = tasks.filter((task) => isAlive(task, view));
   // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
   // already be stopping.
   const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
   const isRestart = (tasks.length > 0 || plan.isResuming) && !old;
+  const isPresent = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
   const waits =
-    (service === asked ? plan.waits : undefined) ??
-    (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
+    (isPresent ? plan.waits : undefined) ?? (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
   plan.create(
     newTask(plan, service, place, {
       desired_state: startAfter !== undefined || old ? 'ready' : 'running',
@@ -167,7 +170,7 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
     const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
     dismiss(plan, task, whyOffVolume(task, service, view) ?? (isUnfit ? NODE_UNFIT : undefined));
   }
-  if (needsSuccessor) fillSlot(plan, service, slot, hasFailed || restartsAt > now ? restartsAt : undefined);
+  if (needsSuccessor) fillWith(plan, service, slot, hasFailed || restartsAt > now ? restartsAt : undefined);
 }
 
 /**

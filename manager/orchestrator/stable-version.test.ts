@@ -205,3 +205,13 @@ test('after both have gone back, a rollback to the new code still waits for its 
   assert.equal(w.service('web').spec.task_template.container_spec.image, 'v2');
   assert.deepEqual(running(w), ['v1 running']);
 });
+
+test('a slot that has had several earlier versions settles on one of them', async () => {
+  const w = await shop(replicas(1), { revisions: false });
+  await w.setService('web', image('v1b'));
+  await w.settle();
+  await failToMigrate(w);
+  await w.report(w.wanted('web')[0]!, 'failed');
+  await w.settle();
+  assert.deepEqual(running(w), ['v1b running']);
+});

@@ -48,6 +48,7 @@ const MACHINES = ['n1', 'n2', 'n3', 'n4'];
  * tasks. A deploy that makes no progress fails after ten minutes.
  */
 const PATIENCE: Millis = 15 * 60_000;
+const BURST_MAX = 2_000;
 const LOOK: Millis = 15_000;
 
 class World {
@@ -65,6 +66,7 @@ class World {
   readonly #team: ReleaseTeam | undefined;
   /** Cut connections between an agent and a manager, for example "n1 a". */
   readonly #cuts = new Set<string>();
+  #burst = { at: 0, commits: 0 };
   #fatal: Error | undefined;
 
   constructor(seed: number) {
@@ -89,6 +91,7 @@ class World {
       loops: (options) => work.loops(options),
       noteCommit: (commit, view) =>
         this.#judge(() => {
+          this.#countCommit();
           this.disks.noteCommit(commit, view);
           this.releases.noteCommit(commit, view);
         }),
@@ -201,6 +204,14 @@ class World {
     await this.clock.advance(ms);
     if (this.#fatal) throw this.#fatal;
     this.disks.write();
+  }
+  /** A loop that writes without end would keep the virtual time from passing. Only a crash of the managers ends it. */
+  #countCommit(): void {
+    const at = this.clock.monotonic();
+    this.#burst = { at, commits: at === this.#burst.at ? this.#burst.commits + 1 : 1 };
+    if (this.#burst.commits !== BURST_MAX) return;
+    for (const manager of this.#managers) manager.crash();
+    throw new Violation('no endless writes', `${BURST_MAX} commits at one moment`);
   }
   /** Runs a check inside the product, which must not see its failure. */
   #judge(check: () => void): void {
