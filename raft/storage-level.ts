@@ -154,6 +154,8 @@ export class LevelStorage implements RaftStorage {
   async reseal(): Promise<void> {
     const { others } = this.#cipher;
     if (others.length === 0) return;
+    // If a record and its successor were both only in LevelDB's log, the last compaction would write both into one file.
+    await compactFiles(this.#db);
     for (let from: string | undefined = ''; from !== undefined;) {
       const after: string = from;
       from = await this.#inTurn(() => this.#resealSome(after));
