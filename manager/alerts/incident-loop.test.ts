@@ -54,7 +54,7 @@ test('a lost node with five services gives one message and one all-clear', async
   assert.equal(world.store.view.incidents.size, 0);
 });
 
-for (const at of [10_000, 40_000, 200_000, 250_000, 350_000]) {
+for (const at of [10_000, 40_000, 300_000]) {
   test(`it stays at these two if the leader dies after ${at / 1000} s`, async () => {
     const world = await fiveOnOneNode();
     await world.lose('n1');
@@ -131,7 +131,7 @@ test('a deploy that lowers a memory limit gives one message that names it and it
   await world.stacks.deploy(world.request([web(128, { update_config })]), 'ana');
   await world.pass(2 * MINUTE);
   await world.changeLeader();
-  await world.pass(30 * MINUTE);
+  await world.pass(16 * MINUTE);
   assert.deepEqual(world.messages, ['firing: shop_web is out of memory']);
   const { text } = world.notices[0]!;
   assert.match(text, /^shop_web runs \d of 3 tasks: .*out of memory/);

@@ -29,7 +29,7 @@ export interface Slot {
 
 export interface ServiceState {
   service: Service;
-  /** None if it wants no tasks. Canaries are left out: their failure pauses the update. */
+  /** None if it wants no tasks, or is at rest. Canaries are left out: their failure pauses the update. */
   slots: readonly Slot[];
   /** The slots that lack a task although they should have one. None for a job. */
   hurt: readonly Slot[];
@@ -39,12 +39,35 @@ export interface ServiceState {
 
 export function stateOf(service: Service, facts: Facts): ServiceState {
   const all = wantsNoTasks(service) ? [] : [...facts.view.tasks.byService(service.id)];
+  const resting = countAtRest(service, all, facts);
+  if (resting !== undefined) return { service, slots: [], hurt: [], up: resting, wanted: resting };
   const kept = all.filter(({ canary, desired_state }) => !canary && desired_state !== 'remove');
   const slots = [...groupBy(kept, slotOf).values()].flatMap((tasks) => slotWith(tasks.sort(byAge), facts) ?? []);
   const count = (state: Slot['state']): number => slots.filter((slot) => slot.state === state).length;
   const [up, wanted] = [count('up'), Math.max(0, (wantedReplicas(service) ?? slots.length) - count('idle'))];
   const isShort = up < wanted && !isJob(service.spec);
   return { service, slots, up, wanted, hurt: isShort ? slots.filter(isHurt) : [] };
+}
+
+/**
+ * Returns the number of a service's tasks if they all serve, and no rule could find anything in its slots. That holds
+ * for nearly all services, and saves most of the work.
+ */
+function countAtRest(service: Service, tasks: readonly Task[], facts: Facts): number | undefined {
+  if (isJob(service.spec)) return undefined;
+  const replicas = wantedReplicas(service);
+  const memory = Math.max(facts.times.event, START_MAX);
+  let up = 0;
+  for (const task of tasks) {
+    if (isWanted(task)) {
+      if (task.canary || !isUp(task) || isOnLostNode(task, facts)) return undefined;
+      up++;
+    } else if (hasEndedByItself(task)) {
+      // Only its slots tell how many tasks a global service should have.
+      if (replicas === undefined || facts.now - parseTime(task.updated_at) < memory) return undefined;
+    }
+  }
+  return up === (replicas ?? up) ? up : undefined;
 }
 
 const isHurt = ({ state }: Slot): boolean => HURT.some((one) => one === state);
