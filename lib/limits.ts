@@ -19,6 +19,7 @@ import { rpc } from './limits/rpc.js';
 import { sessions } from './limits/sessions.js';
 import { specs } from './limits/specs.js';
 import { timeline } from './limits/timeline.js';
+import { usage } from './limits/usage.js';
 import { volumes } from './limits/volumes.js';
 
 /**
@@ -46,6 +47,7 @@ export const limits = {
   ...sessions,
   ...specs,
   ...timeline,
+  ...usage,
   ...volumes,
 } as const;
 

@@ -19,6 +19,7 @@ import {
   Raft,
   TimelineCopies,
   Tunnels as TunnelsService,
+  UsageCopies,
 } from '../proto/load.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
 import type { NodeCertificateFacts } from '../proto/rpc/certificate.js';
@@ -79,6 +80,8 @@ import { copyHandlers, peersOf } from './timeline/peers.js';
 import { Timeline } from './timeline/timeline.js';
 import { Tunnels } from './tunnels/tunnels.js';
 import { AuditEvents } from './tunnels/audit-events.js';
+import { UsageHistory } from './usage/history/history.js';
+import { usageHandlers, usagePeers } from './usage/history/peers.js';
 import { RecentUse } from './usage/recent-use.js';
 import { volumeLoops } from './volumes/loops.js';
 import { nodeCalls } from './volumes/node-calls.js';
@@ -97,6 +100,8 @@ export class Manager {
   readonly renewCertificate: (csr: Buffer) => ReturnType<typeof renewOwnCertificate>;
   /** What nodes and tasks have used in the last minutes. Empty while this manager does not lead. */
   readonly recentUse: RecentUse;
+  /** What they have used in the last weeks. */
+  readonly usage: UsageHistory;
   readonly #options: ManagerOptions;
   readonly #raft: RaftNode<ApplyResult>;
   readonly #transport: GrpcRaftTransport;
@@ -153,6 +158,13 @@ export class Manager {
       store,
       peers,
     });
+    const usage = new UsageHistory({
+      ...options,
+      dir: join(options.dir, 'usage'),
+      cipher: keys.cipher,
+      view: store.view,
+      peers: () => usagePeers(store.view, identity),
+    });
     let listening: Promise<unknown> | undefined;
     const listen = async (): Promise<void> => {
       await (listening ??= server.listenTls(options.listenAddr, identity));
@@ -161,7 +173,7 @@ export class Manager {
       const found = start.kind === 'found';
       const group = await openGroup({ ...options, cipher: keys.cipher, store, found, admission, listen });
       store.attach(patientProposer(group.raft, clock));
-      manager = new Manager(options, { ...group, store, server, stopping, admission, timeline });
+      manager = new Manager(options, { ...group, store, server, stopping, admission, timeline, usage });
       if (found) await store.update(() => start.seed);
       await listen();
       checkReadable(store.view.cluster());
@@ -170,7 +182,7 @@ export class Manager {
     } catch (error) {
       stopping.abort();
       if (manager) await manager.close();
-      else await Promise.all([server.close({ graceMs: 0 }), timeline.close()]);
+      else await Promise.all([server.close({ graceMs: 0 }), timeline.close(), usage.close()]);
       throw error;
     } finally {
       options.signal?.removeEventListener('abort', abort);
@@ -185,6 +197,7 @@ export class Manager {
       stopping: AbortController;
       admission: Admission;
       timeline: Timeline;
+      usage: UsageHistory;
     },
   ) {
     const { clock, random, log, onFatal, identity, advertiseAddr } = options;
@@ -195,6 +208,7 @@ export class Manager {
     this.#transport = transport;
     this.#server = server;
     this.#timeline = parts.timeline;
+    this.usage = parts.usage;
     this.#stopping = parts.stopping;
     this.#admission = parts.admission;
     this.#barrier = () => barrier({ group: raft, view: store.view, identity, clock, admission: parts.admission, log });
@@ -209,6 +223,7 @@ export class Manager {
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal };
     this.#members = { group: raft, store: asLeader.store, addressOf };
     this.recentUse = new RecentUse({ view: store.view, clock });
+    this.recentUse.onMinute((minute) => void this.usage.record(minute));
     const dispatcher = new Dispatcher({
       ...asLeader,
       managers: () => managerAddrs(store.view, raft.status().leader),
@@ -272,6 +287,7 @@ export class Manager {
       registry: options.registry,
       logs: this.#logs,
       timeline: this.#timeline.stream(this.#barrier),
+      getUsage: this.usage.getUsage,
       dial,
       callNode,
       visits: this.#visits,
@@ -298,6 +314,7 @@ export class Manager {
       membershipHandlers({ store: asLeader.store, group: raft, identity, clock, log, hangUp }),
     );
     server.addService(TimelineCopies.service, copyHandlers(this.#timeline));
+    server.addService(UsageCopies.service, usageHandlers(this.usage));
     server.addService(Outages.service, outageHandlers(this.#noLeader));
     server.addService(Raft.service, transport.handlers);
     server.addService(TunnelsService.service, { ...this.#tunnels.handlers, ...this.#visits.handlers });
@@ -356,12 +373,14 @@ export class Manager {
     this.#unwatch();
     await this.#raft.close();
     await this.#timeline.close();
+    await this.usage.close();
   }
 
   #run(): void {
     const { clock, random, log, onFatal, onRemoved } = this.#options;
     this.#autolock.start();
     this.#noLeader.start();
+    void this.usage.catchUp();
     this.#followCluster();
     this.#raft.onLeadership((leading) => {
       this.#leading = leading;

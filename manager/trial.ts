@@ -63,6 +63,7 @@ export async function startTrialManager({
     logs: new MergedLogs({ store, clock, lines: { read: unavailable } }),
     dial: unavailable,
     timeline: unavailable,
+    getUsage: unavailable,
     callNode: unavailable,
     visits: { announce: unavailable, onAuditEvent: unavailable },
     questions: { verifyNetworks: unavailable, findListeners: unavailable },

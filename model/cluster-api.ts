@@ -29,6 +29,8 @@ import type { FindListenersResponse } from '../proto/gen/swarm/v1/FindListenersR
 import type { GetNetworkResponse } from '../proto/gen/swarm/v1/GetNetworkResponse.js';
 import type { GetRequest } from '../proto/gen/swarm/v1/GetRequest.js';
 import type { GetUnlockKeyResponse } from '../proto/gen/swarm/v1/GetUnlockKeyResponse.js';
+import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
+import type { GetUsageResponse } from '../proto/gen/swarm/v1/GetUsageResponse.js';
 import type { IssueApiCertificateRequest } from '../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponse } from '../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
@@ -244,6 +246,7 @@ export interface ClusterApi {
   watch: Stream<WatchRequest, WatchEventInput>;
   serviceLogs: Stream<ServiceLogsRequest, ServiceLogsResponseInput>;
   timeline: Stream<Partial<TimelineRequest>, TimelineResponse>;
+  getUsage: Method<Partial<GetUsageRequest>, GetUsageResponse>;
 }
 
 /** The methods that a worker serves too, if it may read. There, `getCluster` returns only the root certificates. */

@@ -8,6 +8,7 @@ import type { ProtoGrpcType as NodeTypes } from './gen/node.js';
 import type { ProtoGrpcType as RaftTypes } from './gen/raft.js';
 import type { ProtoGrpcType as TimelineTypes } from './gen/timeline.js';
 import type { ProtoGrpcType as TunnelTypes } from './gen/tunnel.js';
+import type { ProtoGrpcType as UsageTypes } from './gen/usage.js';
 import { codec, methodPath, methodsOf } from './messages.js';
 
 type Services = CaTypes['swarm']['v1'] &
@@ -17,7 +18,8 @@ type Services = CaTypes['swarm']['v1'] &
   NodeTypes['swarm']['v1'] &
   RaftTypes['swarm']['v1'] &
   TimelineTypes['swarm']['v1'] &
-  TunnelTypes['swarm']['v1'];
+  TunnelTypes['swarm']['v1'] &
+  UsageTypes['swarm']['v1'];
 
 export const Control = load('Control');
 export const Dispatcher = load('Dispatcher');
@@ -28,6 +30,7 @@ export const Outages = load('Outages');
 export const Raft = load('Raft');
 export const TimelineCopies = load('TimelineCopies');
 export const Tunnels = load('Tunnels');
+export const UsageCopies = load('UsageCopies');
 
 function load<Name extends keyof Services>(name: Name): Services[Name] {
   const methods = Object.entries(methodsOf(name)).map(([method, definition]) => {

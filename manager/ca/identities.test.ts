@@ -38,6 +38,7 @@ const EXPECTED: Record<string, Record<Who, string>> = {
   Raft: ONLY_MANAGERS,
   TimelineCopies: ONLY_MANAGERS,
   Tunnels: ONLY_MANAGERS,
+  UsageCopies: ONLY_MANAGERS,
   Dispatcher: { ...ONLY_MANAGERS, demoted: 'heard', worker: 'heard', reader: 'heard' },
   // Only for the local socket.
   LocalNode: {

@@ -53,6 +53,7 @@ interface Options extends LeaderOptions, HealthOptions {
   callNode: CallNode;
   group: GroupMember;
   timeline: ClusterApi['timeline'];
+  getUsage: ClusterApi['getUsage'];
   /** Default: those of this version. */
   features?: Features;
   /** Resolves when this manager's store has everything that is committed. */
@@ -226,6 +227,7 @@ function methodsOn(options: Options): ClusterApi {
       await whileAllowed(store, call, (signal) => serveWatch({ store, barrier, clock }, request, sink, signal));
     },
     timeline: options.timeline,
+    getUsage: options.getUsage,
     serviceLogs: async (request, call, sink) => {
       await upToDate(call, 'readers');
       await whileAllowed(store, call, (signal) => {

@@ -85,6 +85,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     Watch: streaming(api.watch),
     ServiceLogs: streaming(api.serviceLogs),
     Timeline: streaming(api.timeline),
+    GetUsage: unary(api.getUsage),
   };
 }
 

@@ -67,6 +67,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     logs: new MergedLogs({ store, clock, lines: { read: unused } }),
     dial: unused,
     timeline: unused,
+    getUsage: unused,
     callNode: unused,
     visits: { announce: unused, onAuditEvent: unused },
     questions: { verifyNetworks: unused, findListeners: unused },

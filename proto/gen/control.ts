@@ -3,6 +3,7 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 
 import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInput, AddAlertChannelRequest as _swarm_v1_AddAlertChannelRequest } from './swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from './swarm/v1/AddAlertChannelResponse.js';
+import type { AddMinuteResponseInput as _swarm_v1_AddMinuteResponseInput, AddMinuteResponse as _swarm_v1_AddMinuteResponse } from './swarm/v1/AddMinuteResponse.js';
 import type { AgentHelloInput as _swarm_v1_AgentHelloInput, AgentHello as _swarm_v1_AgentHello } from './swarm/v1/AgentHello.js';
 import type { AgentMessageInput as _swarm_v1_AgentMessageInput, AgentMessage as _swarm_v1_AgentMessage } from './swarm/v1/AgentMessage.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from './swarm/v1/AlertChannel.js';
@@ -79,6 +80,8 @@ import type { GetRequestInput as _swarm_v1_GetRequestInput, GetRequest as _swarm
 import type { GetRevisionNeedsRequestInput as _swarm_v1_GetRevisionNeedsRequestInput, GetRevisionNeedsRequest as _swarm_v1_GetRevisionNeedsRequest } from './swarm/v1/GetRevisionNeedsRequest.js';
 import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, GetUnlockKeyRequest as _swarm_v1_GetUnlockKeyRequest } from './swarm/v1/GetUnlockKeyRequest.js';
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from './swarm/v1/GetUnlockKeyResponse.js';
+import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRequest as _swarm_v1_GetUsageRequest } from './swarm/v1/GetUsageRequest.js';
+import type { GetUsageResponseInput as _swarm_v1_GetUsageResponseInput, GetUsageResponse as _swarm_v1_GetUsageResponse } from './swarm/v1/GetUsageResponse.js';
 import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1_GlobalJob } from './swarm/v1/GlobalJob.js';
 import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService as _swarm_v1_GlobalService } from './swarm/v1/GlobalService.js';
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from './swarm/v1/Health.js';
@@ -109,6 +112,8 @@ import type { ListSilencesResponseInput as _swarm_v1_ListSilencesResponseInput, 
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from './swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from './swarm/v1/ListStackRevisionsResponse.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from './swarm/v1/ListTasksResponse.js';
+import type { ListUsageBlocksRequestInput as _swarm_v1_ListUsageBlocksRequestInput, ListUsageBlocksRequest as _swarm_v1_ListUsageBlocksRequest } from './swarm/v1/ListUsageBlocksRequest.js';
+import type { ListUsageBlocksResponseInput as _swarm_v1_ListUsageBlocksResponseInput, ListUsageBlocksResponse as _swarm_v1_ListUsageBlocksResponse } from './swarm/v1/ListUsageBlocksResponse.js';
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from './swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from './swarm/v1/ListVolumesResponse.js';
 import type { LogCancelInput as _swarm_v1_LogCancelInput, LogCancel as _swarm_v1_LogCancel } from './swarm/v1/LogCancel.js';
@@ -230,6 +235,7 @@ import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision 
 import type { StackSelectorInput as _swarm_v1_StackSelectorInput, StackSelector as _swarm_v1_StackSelector } from './swarm/v1/StackSelector.js';
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
+import type { StoredUsageBlockInput as _swarm_v1_StoredUsageBlockInput, StoredUsageBlock as _swarm_v1_StoredUsageBlock } from './swarm/v1/StoredUsageBlock.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SyncedInput as _swarm_v1_SyncedInput, Synced as _swarm_v1_Synced } from './swarm/v1/Synced.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
@@ -261,6 +267,11 @@ import type { UpdateNodeRequestInput as _swarm_v1_UpdateNodeRequestInput, Update
 import type { UpdateSecretRequestInput as _swarm_v1_UpdateSecretRequestInput, UpdateSecretRequest as _swarm_v1_UpdateSecretRequest } from './swarm/v1/UpdateSecretRequest.js';
 import type { UpdateServiceRequestInput as _swarm_v1_UpdateServiceRequestInput, UpdateServiceRequest as _swarm_v1_UpdateServiceRequest } from './swarm/v1/UpdateServiceRequest.js';
 import type { UpdateStatusInput as _swarm_v1_UpdateStatusInput, UpdateStatus as _swarm_v1_UpdateStatus } from './swarm/v1/UpdateStatus.js';
+import type { UsageBlockInput as _swarm_v1_UsageBlockInput, UsageBlock as _swarm_v1_UsageBlock } from './swarm/v1/UsageBlock.js';
+import type { UsageCopiesClient as _swarm_v1_UsageCopiesClient, UsageCopiesDefinition as _swarm_v1_UsageCopiesDefinition } from './swarm/v1/UsageCopies.js';
+import type { UsageLineInput as _swarm_v1_UsageLineInput, UsageLine as _swarm_v1_UsageLine } from './swarm/v1/UsageLine.js';
+import type { UsagePlaceInput as _swarm_v1_UsagePlaceInput, UsagePlace as _swarm_v1_UsagePlace } from './swarm/v1/UsagePlace.js';
+import type { UsageSeriesInput as _swarm_v1_UsageSeriesInput, UsageSeries as _swarm_v1_UsageSeries } from './swarm/v1/UsageSeries.js';
 import type { UseInput as _swarm_v1_UseInput, Use as _swarm_v1_Use } from './swarm/v1/Use.js';
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from './swarm/v1/UseVolumeRequest.js';
 import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from './swarm/v1/VerifyNetworksRequest.js';
@@ -290,6 +301,7 @@ export interface ProtoGrpcType {
     v1: {
       AddAlertChannelRequest: MessageTypeDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelRequest>
       AddAlertChannelResponse: MessageTypeDefinition<_swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelResponse>
+      AddMinuteResponse: MessageTypeDefinition<_swarm_v1_AddMinuteResponseInput, _swarm_v1_AddMinuteResponse>
       AgentHello: MessageTypeDefinition<_swarm_v1_AgentHelloInput, _swarm_v1_AgentHello>
       AgentMessage: MessageTypeDefinition<_swarm_v1_AgentMessageInput, _swarm_v1_AgentMessage>
       AlertChannel: MessageTypeDefinition<_swarm_v1_AlertChannelInput, _swarm_v1_AlertChannel>
@@ -366,6 +378,8 @@ export interface ProtoGrpcType {
       GetRevisionNeedsRequest: MessageTypeDefinition<_swarm_v1_GetRevisionNeedsRequestInput, _swarm_v1_GetRevisionNeedsRequest>
       GetUnlockKeyRequest: MessageTypeDefinition<_swarm_v1_GetUnlockKeyRequestInput, _swarm_v1_GetUnlockKeyRequest>
       GetUnlockKeyResponse: MessageTypeDefinition<_swarm_v1_GetUnlockKeyResponseInput, _swarm_v1_GetUnlockKeyResponse>
+      GetUsageRequest: MessageTypeDefinition<_swarm_v1_GetUsageRequestInput, _swarm_v1_GetUsageRequest>
+      GetUsageResponse: MessageTypeDefinition<_swarm_v1_GetUsageResponseInput, _swarm_v1_GetUsageResponse>
       GlobalJob: MessageTypeDefinition<_swarm_v1_GlobalJobInput, _swarm_v1_GlobalJob>
       GlobalService: MessageTypeDefinition<_swarm_v1_GlobalServiceInput, _swarm_v1_GlobalService>
       Health: MessageTypeDefinition<_swarm_v1_HealthInput, _swarm_v1_Health>
@@ -396,6 +410,8 @@ export interface ProtoGrpcType {
       ListStackRevisionsRequest: MessageTypeDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsRequest>
       ListStackRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsResponse>
       ListTasksResponse: MessageTypeDefinition<_swarm_v1_ListTasksResponseInput, _swarm_v1_ListTasksResponse>
+      ListUsageBlocksRequest: MessageTypeDefinition<_swarm_v1_ListUsageBlocksRequestInput, _swarm_v1_ListUsageBlocksRequest>
+      ListUsageBlocksResponse: MessageTypeDefinition<_swarm_v1_ListUsageBlocksResponseInput, _swarm_v1_ListUsageBlocksResponse>
       ListVolumesRequest: MessageTypeDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesRequest>
       ListVolumesResponse: MessageTypeDefinition<_swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesResponse>
       LogCancel: MessageTypeDefinition<_swarm_v1_LogCancelInput, _swarm_v1_LogCancel>
@@ -519,6 +535,7 @@ export interface ProtoGrpcType {
       StackSelector: MessageTypeDefinition<_swarm_v1_StackSelectorInput, _swarm_v1_StackSelector>
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
+      StoredUsageBlock: MessageTypeDefinition<_swarm_v1_StoredUsageBlockInput, _swarm_v1_StoredUsageBlock>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       Synced: MessageTypeDefinition<_swarm_v1_SyncedInput, _swarm_v1_Synced>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
@@ -550,6 +567,11 @@ export interface ProtoGrpcType {
       UpdateSecretRequest: MessageTypeDefinition<_swarm_v1_UpdateSecretRequestInput, _swarm_v1_UpdateSecretRequest>
       UpdateServiceRequest: MessageTypeDefinition<_swarm_v1_UpdateServiceRequestInput, _swarm_v1_UpdateServiceRequest>
       UpdateStatus: MessageTypeDefinition<_swarm_v1_UpdateStatusInput, _swarm_v1_UpdateStatus>
+      UsageBlock: MessageTypeDefinition<_swarm_v1_UsageBlockInput, _swarm_v1_UsageBlock>
+      UsageCopies: SubtypeConstructor<typeof grpc.Client, _swarm_v1_UsageCopiesClient> & { service: _swarm_v1_UsageCopiesDefinition }
+      UsageLine: MessageTypeDefinition<_swarm_v1_UsageLineInput, _swarm_v1_UsageLine>
+      UsagePlace: MessageTypeDefinition<_swarm_v1_UsagePlaceInput, _swarm_v1_UsagePlace>
+      UsageSeries: MessageTypeDefinition<_swarm_v1_UsageSeriesInput, _swarm_v1_UsageSeries>
       Use: MessageTypeDefinition<_swarm_v1_UseInput, _swarm_v1_Use>
       UseVolumeRequest: MessageTypeDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_UseVolumeRequest>
       VerifyNetworksRequest: MessageTypeDefinition<_swarm_v1_VerifyNetworksRequestInput, _swarm_v1_VerifyNetworksRequest>

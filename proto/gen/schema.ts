@@ -4365,6 +4365,193 @@ export const schema: object = {
         }
        }
       },
+      "GetUsageRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "kind": {
+         "type": "string",
+         "id": 2
+        },
+        "since": {
+         "type": "string",
+         "id": 3
+        },
+        "until": {
+         "type": "string",
+         "id": 4
+        },
+        "points": {
+         "type": "uint32",
+         "id": 5
+        },
+        "measures": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "GetUsageResponse": {
+       "fields": {
+        "start": {
+         "type": "string",
+         "id": 1
+        },
+        "step_seconds": {
+         "type": "uint32",
+         "id": 2
+        },
+        "points": {
+         "type": "uint32",
+         "id": 3
+        },
+        "series": {
+         "rule": "repeated",
+         "type": "UsageSeries",
+         "id": 4
+        }
+       }
+      },
+      "UsageSeries": {
+       "fields": {
+        "kind": {
+         "type": "string",
+         "id": 1
+        },
+        "name": {
+         "type": "string",
+         "id": 2
+        },
+        "stack": {
+         "type": "string",
+         "id": 3
+        },
+        "lines": {
+         "rule": "repeated",
+         "type": "UsageLine",
+         "id": 4
+        }
+       }
+      },
+      "UsageLine": {
+       "fields": {
+        "measure": {
+         "type": "string",
+         "id": 1
+        },
+        "means": {
+         "rule": "repeated",
+         "type": "double",
+         "id": 2
+        },
+        "peaks": {
+         "rule": "repeated",
+         "type": "double",
+         "id": 3
+        },
+        "limits": {
+         "rule": "repeated",
+         "type": "double",
+         "id": 4
+        },
+        "mean": {
+         "type": "double",
+         "id": 5
+        },
+        "peak": {
+         "type": "double",
+         "id": 6
+        }
+       }
+      },
+      "UsageCopies": {
+       "methods": {
+        "AddMinute": {
+         "requestType": "UsageBlock",
+         "responseType": "AddMinuteResponse"
+        },
+        "ListBlocks": {
+         "requestType": "ListUsageBlocksRequest",
+         "responseType": "ListUsageBlocksResponse"
+        },
+        "GetBlock": {
+         "requestType": "UsagePlace",
+         "responseType": "UsageBlock"
+        }
+       }
+      },
+      "AddMinuteResponse": {
+       "fields": {}
+      },
+      "ListUsageBlocksRequest": {
+       "fields": {}
+      },
+      "ListUsageBlocksResponse": {
+       "fields": {
+        "places": {
+         "rule": "repeated",
+         "type": "UsagePlace",
+         "id": 1
+        }
+       }
+      },
+      "UsagePlace": {
+       "fields": {
+        "start": {
+         "type": "uint64",
+         "id": 1
+        },
+        "step": {
+         "type": "uint32",
+         "id": 2
+        },
+        "covered": {
+         "type": "bytes",
+         "id": 3
+        }
+       }
+      },
+      "UsageBlock": {
+       "fields": {
+        "place": {
+         "type": "UsagePlace",
+         "id": 1
+        },
+        "keys": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "stacks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "points": {
+         "type": "bytes",
+         "id": 4
+        }
+       }
+      },
+      "StoredUsageBlock": {
+       "fields": {
+        "place": {
+         "type": "UsagePlace",
+         "id": 1
+        },
+        "pages": {
+         "type": "uint32",
+         "id": 2
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 3
+        }
+       }
+      },
       "CreateBackupTargetRequest": {
        "fields": {
         "spec": {
@@ -4861,6 +5048,10 @@ export const schema: object = {
          "requestType": "TimelineRequest",
          "responseType": "TimelineResponse",
          "responseStream": true
+        },
+        "GetUsage": {
+         "requestType": "GetUsageRequest",
+         "responseType": "GetUsageResponse"
         }
        }
       },

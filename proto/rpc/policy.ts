@@ -118,6 +118,7 @@ const table: Record<string, Record<string, Row>> = {
     Watch: reads(READERS),
     ServiceLogs: reads(READERS),
     Timeline: reads(READERS),
+    GetUsage: reads(USERS),
   },
   Dispatcher: {
     Session: acts(NODES),
@@ -142,6 +143,11 @@ const table: Record<string, Record<string, Row>> = {
   Tunnels: {
     RequestTunnel: acts(MANAGERS),
     NoteVisit: acts(MANAGERS),
+  },
+  UsageCopies: {
+    AddMinute: acts(MANAGERS),
+    ListBlocks: reads(MANAGERS),
+    GetBlock: reads(MANAGERS),
   },
   LocalNode: {
     GetStatus: reads(LOCAL),

@@ -28,6 +28,8 @@ import type { GetRequestInput as _swarm_v1_GetRequestInput, GetRequest as _swarm
 import type { GetRevisionNeedsRequestInput as _swarm_v1_GetRevisionNeedsRequestInput, GetRevisionNeedsRequest as _swarm_v1_GetRevisionNeedsRequest } from '../../swarm/v1/GetRevisionNeedsRequest.js';
 import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, GetUnlockKeyRequest as _swarm_v1_GetUnlockKeyRequest } from '../../swarm/v1/GetUnlockKeyRequest.js';
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from '../../swarm/v1/GetUnlockKeyResponse.js';
+import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRequest as _swarm_v1_GetUsageRequest } from '../../swarm/v1/GetUsageRequest.js';
+import type { GetUsageResponseInput as _swarm_v1_GetUsageResponseInput, GetUsageResponse as _swarm_v1_GetUsageResponse } from '../../swarm/v1/GetUsageResponse.js';
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from '../../swarm/v1/Health.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
@@ -333,6 +335,15 @@ export interface ControlClient extends grpc.Client {
   getUnlockKey(argument: _swarm_v1_GetUnlockKeyRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetUnlockKeyResponse>): grpc.ClientUnaryCall;
   getUnlockKey(argument: _swarm_v1_GetUnlockKeyRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetUnlockKeyResponse>): grpc.ClientUnaryCall;
   getUnlockKey(argument: _swarm_v1_GetUnlockKeyRequestInput, callback: grpc.requestCallback<_swarm_v1_GetUnlockKeyResponse>): grpc.ClientUnaryCall;
+  
+  GetUsage(argument: _swarm_v1_GetUsageRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  GetUsage(argument: _swarm_v1_GetUsageRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  GetUsage(argument: _swarm_v1_GetUsageRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  GetUsage(argument: _swarm_v1_GetUsageRequestInput, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  getUsage(argument: _swarm_v1_GetUsageRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  getUsage(argument: _swarm_v1_GetUsageRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  getUsage(argument: _swarm_v1_GetUsageRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
+  getUsage(argument: _swarm_v1_GetUsageRequestInput, callback: grpc.requestCallback<_swarm_v1_GetUsageResponse>): grpc.ClientUnaryCall;
   
   GetVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   GetVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -819,6 +830,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetUnlockKey: grpc.handleUnaryCall<_swarm_v1_GetUnlockKeyRequest, _swarm_v1_GetUnlockKeyResponseInput>;
   
+  GetUsage: grpc.handleUnaryCall<_swarm_v1_GetUsageRequest, _swarm_v1_GetUsageResponseInput>;
+  
   GetVolume: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
   
   IssueApiCertificate: grpc.handleUnaryCall<_swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponseInput>;
@@ -951,6 +964,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetService: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ServiceInput, _swarm_v1_GetRequest, _swarm_v1_Service>
   GetTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_TaskInput, _swarm_v1_GetRequest, _swarm_v1_Task>
   GetUnlockKey: MethodDefinition<_swarm_v1_GetUnlockKeyRequestInput, _swarm_v1_GetUnlockKeyResponseInput, _swarm_v1_GetUnlockKeyRequest, _swarm_v1_GetUnlockKeyResponse>
+  GetUsage: MethodDefinition<_swarm_v1_GetUsageRequestInput, _swarm_v1_GetUsageResponseInput, _swarm_v1_GetUsageRequest, _swarm_v1_GetUsageResponse>
   GetVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   IssueApiCertificate: MethodDefinition<_swarm_v1_IssueApiCertificateRequestInput, _swarm_v1_IssueApiCertificateResponseInput, _swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponse>
   ListAlertChannels: MethodDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponse>

@@ -1,0 +1,16 @@
+const MIB = 2 ** 20;
+
+/** Limits of the resource history. docs/internals/usage.md explains them. */
+export const usage = {
+  /** Its folder stays below this. The two budgets leave a quarter of it to LevelDB, which frees space late. */
+  usage_disk_bytes: 256 * MIB,
+  usage_minutes_bytes: 112 * MIB,
+  usage_minutes_days: 3,
+  usage_half_hours_bytes: 80 * MIB,
+  usage_half_hours_days: 60,
+  /** Nodes and services in one hour or day. A block of them fits into one message. */
+  usage_series_max: 6_000,
+  /** Points of one line, and of all lines in one answer. */
+  usage_line_points_max: 5_000,
+  usage_answer_points_max: 150_000,
+} as const;

@@ -1,0 +1,8 @@
+// Original file: proto/usage.proto
+
+
+export interface AddMinuteResponseInput {
+}
+
+export interface AddMinuteResponse {
+}

@@ -1,0 +1,8 @@
+// Original file: proto/usage.proto
+
+
+export interface ListUsageBlocksRequestInput {
+}
+
+export interface ListUsageBlocksRequest {
+}
