@@ -53,7 +53,7 @@ export const swarmVerbs: readonly Verb[] = [
   ),
   verb(
     'stats',
-    'Display a live stream of resource usage of tasks on all nodes',
+    'Display the resource usage of tasks on all nodes, live or as a history',
     () => import('./commands/container/stats.js'),
   ),
   verb('status', 'Show whether all is well, and if not, what to do', () => import('./commands/swarm/status.js')),

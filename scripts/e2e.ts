@@ -81,6 +81,7 @@ const LONG = [
   'status',
   'stop-start',
   'timeline-copies',
+  'usage',
   'volume-backups',
   'volume-move',
   'volume-options',

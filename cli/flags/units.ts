@@ -1,5 +1,6 @@
 import { parseTime, rfc3339, type Clock, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { DAY } from '../../lib/time-zone.js';
 import * as units from '../../lib/units.js';
 
 /**
@@ -90,6 +91,7 @@ export function parseMoment(flag: string, text: string, clock: Clock): string {
 function momentOf(text: string, clock: Clock): number | undefined {
   if (/^\d{4}-/.test(text)) return parseTime(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000; // Unix seconds, as in Docker
-  const before = units.parseDuration(text);
-  return before !== undefined && before >= 0 ? clock.now() - before / 1e6 : undefined;
+  const [, days, rest = text] = /^(\d+)d(.*)$/.exec(text) ?? []; // Go's durations have no days
+  const before = days !== undefined && rest === '' ? 0 : units.parseDuration(rest);
+  return before !== undefined && before >= 0 ? clock.now() - Number(days ?? 0) * DAY - before / 1e6 : undefined;
 }

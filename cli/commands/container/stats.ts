@@ -13,10 +13,9 @@ import { bytesSize, shortId } from '../../render/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
+import type { HistoryOptions } from './stats-history.js';
 
-interface Options {
-  node?: string;
-  format?: string;
+interface Options extends HistoryOptions {
   stream: boolean;
 }
 
@@ -54,15 +53,31 @@ const columns: readonly Column<Row>[] = [
   { key: 'PIDs', header: 'PIDS', value: shown(({ processes }) => String(processes)) },
 ];
 
+const HISTORY_HELP = `
+With --since, it lists what all nodes and services have used, or draws charts of the one service, stack or node
+that you name. --format is then 'table' or 'json'. Managers keep each minute for 3 days, and each half hour for 60.
+
+Examples:
+  swarm stats --since 24h
+  swarm stats --since 7d --until 6d shop_web`;
+
 export const addCommand: AddCommand = (command, app) => {
+  const present = app.direct<Options>((refs, options) => (options.stream ? follow : once)(app, refs, options));
+  const past = app.action<Options>(async (refs, options) =>
+    (await import('./stats-history.js')).showHistory(app, refs, options),
+  );
   command
     .argument('[task...]', 'services, tasks or containers (default: all running tasks)')
     .option('--format <string>', "Format output: 'table', 'json', 'table TEMPLATE' or a Go template")
     .option('--no-stream', 'Disable streaming stats and only pull the first result')
     .option('--node <node>', 'Only tasks on the given node')
-    .action(
-      app.direct<Options>((refs, options) => (options.stream ? follow(app, refs, options) : once(app, refs, options))),
-    );
+    .option('--since <time>', 'Show the history from this time on (e.g. "24h", "7d" or "2026-01-02T15:04:05Z")')
+    .option('--until <time>', 'End the history at this time (default: now)')
+    .addHelpText('after', HISTORY_HELP)
+    .action((...args: unknown[]) => {
+      const { since, until } = command.opts<Options>();
+      return (since === undefined && until === undefined ? present : past)(...args);
+    });
 };
 
 /** Returns a function that lists the containers to show. Throws for an unknown node. */

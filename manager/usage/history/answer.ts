@@ -39,10 +39,16 @@ export async function answer(archive: Archive, view: StoreView, query: Query, si
   const series: UsageSeries[] = [];
   for (const { kind, name, stack, buckets } of sums) {
     const lines = measures.flatMap((measure) => lineOf(buckets, steps, measure) ?? []);
-    if (lines.length > 0 || query.ref !== '') series.push({ kind, name, stack, lines });
+    series.push({ kind, name, stack, lines });
     if (pace.isDue(steps.count * measures.length)) await nextTurn();
   }
-  return { start: rfc3339(steps.start), step_seconds: steps.step / 1000, points: steps.count, series };
+  const measured = series.filter(({ lines }) => lines.length > 0);
+  return {
+    start: rfc3339(steps.start),
+    step_seconds: steps.step / 1000,
+    points: steps.count,
+    series: measured.length > 0 || query.ref === '' ? measured : series,
+  };
 }
 
 const within = (places: readonly UsagePlace[], from: Millis, until: Millis): UsagePlace[] =>

@@ -104,7 +104,11 @@ export function select({ ref, kinds }: Query, stored: ReadonlyMap<string, string
   const all = kinds.flatMap((kind) => [...singles, ...stacks].filter((series) => series.kind === kind));
   if (ref === '') return all.filter(({ kind }) => kind !== 'stack' || kinds.length === 1);
 
-  const named = all.filter(({ name }) => name === ref);
+  const nameOf = ({ kind, name }: Selected): string => {
+    const node = kind === 'node' && view.nodes.get(name);
+    return node ? nodeName(node) : name;
+  };
+  const named = all.filter((series) => nameOf(series) === ref);
   if (named.length > 0)
     return named.flatMap((series) => [series, ...((series.kind === 'stack' && members.get(ref)) || [])]);
   const key = keysById(view, ref, kinds).find((each) => known.has(each));

@@ -1,0 +1,63 @@
+/** Amounts and times of the resource history, as short texts. */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import type { Zone } from '../../../lib/time-zone.js';
+import type { KeptMeasure, Usage } from '../../../model/usage/history.js';
+
+export interface Style {
+  title: string;
+  show: (value: number) => string;
+  /** A chart reaches at least this high, so that noise does not look like load. */
+  least: number;
+  rows: number;
+}
+
+const digits = (value: number): string => value.toFixed(value > 0 && value < 9.95 ? 1 : 0);
+
+function size(bytes: number): string {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+  let [value, unit] = [bytes, 0];
+  for (; value >= 999.5 && unit < units.length - 1; unit++) value /= 1024;
+  return `${unit === 0 ? value.toFixed(0) : digits(value)}${units[unit]}`;
+}
+
+const rate = (title: string): Style => ({ title, show: (bytes) => `${size(bytes)}/s`, least: 1024, rows: 3 });
+
+export const STYLES: Readonly<Record<KeptMeasure, Style>> = {
+  cpu: { title: 'CPU', show: (cpus) => `${digits(cpus * 100)}%`, least: 0.01, rows: 6 },
+  memory: { title: 'Memory', show: size, least: 1024, rows: 6 },
+  received: rate('Network in'),
+  sent: rate('Network out'),
+  read: rate('Disk reads'),
+  written: rate('Disk writes'),
+  disk: { title: 'Fullest disk', show: size, least: 1024, rows: 3 },
+};
+
+/** Returns the beginning of a point. */
+export const timeOf = ({ start, step_seconds }: Usage, point: number): Millis =>
+  parseTime(start) + point * step_seconds * 1000;
+
+/** Returns "2026-01-31 22:00" by the clocks of a zone. */
+export const localTime = (at: Millis, zone: Zone): string =>
+  rfc3339(at + zone(at))
+    .slice(0, 16)
+    .replace('T', ' ');
+
+export function spanInWords(usage: Usage, zone: Zone): string {
+  const [from, to] = [timeOf(usage, 0), timeOf(usage, usage.points)];
+  const ahead = zone(to);
+  const offset = ahead === 0 ? '' : `${ahead < 0 ? '-' : '+'}${rfc3339(Math.abs(ahead)).slice(11, 16)}`;
+  return `${localTime(from, zone)} to ${localTime(to, zone)} UTC${offset}, in steps of ${stepInWords(usage.step_seconds / 60)}`;
+}
+
+function stepInWords(minutes: number): string {
+  const [count, unit] =
+    minutes % 1440 === 0 ? [minutes / 1440, 'day'] : minutes % 60 === 0 ? [minutes / 60, 'hour'] : [minutes, 'minute'];
+  return `${count} ${unit}${count === 1 ? '' : 's'}`;
+}
+
+export const HOLE = '·';
+/** From one eighth of a row to all of it. */
+export const BARS = [...'▁▂▃▄▅▆▇█'];
+
+export const highest = (values: readonly number[]): number =>
+  values.reduce((most, value) => (value > most ? value : most), 0);
