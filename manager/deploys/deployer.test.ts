@@ -337,3 +337,15 @@ test('a return to a state from before the history does not skip a migration that
   await world.deploy(release('new'), ATOMIC);
   assert.deepEqual([world.images, world.serving], [['old:bad', 'old:ok'], []]);
 });
+
+test('a version does not start if a service that it was deployed with has rolled back', async () => {
+  const world = await DeployWorld.start();
+  const api = (image: string) => shop('api', image, { update_config: { failure_action: 'rollback' } });
+  const web = (image: string) => shop('web', image, { depends_on: [{ service: 'api', condition: 'healthy' }] });
+  await world.deploy([api('api:1'), web('web:1')]);
+  await world.deploy([api('api:bad'), web('web:2')]);
+  await world.pass(60_000);
+  assert.deepEqual(world.serving, ['api:1', 'web:1']);
+  await world.deploy([api('api:1'), web('web:3')]);
+  assert.deepEqual(world.serving, ['api:1', 'web:3']);
+});

@@ -6,6 +6,7 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { taskReason } from '../../model/reasons.js';
 import { deployOf, hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
 import { jobSize } from '../../model/service/mode.js';
@@ -135,8 +136,7 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
   const name = `service ${dependency.service}`;
   if (!service) return required ? { what: `${name} to be created`, count: '' } : undefined;
   const what = `${name} to be ${condition}`;
-  const since = deployOf(view.serviceRevisions.byService(dependent.id))?.spec_version.index;
-  if (since !== undefined && hasGoneBack(view.serviceRevisions.byService(service.id), since))
+  if (needsWhatWasUndone(dependent, condition, service, view))
     return { what: `${name} to be deployed again, since it was rolled back`, count: '' };
   if (service.run_skipped) return undefined;
   const { met, of } = tally(condition, service, view);
@@ -146,6 +146,24 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
     return { what, count: `${met} of ${of} tasks${failed > 0 ? `; ${failed} failed and will not restart` : ''}` };
   }
   return condition === 'healthy' && isUpdating(service) ? { what, count: 'its update is under way' } : undefined;
+}
+
+/**
+ * Whether the dependency was rolled back behind a version that the dependent's present one needs. New code needs its
+ * migration. It is taken to need a running service in a certain version only if one deploy brought both.
+ */
+function needsWhatWasUndone(
+  dependent: Service,
+  condition: ServiceDependency['condition'],
+  dependency: Service,
+  view: StoreView,
+): boolean {
+  const own = deployOf(view.serviceRevisions.byService(dependent.id));
+  const history = view.serviceRevisions.byService(dependency.id);
+  if (!own || !hasGoneBack(history, own.spec_version.index)) return false;
+  const isSameStack = dependent.spec.labels[STACK_LABEL] === dependency.spec.labels[STACK_LABEL];
+  const cameTogether = own.stack_revision !== 0 && history.some((one) => one.stack_revision === own.stack_revision);
+  return condition === 'completed' || (isSameStack && cameTogether);
 }
 
 /** Returns how many of the service's slots or nodes meet the condition, and how many must. */

@@ -215,3 +215,13 @@ test('a slot that has had several earlier versions settles on one of them', asyn
   await w.settle();
   assert.deepEqual(running(w), ['v1b running']);
 });
+
+test('the rollback of a running dependency does not hold a service that was changed apart from it', async () => {
+  const w = await shop(replicas(1));
+  await w.setService('web', image('bad'));
+  await w.settle();
+  await w.addService('proxy', { depends_on: [{ service: 'web', condition: 'healthy', required: true }] });
+  await w.rollBack('web');
+  await w.settle();
+  assert.equal(w.wanted('proxy')[0]?.status.state, 'running');
+});

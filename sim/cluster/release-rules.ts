@@ -1,4 +1,5 @@
 /** The rules for releases of the shop. They judge by what tasks have done, and not by the outcomes in revisions. */
+import { must } from '../../lib/assert.js';
 import type { Commit, StoreEvent, StoreView } from '../../manager/store/types.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
 import { isAfter, isWanted } from '../../model/task/state.js';
@@ -93,7 +94,7 @@ export class ReleaseRules {
     rule(servesFully(web, view), 'the last good version heals', () => told(web, view));
   }
 
-  /** Checks that the last deploy has ended, and that it was rolled back or has left one release. */
+  /** Checks that the last deploy has ended, and that it was rolled back or is wholly in force. */
   checkEnded(view: StoreView): void {
     const last = view.stackRevisions.byStack(STACK).at(-1);
     if (!last) return;
@@ -116,7 +117,7 @@ function checkRun(release: number, view: StoreView): void {
   rule(!isOld, 'no old migration', () => `the migration of release ${release} runs again`);
 }
 
-/** Checks that the stack has the services of the revision, and that no task of another release is wanted. */
+/** Checks that the stack has the services of the revision, and that each wants only tasks of its version there. */
 function checkWhole({ number, services }: StackRevision, view: StoreView): void {
   const live = [...view.services.values()].filter(({ spec }) => spec.name.startsWith(`${STACK}_`));
   const names = (specs: readonly { name: string }[]): string =>
@@ -126,12 +127,15 @@ function checkWhole({ number, services }: StackRevision, view: StoreView): void 
       .join();
   const has = names(live.map(({ spec }) => spec));
   rule(has === names(services), 'wholly new or old', () => `the stack has ${has} after revision ${number}`);
-  const release = Math.max(0, ...services.map(({ task_template }) => releaseOf(task_template)));
   for (const service of live) {
-    const templates = [...view.tasks.byService(service.id)].filter(isWanted).map(({ spec }) => spec);
-    const isOfRelease = [service.spec.task_template, ...templates].every((one) =>
-      [0, release].includes(releaseOf(one)),
+    const release = releaseOf(
+      must(
+        services.find(({ name }) => name === service.spec.name),
+        'its part',
+      ).task_template,
     );
+    const templates = [...view.tasks.byService(service.id)].filter(isWanted).map(({ spec }) => spec);
+    const isOfRelease = [service.spec.task_template, ...templates].every((one) => releaseOf(one) === release);
     rule(isOfRelease, 'wholly new or old', () => `revision ${number} has release ${release}; ${told(service, view)}`);
   }
 }
