@@ -57,7 +57,7 @@ try {
   const minute = anyMinute();
   // The last hour is nearly whole and still in the journal, which is the worst case for a reader.
   const [first, minutes] = [world.clock.now(), (days * DAY) / MINUTE];
-  const delays = monitorEventLoopDelay({ resolution: 1 });
+  const delays = monitorEventLoopDelay({ resolution: 5 });
   const before = process.cpuUsage();
   let largest = 0;
   delays.enable();

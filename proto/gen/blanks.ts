@@ -166,7 +166,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ListUsageBlocksRequest": () => ({  }),
   "ListUsageBlocksResponse": () => ({ places: [] }),
   "UsagePlace": () => ({ start: 0, step: 0, covered: Buffer.alloc(0) }),
-  "UsageBlock": () => ({ keys: [], stacks: [], place: null, points: Buffer.alloc(0) }),
+  "UsageBlock": () => ({ place: null, keys: "", stacks: "", points: Buffer.alloc(0) }),
   "StoredUsageBlock": () => ({ place: null, pages: 0, bytes: 0 }),
   "CreateBackupTargetRequest": () => ({ spec: null, node: "" }),
   "UpdateBackupTargetRequest": () => ({ ref: "", version: 0, spec: null, node: "" }),

@@ -4521,12 +4521,10 @@ export const schema: object = {
          "id": 1
         },
         "keys": {
-         "rule": "repeated",
          "type": "string",
          "id": 2
         },
         "stacks": {
-         "rule": "repeated",
          "type": "string",
          "id": 3
         },

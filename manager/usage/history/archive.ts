@@ -10,7 +10,18 @@ import { Turns } from '../../../lib/turns.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { SealedDb, type SealedDbOptions } from '../../sealed-db.js';
-import { Block, COARSE, cover, FINE, MINUTE, placeInStepsOf, roundDown, type Tier } from './block.js';
+import {
+  Block,
+  COARSE,
+  cover,
+  FINE,
+  MINUTE,
+  namesIn,
+  placeInStepsOf,
+  roundDown,
+  type Names,
+  type Tier,
+} from './block.js';
 import { blockCodec, Shelf, timeKey } from './shelf.js';
 
 export const ONE_MINUTE = { step: MINUTE, span: MINUTE };
@@ -81,11 +92,10 @@ export class Archive {
   names(start: Millis): Promise<Map<string, string>> {
     return this.#use(async ({ coarse, journal }) => {
       const names = new Map<string, string>();
-      const note = ({ keys, stacks }: Pick<UsageBlock, 'keys' | 'stacks'>): void =>
-        keys.forEach((key, i) => names.set(key, stacks[i] ?? ''));
+      const note = ({ keys, stacks }: Names): void => keys.forEach((key, i) => names.set(key, stacks[i] ?? ''));
       note(await coarse.names(start));
       if (journal && roundDown(journal.start, COARSE.span) === start)
-        for await (const minute of this.#journal()) note(minute);
+        for await (const minute of this.#journal()) note(namesIn(minute));
       return names;
     });
   }

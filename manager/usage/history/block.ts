@@ -80,7 +80,9 @@ export class Block implements UsagePlace {
   }
 
   /** Throws INVALID_FIELD unless the message is a whole block with this step and span. */
-  static from({ place, keys, stacks, points }: UsageBlock, { step, span }: Pick<Tier, 'step' | 'span'>): Block {
+  static from(message: UsageBlock, { step, span }: Pick<Tier, 'step' | 'span'>): Block {
+    const { place, points } = message;
+    const { keys, stacks } = namesIn(message);
     const size = (span / step) * WIDTH;
     const isInPlace = place?.step === step && place.start % span === 0 && place.covered.length === span / step;
     if (!isInPlace || points.length !== keys.length * size * 2) {
@@ -106,8 +108,8 @@ export class Block implements UsagePlace {
     chunks.forEach(({ points }, i) => all.set(points, i * points.length));
     return {
       place: { start, step, covered },
-      keys: [...this.chunks.keys()],
-      stacks: chunks.map(({ stack }) => stack),
+      keys: asLines([...this.chunks.keys()]),
+      stacks: asLines(chunks.map(({ stack }) => stack)),
       points: Buffer.from(all.buffer),
     };
   }
@@ -160,6 +162,21 @@ export class Block implements UsagePlace {
     return chunk;
   }
 }
+
+export interface Names {
+  keys: string[];
+  /** For each key. */
+  stacks: string[];
+}
+
+export const namesIn = ({ keys, stacks }: UsageBlock): Names => ({
+  keys: keys === '' ? [] : keys.split('\n'),
+  stacks: stacks.split('\n'),
+});
+
+/** The name of a stack is a label, which may contain anything. */
+const asLines = (texts: readonly string[]): string =>
+  texts.map((text) => (text.includes('\n') ? text.replaceAll('\n', ' ') : text)).join('\n');
 
 /** Notes in `place` the minutes that `inner` knows. */
 export function cover(place: UsagePlace, inner: UsagePlace): void {

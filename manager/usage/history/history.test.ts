@@ -210,7 +210,7 @@ test('usage history: it is sealed, and a damaged one is fetched again', async (t
   await record(a, { 61: 3 });
   await b.catchUp();
   assert.deepEqual((await web(b, 59, 62)).means, [1, 2, 3]);
-  const short = { place: { start: 0, step: MINUTE, covered: Buffer.of(1) }, keys: ['node/x'], stacks: [] };
+  const short = { place: { start: 0, step: MINUTE, covered: Buffer.of(1) }, keys: 'node/x', stacks: '' };
   await assert.rejects(b.addMinute({ ...short, points: Buffer.alloc(3) }), { code: 'INVALID_FIELD' });
 });
 

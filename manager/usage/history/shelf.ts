@@ -10,7 +10,7 @@ import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { codec } from '../../../proto/messages.js';
 import type { SealedDb, Write } from '../../sealed-db.js';
-import { Block, codesOf, MINUTE, type Tier } from './block.js';
+import { Block, codesOf, MINUTE, namesIn, type Names, type Tier } from './block.js';
 import { WIDTH } from './point.js';
 
 const CHUNKS_A_PAGE = 32;
@@ -59,9 +59,9 @@ export class Shelf {
     return start >= this.#floor && this.places.filter((place) => place.start > start).length < this.tier.blocks;
   }
 
-  async names(start: Millis): Promise<Pick<UsageBlock, 'keys' | 'stacks'>> {
+  async names(start: Millis): Promise<Names> {
     const value = this.#summaries.has(start) && (await this.#db.get(this.#contentKey(start, 'names')));
-    return value ? blockCodec.decode(value) : { keys: [], stacks: [] };
+    return value ? namesIn(blockCodec.decode(value)) : { keys: [], stacks: [] };
   }
 
   /** Returns an empty block if none is stored. */
