@@ -3,7 +3,8 @@
  * both sources are filtered alike.
  */
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
-import { SWARM_TYPES, TASK_TYPE, type ApiEvent } from './events.js';
+import { TASK_TYPE, type ApiEvent } from './events.js';
+import { SWARM_TYPES } from './watched-events.js';
 
 export type EventFilters = ListRequest['filters'];
 

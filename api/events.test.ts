@@ -14,10 +14,11 @@ import type { ClusterReads, Sink, TaskContainers } from '../model/cluster-api.js
 import { fits, type EventFilters } from './event-filters.js';
 import { EventFeed, type ApiEvent } from './events.js';
 import { linesOf } from '../engine/streams/lines.js';
-import { ask, stage } from './testing/api.js';
+import { ask, noTimeline, stage } from './testing/api.js';
 
-/** Sends events to all watchers. */
+/** A manager without a timeline. It sends events to all watchers. */
 class Watched {
+  readonly timeline = noTimeline;
   readonly sinks = new Set<Sink<WatchEventInput>>();
   readonly announced: VisitInput[] = [];
   visit: (visit: Visit) => void = () => undefined;
@@ -135,9 +136,9 @@ test('work in a container through another manager is an event here, and is not a
   const cluster = new Watched();
   const { socket } = await stage(t, { cluster });
   const { until } = await listen(socket, '/events?filters={"type":["task"]}');
-  cluster.visit({ container_id: 'c1', action: 'exec', attributes: { task: 'web.1', user: 'ann' } });
+  cluster.visit({ container_id: 'c1', action: 'exec', attributes: { user: 'ann', task: 'web.1' }, time: '' });
   const events = await until(1);
-  assert.deepEqual(events.map(words), ['task exec {"task":"web.1","user":"ann"}']);
+  assert.deepEqual(events.map(words), ['task exec {"user":"ann","task":"web.1"}']);
   assert.deepEqual(cluster.announced, []);
 });
 

@@ -1,12 +1,13 @@
-/** The cluster's changes as events of the Docker API. However many clients listen, the cluster is watched once. */
-import { millisToNanos, parseTime, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
-import { messageOf, swarmError } from '../lib/errors.js';
+/** The events of the Docker API: a view of the timeline. However many clients listen, it is followed once. */
+import { millisToNanos, parseTime, rfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
+import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
+import type { Call, ClusterReads, Sink } from '../model/cluster-api.js';
+import type { DockerEvent } from '../model/timeline/docker-events.js';
+import type { TimelineRequest } from '../proto/gen/swarm/v1/TimelineRequest.js';
+import type { TimelineResponse } from '../proto/gen/swarm/v1/TimelineResponse.js';
 import type { Visit as AuditEvent } from '../proto/gen/swarm/v1/Visit.js';
-import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
-import type { Config, Network, Node, Secret, Service } from '../proto/types.js';
-import type { ClusterReads } from '../model/cluster-api.js';
-import { dockerUpdateState } from '../model/service/canary.js';
+import { WatchedEvents } from './watched-events.js';
 
 export interface ApiEvent {
   Type: string;
@@ -30,23 +31,9 @@ export interface ToldEvent {
   line: Line;
 }
 
-/** The parts of an object that its events show. */
-interface Known {
-  type: string;
-  id: string;
-  version: number;
-  name: string;
-  /** Time of the last change. */
-  at: Millis;
-  /** Attributes that events of an update show with their old and new value. */
-  changing: Readonly<Record<string, string>>;
-}
-
-export const SWARM_TYPES: ReadonlySet<string> = new Set(['service', 'node', 'secret', 'config', 'network']);
-
 export const TASK_TYPE = 'task';
 
-/** Number of past events that clients can request. Docker keeps as many. */
+/** Number of events that are kept in memory, for when the timeline cannot be read. Docker keeps as many. */
 const RECENT_MAX = 256;
 const RETRY: Millis = 1_000;
 
@@ -55,27 +42,46 @@ export class EventFeed {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #listeners = new Set<(told: ToldEvent) => void>();
-  /**
-   * The cluster's objects at the last watch. Undefined before the first watch, and when this host could not read since.
-   */
-  #known: Map<string, Known> | undefined;
+  readonly #watched: WatchedEvents;
   readonly #recent: ToldEvent[] = [];
+  /** Where the next stream of the timeline begins. */
+  #next: Partial<TimelineRequest> = { only_new: true };
   #isClosed = false;
-  /** Ends the present watch, and the pause after it. */
+  /** Ends the present stream, and the pause after it. */
   #attempt = new AbortController();
 
-  /** Watches from the start until it is closed, since clients also request past events. */
+  /** Follows the cluster from the start until it is closed. */
   constructor({ reads, clock, log }: { reads: () => ClusterReads; clock: Clock; log: Log }) {
     this.#reads = reads;
     this.#clock = clock;
     this.#log = log;
+    this.#watched = new WatchedEvents(clock, (event, at) => this.#publish(toldOf(event, at)));
     void this.#run();
   }
 
-  /** Returns the events between two times, as far as they are still kept. */
-  between(since: Millis, until: Millis): ToldEvent[] {
+  /** Sends the events between two times, in their order. If the timeline cannot be read, those in memory must do. */
+  async between(since: Millis, until: Millis, signal: AbortSignal, sink: Sink<ToldEvent[]>): Promise<void> {
     const [first, last] = [since, until].map(millisToNanos) as [number, number];
-    return this.#recent.filter(({ event: { timeNano } }) => timeNano >= first && timeNano <= last);
+    const recent = this.#recent.filter(({ event: { timeNano } }) => timeNano >= first && timeNano <= last);
+    // The timeline lacks the audit events that the managers could not store.
+    const audited = recent.filter(({ event }) => event.Type === TASK_TYPE);
+    const inMemory = new Set(audited.map(({ line }) => line.text));
+    let hasSent = false;
+    const write = ({ entries }: TimelineResponse): boolean => {
+      hasSent ||= entries.length > 0;
+      const stored = entries
+        .flatMap(({ event, time }) => (event ? [toldOf(event, parseTime(time))] : []))
+        .filter(({ line }) => !inMemory.has(line.text));
+      return sink.write(weave(stored, audited, ({ event }) => event.timeNano));
+    };
+    const request = { events: true, since: rfc3339(since), until: rfc3339(until) };
+    try {
+      await this.#reads().timeline(request, callOf(signal), { write, onDrain: (listener) => sink.onDrain(listener) });
+      sink.write(audited);
+    } catch (error) {
+      if (hasSent || !(error instanceof SwarmError)) throw error;
+      sink.write(recent);
+    }
   }
 
   /** Returns the containers in which users recently began this action through any manager, the latest first. */
@@ -90,7 +96,17 @@ export class EventFeed {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Begins a new watch at once. It publishes what has changed since the last one. */
+  /**
+   * Publishes that a user works in a task's container. Only clients that request events of tasks receive it,
+   * since the others do not expect any.
+   */
+  audit(event: Omit<AuditEvent, 'time'>): void {
+    const timed = { ...event, time: rfc3339(this.#clock.now()) };
+    this.#publishAudit(timed);
+    this.#reads().containers?.announce(timed);
+  }
+
+  /** Begins a new stream at once. It publishes what has happened since the last one. */
   watchAgain(): void {
     this.#attempt.abort(swarmError('CANCELLED', { why: 'the watch has ended' }));
   }
@@ -101,13 +117,13 @@ export class EventFeed {
     this.watchAgain();
   }
 
-  /** Watches again after each end: this host's manager may stop and start, and may lose contact with the others. */
+  /** Begins again after each end: this host's manager may stop and start, and may lose contact with the others. */
   async #run(): Promise<void> {
     while (!this.#isClosed) {
       this.#attempt = new AbortController();
       const { signal } = this.#attempt;
       try {
-        await this.#watch(this.#source(), signal);
+        await this.#listen(this.#source(), signal);
       } catch (error) {
         this.#log.debug({ reason: messageOf(error) }, 'cannot get events of the cluster now');
       }
@@ -119,145 +135,86 @@ export class EventFeed {
     try {
       return this.#reads();
     } catch (error) {
-      this.#known = undefined; // the next manager may belong to another cluster
+      // The next manager may belong to another cluster.
+      this.#next = { only_new: true };
+      this.#watched.forget();
       throw error;
     }
   }
 
-  async #watch(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
-    const request = { service_ids: [], nodes: false, kinds: [...SWARM_TYPES] };
-    const before = this.#known;
-    const present = new Map<string, Known>();
-    let isPresent = true;
-    const write = (message: WatchEventInput): boolean => {
-      if (message.synced) {
-        isPresent = false;
-        this.#known = present;
-        if (before) this.#catchUp(before, present);
-        return true;
-      }
-      if (isPresent) {
-        const now = knownOf(message);
-        if (now) present.set(keyOf(now), now);
-        return true;
-      }
-      // Lets pending promise callbacks run first, including the one that answers whoever made the change.
-      process.nextTick(() => this.#note(present, message));
-      return true;
-    };
-    const call = { caller: { kind: 'local' }, signal } as const;
+  async #listen(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
     const forget = cluster.containers?.onAuditEvent((event) => this.#publishAudit(event));
     try {
-      await cluster.watch(request, call, { write, onDrain: () => undefined });
+      await this.#follow(cluster, signal);
+    } catch (error) {
+      if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+      await this.#watched.watch(cluster, callOf(signal)).finally(() => {
+        this.#next = { since: rfc3339(this.#clock.now()) };
+      });
     } finally {
       forget?.();
     }
   }
 
-  /** Publishes what has changed since the last watch. */
-  #catchUp(before: ReadonlyMap<string, Known>, present: ReadonlyMap<string, Known>): void {
-    for (const [key, known] of before) if (!present.has(key)) this.#tell('remove', known);
-    const changed = [...present].filter(([key, { version }]) => before.get(key)?.version !== version);
-    for (const [key, now] of changed.sort(([, a], [, b]) => a.version - b.version)) {
-      const old = before.get(key);
-      this.#tell(old ? 'update' : 'create', now, old);
-    }
-  }
-
-  #note(known: Map<string, Known>, message: WatchEventInput): void {
-    const now = knownOf(message);
-    if (!now) return;
-    const isRemoved = message.action === 'remove';
-    const key = keyOf(now);
-    const old = known.get(key);
-    if (isRemoved) known.delete(key);
-    else known.set(key, now);
-    if (isRemoved) this.#tell('remove', now);
-    else if (old?.version !== now.version) this.#tell(old ? 'update' : 'create', now, old);
-  }
-
-  /**
-   * Publishes that a user works in a task's container. Only clients that request events of tasks receive it,
-   * since the others do not expect any.
-   */
-  audit(event: AuditEvent): void {
-    this.#publishAudit(event);
-    this.#reads().containers?.announce(event);
-  }
-  #publishAudit({ action, container_id: ID, attributes }: AuditEvent): void {
-    this.#publish(TASK_TYPE, action, { ID, Attributes: attributes }, this.#clock.now());
-  }
-
-  #tell(action: 'create' | 'update' | 'remove', now: Known, old?: Known): void {
-    const Attributes = { name: now.name, ...(old && changesOf(old, now)) };
-    this.#publish(now.type, action, { ID: now.id, Attributes }, action === 'remove' ? this.#clock.now() : now.at);
-  }
-
-  #publish(type: string, action: string, actor: ApiEvent['Actor'], at: Millis): void {
-    const event: ApiEvent = {
-      Type: type,
-      Action: action,
-      Actor: actor,
-      scope: 'swarm',
-      time: Math.floor(at / 1000),
-      timeNano: millisToNanos(at),
+  async #follow(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
+    const over = new AbortController();
+    const write = ({ entries, position, no_majority }: TimelineResponse): boolean => {
+      // A manager that has just started may still have old changes to apply. They must not appear as new.
+      if (no_majority) over.abort();
+      if (over.signal.aborted) return true;
+      this.#watched.forget();
+      const after = position || entries.at(-1)?.key;
+      if (after) this.#next = { after };
+      // Audit events are announced, which is sooner, and needs no majority.
+      for (const { event, time } of entries)
+        if (event && event.type !== TASK_TYPE) this.#publish(toldOf(event, parseTime(time)));
+      return true;
     };
-    const told = { event, line: lineOf(JSON.stringify(event)) };
+    const call = callOf(AbortSignal.any([signal, over.signal]));
+    await cluster.timeline({ ...this.#next, events: true, follow: true }, call, { write, onDrain: () => undefined });
+  }
+
+  #publishAudit({ action, container_id: id, attributes, time }: AuditEvent): void {
+    this.#publish(toldOf({ type: TASK_TYPE, action, id, attributes }, time ? parseTime(time) : this.#clock.now()));
+  }
+
+  #publish(told: ToldEvent): void {
     this.#recent.push(told);
     if (this.#recent.length > RECENT_MAX) this.#recent.shift();
     for (const listener of this.#listeners) listener(told);
   }
 }
 
-const keyOf = ({ type, id }: Known): string => `${type} ${id}`;
-
-/**
- * Returns attributes such as "replicas.old" and "replicas.new". Leaves out attributes that
- * are new, except the update state.
- */
-function changesOf(old: Known, now: Known): Record<string, string> {
-  const changes = Object.entries(now.changing).flatMap(([key, value]) => {
-    const was = old.changing[key];
-    if (was === value || (was === undefined && key !== UPDATE_STATE)) return [];
-    return [...(was === undefined ? [] : [[`${key}.old`, was] as const]), [`${key}.new`, value] as const];
+/** Returns `items`, each after those of `waiting` that are older. These are taken out of `waiting`, which is sorted. */
+export function weave<Item>(items: readonly Item[], waiting: Item[], timeOf: (item: Item) => number): Item[] {
+  return items.flatMap((item) => {
+    const older = waiting.findIndex((other) => timeOf(other) >= timeOf(item));
+    return [...waiting.splice(0, older < 0 ? waiting.length : older), item];
   });
-  return Object.fromEntries(changes);
 }
 
-const UPDATE_STATE = 'updatestate';
+const callOf = (signal: AbortSignal): Call => ({ caller: { kind: 'local' }, signal });
 
-function knownOf({ service, node, secret, config, network }: WatchEventInput): Known | undefined {
-  if (service) return ofService(service as Service);
-  if (node) return ofNode(node as Node);
-  if (secret) return named('secret', secret as Secret);
-  if (config) return named('config', config as Config);
-  return network ? named('network', network as Network) : undefined;
-}
+/** A stored map has no order, and an event must be the same text wherever it comes from. */
+const ATTRIBUTE_ORDER = [
+  ...['name', 'user', 'task', 'node', 'command'],
+  ...['image', 'replicas', 'updatestate', 'availability', 'role', 'state', 'leader', 'reachability'].flatMap((key) => [
+    `${key}.old`,
+    `${key}.new`,
+  ]),
+];
 
-function named(type: string, object: Secret | Config | Network | Service): Known {
-  const { id, version, spec, updated_at, created_at } = object;
-  return { type, id, version: version.index, name: spec.name, changing: {}, at: parseTime(updated_at || created_at) };
-}
-
-function ofService(service: Service): Known {
-  const { mode, task_template: template } = service.spec;
-  const state = dockerUpdateState(service);
-  const changing = {
-    image: template.container_spec.image,
-    ...(mode.replicated && { replicas: String(mode.replicated.replicas) }),
-    ...(state && { [UPDATE_STATE]: state }),
+function toldOf({ type, action, id, attributes }: DockerEvent, at: Millis): ToldEvent {
+  const ordered = Object.entries(attributes).sort(
+    ([a], [b]) => ATTRIBUTE_ORDER.indexOf(a) - ATTRIBUTE_ORDER.indexOf(b),
+  );
+  const event: ApiEvent = {
+    Type: type,
+    Action: action,
+    Actor: { ID: id, Attributes: Object.fromEntries(ordered) },
+    scope: 'swarm',
+    time: Math.floor(at / 1000),
+    timeNano: millisToNanos(at),
   };
-  return { ...named('service', service), changing };
-}
-
-function ofNode(node: Node): Known {
-  const { id, version, spec, description, status, certificate, manager_status: manager } = node;
-  const changing = {
-    availability: spec.availability,
-    role: certificate.role,
-    state: status.state,
-    ...(manager && { leader: String(manager.leader), reachability: manager.reachability }),
-  };
-  const at = parseTime(node.updated_at || node.created_at);
-  return { type: 'node', id, version: version.index, name: spec.name || (description?.hostname ?? ''), changing, at };
+  return { event, line: lineOf(JSON.stringify(event)) };
 }

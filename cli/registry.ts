@@ -57,6 +57,7 @@ export const swarmVerbs: readonly Verb[] = [
     () => import('./commands/container/stats.js'),
   ),
   verb('status', 'Show whether all is well, and if not, what to do', () => import('./commands/swarm/status.js')),
+  verb('timeline', 'Tell what has happened, and who changed what', () => import('./commands/swarm/timeline.js')),
   verb('top', 'Display the running processes of a task on any node', () => import('./commands/container/top.js')),
   {
     name: 'completion',

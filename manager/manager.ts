@@ -76,6 +76,8 @@ import { backupOf } from './recovery/backup.js';
 import { isReader } from '../model/node/readers.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { ApplyResult, Store } from './store/types.js';
+import { LastLines } from './timeline/last-lines.js';
+import { NewLeader } from './timeline/new-leader.js';
 import { copyHandlers, peersOf } from './timeline/peers.js';
 import { Timeline } from './timeline/timeline.js';
 import { Tunnels } from './tunnels/tunnels.js';
@@ -235,6 +237,8 @@ export class Manager {
     const dial: TaskContainers['dial'] = (nodeId, signal) => this.#tunnels.dial(nodeId, signal);
     const callNode = nodeCalls({ dial, view: store.view, clock });
     const cpuUse = new CpuUse({ recent: this.recentUse, view: store.view, dial, clock, log });
+    const published = new PublishedLines({ store, random, agents: dispatcher });
+    const lines = linesOf(store, new EngineLines(store, dial), published);
     const send = sender(clock);
     this.#noLeader = new NoLeaderAlert({ ...asLeader, store, send, group: raft, ask: askOutage(store.view, identity) });
     const useOf = this.recentUse.ofNode.bind(this.recentUse);
@@ -252,6 +256,8 @@ export class Manager {
         ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId: self, backup: () => this.backup() } }),
         new Deliverer({ ...asLeader, send, confirmLead: () => raft.readBarrier() }),
         new IncidentLoop({ ...asLeader, useOf }),
+        new NewLeader({ ...asLeader, nodeId: self }),
+        new LastLines({ ...asLeader, lines }),
         new RootRotationLoop(asLeader),
         new MembersLoop({ ...asLeader, ...this.#members, term }),
         dispatcher,
@@ -280,8 +286,7 @@ export class Manager {
     };
     this.#tunnels = new Tunnels({ ...ca, advertiseAddr, leaderAddr, agents: dispatcher });
     this.#visits = new AuditEvents({ ...ca, advertiseAddr });
-    const published = new PublishedLines({ store, random, agents: dispatcher });
-    this.#logs = new MergedLogs({ store, clock, lines: linesOf(store, new EngineLines(store, dial), published) });
+    this.#logs = new MergedLogs({ store, clock, lines });
     this.api = clusterApi({
       ...ca,
       registry: options.registry,

@@ -61,7 +61,7 @@ import type { UpdateNodeRequest } from '../proto/gen/swarm/v1/UpdateNodeRequest.
 import type { UpdateSecretRequest } from '../proto/gen/swarm/v1/UpdateSecretRequest.js';
 import type { UpdateServiceRequest } from '../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import type { VerifyNetworksResponseInput } from '../proto/gen/swarm/v1/VerifyNetworksResponse.js';
-import type { Visit, VisitInput } from '../proto/gen/swarm/v1/Visit.js';
+import type { Visit } from '../proto/gen/swarm/v1/Visit.js';
 import type { MeasureVolumesResponse } from '../proto/gen/swarm/v1/MeasureVolumesResponse.js';
 import type { MoveVolumeRequest } from '../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { RemoveVolumeCopyRequest } from '../proto/gen/swarm/v1/RemoveVolumeCopyRequest.js';
@@ -154,8 +154,8 @@ export interface TaskContainers {
    * CANCELLED.
    */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex>;
-  /** Reports a user's work in a container to all other managers that can be reached. */
-  announce(visit: VisitInput): void;
+  /** Reports a user's work in a container to all other managers that can be reached, and to the timeline. */
+  announce(visit: Visit): void;
   /** Receives what other managers announce. */
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
 }

@@ -8,3 +8,9 @@ export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 export const EXEC_LABEL = 'swarm.exec';
 
 export const isExecOff = (labels: Record<string, string>): boolean => labels[EXEC_LABEL]?.toLowerCase() === 'off';
+
+/** With the value "off" on a service or on the swarm, the timeline keeps no log lines of failed tasks. */
+export const LAST_LINES_LABEL = 'swarm.last-lines';
+
+export const areLastLinesOff = (labels: Record<string, string>): boolean =>
+  labels[LAST_LINES_LABEL]?.toLowerCase() === 'off';

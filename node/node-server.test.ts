@@ -275,7 +275,7 @@ test('node router: a program that another manager started is found, since client
   const cluster = { containers, watch: () => new Promise<void>(() => undefined) };
   const { socket } = await stage(t, { cluster, status: { state: 'active', node_id: 'n1' } });
   assert.equal((await ask(socket, `GET /exec/${PROGRAM}/json`)).status, 404);
-  for (const container_id of [OWN, OTHER]) tell({ action: 'exec', container_id, attributes: {} });
+  for (const container_id of [OWN, OTHER]) tell({ action: 'exec', container_id, attributes: {}, time: '' });
   assert.match((await ask(socket, `GET /exec/${PROGRAM}/json`)).text, /"ExitCode":7/);
   assert.equal((await ask(socket, `POST /exec/${PROGRAM}/resize?h=1&w=2`)).status, 200);
   assert.deepEqual(far.seen, [`POST /exec/${PROGRAM}/resize?h=1&w=2`]);

@@ -81,6 +81,7 @@ const LONG = [
   'status',
   'stop-start',
   'timeline-copies',
+  'timeline-views',
   'usage',
   'volume-backups',
   'volume-move',

@@ -4,7 +4,7 @@ import { millisToNanos, nanosToMillis, parseTime, type Cancel, type Millis } fro
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { EngineReply } from '../../engine/client.js';
-import type { Line } from '../events.js';
+import { weave, type Line } from '../events.js';
 import { fits, mayBeOfEngine, mayBeOfSwarm, type EventFilters } from '../event-filters.js';
 import type { Exchange, Route } from '../exchange.js';
 import { findNetwork } from '../../engine/overlays.js';
@@ -17,6 +17,8 @@ const TWICE_TOLD_UNTIL = 51;
  * Past and new events overlap by this time, since an engine starts to send a moment after it has accepted the request.
  */
 const OVERLAP: Millis = 100;
+/** Only the last of the past events can also come as new ones. */
+const OVERLAP_MAX = 5_000;
 
 export const streamEvents: Route = async (exchange) => {
   const { query, response, events, engineEvents, clock } = exchange;
@@ -29,7 +31,12 @@ export const streamEvents: Route = async (exchange) => {
 
   const url = eventsPath(await ofEngine(exchange, wanted));
   const early: Line[] = [];
-  let tell = (line: Line): void => void early.push(line); // until the past events are sent
+  let earlyBytes = 0;
+  // Until the past events are sent, the new ones count as unread.
+  let tell = (line: Line): void => {
+    early.push(line);
+    if ((earlyBytes += line.bytes.length) > limits.api_unread_bytes_max) response.destroy();
+  };
   const stops: Cancel[] = [];
   response.on('close', () => stops.forEach((stop) => stop()));
   if (!isPast) {
@@ -45,14 +52,16 @@ export const streamEvents: Route = async (exchange) => {
 
   const isOfPast = since !== undefined || until !== undefined;
   const last = Math.min(until ?? Infinity, clock.now() + (isPast ? 0 : OVERLAP));
-  const past = isOfPast ? await history(exchange, wanted, { url, api, since: since ?? 0, until: last }) : [];
-  if (!Array.isArray(past)) return refuse(exchange, past, stops);
+  const span = { url, api, since: since ?? 0, until: last };
+  const local = isOfPast && mayBeOfEngine(wanted) ? await pastOfEngine(exchange, span) : [];
+  if (!Array.isArray(local)) return refuse(exchange, local, stops);
   response.writeHead(200, { 'Content-Type': format.type });
   response.flushHeaders(); // clients wait for the headers, even before there is an event
+  const told = isOfPast ? await sendPast(exchange, { wanted, span, format, local }) : new Set();
+  if (response.destroyed) return undefined;
   const write = (line: Line): void => send(response, format, line);
-  const told = new Set(past.map(({ text }) => text));
   tell = (line) => void (told.has(line.text) || write(line));
-  [...past, ...early.filter(({ text }) => !told.has(text))].forEach(write);
+  early.splice(0).forEach(tell);
   // For a moment, new events may repeat the last of the past ones. Later there are no duplicates to remove.
   stops.push(clock.after(OVERLAP * 10, () => (tell = write)));
   if (isPast) response.end();
@@ -67,21 +76,50 @@ interface Span {
   until: Millis;
 }
 
-/** Returns the past events that both sources still know, in chronological order. */
-async function history(
-  exchange: Exchange,
-  wanted: EventFilters,
+function pastOfEngine(
+  { engineEvents, call }: Exchange,
   { url, api, since, until }: Span,
 ): Promise<Line[] | EngineReply> {
-  const { events, engineEvents, call } = exchange;
   const path = `${url}${url.includes('?') ? '&' : '?'}since=${seconds(since)}&until=${seconds(until)}`;
-  const ofEngine = mayBeOfEngine(wanted) ? await engineEvents.between(path, api, call.signal) : [];
-  const ofSwarm = mayBeOfSwarm(wanted) ? events.between(since, until).filter(({ event }) => fits(wanted, event)) : [];
-  if (!Array.isArray(ofEngine)) return ofEngine;
-  return [...ofSwarm.map(({ line }) => line), ...ofEngine]
-    .map((line) => ({ line, at: (JSON.parse(line.text) as { timeNano: number }).timeNano }))
-    .sort((a, b) => a.at - b.at)
-    .map(({ line }) => line);
+  return engineEvents.between(path, api, call.signal);
+}
+
+interface Past {
+  wanted: EventFilters;
+  span: Span;
+  format: Format;
+  /** The events of the engine. */
+  local: readonly Line[];
+}
+
+/**
+ * Sends the past events of both sources in chronological order, no faster than the client reads: those of the cluster
+ * may span months. Returns the texts of the last ones.
+ */
+async function sendPast(
+  { events, response, call }: Exchange,
+  { wanted, span, format, local }: Past,
+): Promise<Set<string>> {
+  const waiting = local
+    .map((line) => ({ line, event: JSON.parse(line.text) as { timeNano: number } }))
+    .sort((a, b) => a.event.timeNano - b.event.timeNano);
+  let last: string[] = [];
+  const write = (items: readonly { line: Line }[]): boolean => {
+    for (const { line } of items) put(response, format, line);
+    last = [...last, ...items.map(({ line }) => line.text)].slice(-OVERLAP_MAX);
+    return !response.writableNeedDrain;
+  };
+  if (mayBeOfSwarm(wanted)) {
+    await events.between(span.since, span.until, call.signal, {
+      write: (told) => {
+        const fitting = told.filter(({ event }) => fits(wanted, event));
+        return write(weave(fitting, waiting, ({ event }) => event.timeNano));
+      },
+      onDrain: (listener) => void response.once('drain', listener),
+    });
+  }
+  write(waiting);
+  return new Set(last);
 }
 
 function refuse(exchange: Exchange, answer: EngineReply, stops: readonly Cancel[]): undefined {
@@ -121,11 +159,15 @@ function formatOf(accept: string, api: number): Format {
 }
 
 /** Disconnects a client that does not read, since its unread events take memory from all others. */
-function send(response: ServerResponse, { mark }: Format, { bytes }: Line): void {
+function send(response: ServerResponse, format: Format, line: Line): void {
+  put(response, format, line);
+  if (response.writableLength > limits.api_unread_bytes_max) response.destroy();
+}
+
+function put(response: ServerResponse, { mark }: Format, { bytes }: Line): void {
   if (response.writableEnded || response.destroyed) return;
   if (mark) response.write(mark);
   response.write(bytes);
-  if (response.writableLength > limits.api_unread_bytes_max) response.destroy();
 }
 
 /** RFC 3339 has four digits for the year. No event or log line lies outside, so other times mean the same as these. */

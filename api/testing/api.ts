@@ -59,6 +59,10 @@ export interface StageOptions {
   join?: HostApi['join'];
 }
 
+/** Answers as a manager of 0.3.0. */
+export const noTimeline: ClusterApi['timeline'] = () =>
+  Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'a manager', method: 'Control.Timeline' }));
+
 /**
  * Starts the API in front of a simulated engine. `engine`: its answers by request, such as "GET /containers/json",
  * without the version. Objects are sent as JSON. Without `cluster`, this host has no manager.
@@ -107,6 +111,7 @@ export async function stage(t: Pick<TestContext, 'after'>, options: StageOptions
     init: options.init,
     join: options.join,
   } as HostApi;
+  if (cluster) cluster.timeline ??= noTimeline;
   const served = (): ClusterApi => {
     if (!cluster) throw swarmError('NO_MANAGER', {});
     return cluster as ClusterApi;

@@ -23,6 +23,8 @@ import type { RebalanceResponseInput } from '../../proto/gen/swarm/v1/RebalanceR
 import type { ResolveImageResponseInput } from '../../proto/gen/swarm/v1/ResolveImageResponse.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { UpdateStatusInput } from '../../proto/gen/swarm/v1/UpdateStatus.js';
+import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
+import type { TimelineResponseInput } from '../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
 import { Control, LocalNode } from '../../proto/load.js';
@@ -108,6 +110,8 @@ export class FakeSwarm {
   /** Whether this host is already in the cluster that it joins. */
   isMember = false;
   logs: ServiceLogsResponseInput[] = [];
+  /** Undefined: the daemon is too old to have one. */
+  timeline: ((request: TimelineRequest) => TimelineResponseInput) | undefined;
   /** The error that ends a stream of logs after `logs`. */
   breaksLogs: SwarmError | undefined;
   /** What `Init` returns with --force-new-cluster. */
@@ -366,6 +370,11 @@ export class FakeSwarm {
         if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref });
         return task;
       }),
+      Timeline: (call: ServerWritableStream<TimelineRequest, TimelineResponseInput>) => {
+        if (!this.timeline) return endWithError(call, swarmError('UNIMPLEMENTED', { addr: 'it', method: 'Timeline' }));
+        call.write({ ...this.timeline(call.request), synced: true });
+        call.end();
+      },
       Watch: (call: WatchCall) => this.#watch(call),
       ServiceLogs: (call: ServerWritableStream<ServiceLogsRequest, ServiceLogsResponseInput>) => {
         this.requests.push({ method: 'ServiceLogs', request: call.request });

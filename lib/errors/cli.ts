@@ -32,6 +32,10 @@ export const cli = {
   // cli
   NO_CONTAINER: row('{ref} has no running task: "swarm service ps {ref}" shows why', 'FAILED_PRECONDITION'),
   TAR_FAILED: row('tar failed: {detail}', 'FAILED_PRECONDITION'),
+  NO_TIMELINE: row(
+    'swarmd on this host is too old to have a timeline: upgrade swarm-ts on all managers, and run "swarm restart-daemon" on each. Until then, "swarm events" shows the last changes',
+    'UNIMPLEMENTED',
+  ),
   NODE_TOO_OLD: row('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
   NODE_LOST: row('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),
   DAEMON_LOST: row(

@@ -19,4 +19,9 @@ export const timeline = {
   /** Differences in one entry, and the length of a value or a fact. More is cut. */
   timeline_differences_max: 100,
   timeline_text_bytes_max: 500,
+  /** The log lines of a failed task: how many are kept, how often for a service, and how long its node may take. */
+  last_lines_max: 100,
+  last_lines_bytes_max: 4096,
+  last_lines_every_ms: 600_000,
+  last_lines_within_ms: 5_000,
 } as const;

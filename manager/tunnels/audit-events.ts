@@ -1,5 +1,6 @@
 /**
- * Tells the other managers when a user works in a container, so that `swarm events` shows it on every manager.
+ * Tells the other managers when a user works in a container, so that `swarm events` shows it on every manager at
+ * once. Also adds it to the timeline.
  *
  * Owns: a connection to each of them, opened when needed. Never: waits for an answer, or retries.
  */
@@ -7,14 +8,18 @@ import type { TaskContainers } from '../../model/cluster-api.js';
 import type { Cancel, Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import type { Note } from '../../model/timeline/types.js';
 import type { TunnelsHandlers } from '../../proto/gen/swarm/v1/Tunnels.js';
-import type { Visit, VisitInput } from '../../proto/gen/swarm/v1/Visit.js';
+import type { Visit } from '../../proto/gen/swarm/v1/Visit.js';
 import { Tunnels } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import { unary as handler } from '../../proto/rpc/handlers.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { managerAddrs } from '../members/addresses.js';
-import type { Store } from '../store/types.js';
+import { writeNotes } from '../store/origin.js';
+import type { Store, StoreView } from '../store/types.js';
+import { aboutTask } from '../timeline/derive/told.js';
+import { findContainer } from './containers.js';
 
 interface Options {
   store: Store;
@@ -44,8 +49,11 @@ export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEv
     }),
   };
 
-  announce(visit: VisitInput): void {
+  announce(visit: Visit): void {
     const { store, advertiseAddr, log } = this.#options;
+    writeNotes(store, noteOf(store.view, visit)).catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'cannot add to the timeline who works in a container'),
+    );
     const others = managerAddrs(store.view, undefined).filter((addr) => addr !== advertiseAddr);
     for (const addr of others) {
       unary(this.#client(addr), 'NoteVisit', visit, { timeoutMs: ANSWER }).catch((error: unknown) =>
@@ -73,4 +81,17 @@ export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEv
     this.#clients.get(addr)?.close();
     this.#clients.delete(addr);
   }
+}
+
+function noteOf(view: StoreView, { action, container_id: id, attributes, time }: Visit): Note {
+  const { user: author = '', task: name = '', node = '', command } = attributes;
+  const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
+  return {
+    type: 'task.visited',
+    ...(task ? aboutTask(view, task) : { subject: { kind: 'task', name }, node }),
+    time,
+    author,
+    facts: { action, ...(command && { command }) },
+    event: { type: 'task', action, id, attributes },
+  };
 }

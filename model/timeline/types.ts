@@ -68,7 +68,7 @@ type Change =
   | 'alert_channel.updated'
   | 'alert_channel.removed'
   | 'alert.sent' // a note
-  | 'task.visited'; // a note: exec, attach, cp or port-forward
+  | 'task.visited'; // a note. action: as in engine/audited-calls.ts; command
 
 /** May come by the thousand. They have a budget of their own, so that they cannot push out a change. */
 const ACTIVITY = [
@@ -88,8 +88,8 @@ export type EntryType = Change | (typeof ACTIVITY)[number] | 'gap';
 
 export type TimelineEntry = EntryMessage;
 
-/** An entry before it has its key. The transaction gives it its time, and its author unless it names one. */
-export type Note = Omit<TimelineEntryInput, 'key' | 'time' | 'type'> & { type: EntryType };
+/** An entry before it has its key. The transaction gives it its time and its author, unless it names them. */
+export type Note = Omit<TimelineEntryInput, 'key' | 'type'> & { type: EntryType };
 
 export type Budget = 'changes' | 'activity';
 

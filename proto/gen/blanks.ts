@@ -287,7 +287,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "DiskFill": () => ({ used: 0, total: 0 }),
   "TunnelRequest": () => ({ id: "", node_id: "", manager_addr: "" }),
   "RequestTunnelResponse": () => ({  }),
-  "Visit": () => ({ attributes: {}, container_id: "", action: "" }),
+  "Visit": () => ({ attributes: {}, container_id: "", action: "", time: "" }),
   "NoteVisitResponse": () => ({  }),
   "GetRootCaCertificateRequest": () => ({  }),
   "GetRootCaCertificateResponse": () => ({ certificate: Buffer.alloc(0) }),

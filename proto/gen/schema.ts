@@ -7030,6 +7030,10 @@ export const schema: object = {
          "keyType": "string",
          "type": "string",
          "id": 3
+        },
+        "time": {
+         "type": "string",
+         "id": 4
         }
        }
       },

@@ -44,7 +44,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--until <string>', 'Stream events until this timestamp')
     .addHelpText(
       'after',
-      '\nEvents of type task show who used exec, attach, cp or port-forward, and on which container. A manager remembers\nits last events until its daemon restarts; the log of the manager that handled the command has them all.\n\nExample:\n  swarm events --filter type=task',
+      '\nEvents of type task show who used exec, attach, cp or port-forward, and on which container. --since reaches as far\nback as the timeline. "swarm timeline" also shows authors, differences and failed tasks.\n\nExample:\n  swarm events --filter type=task',
     )
     .action(app.action<Options>((_, options) => follow(app, options)));
 };

@@ -1,6 +1,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { checkAlertDelay } from '../../../model/health/times.js';
+import { LAST_LINES_LABEL } from '../../../model/labels.js';
 import { runsCommands } from '../../../model/volume/policy.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { ClusterSpec } from '../../../proto/types.js';
@@ -19,21 +20,23 @@ const flags = [
   text<ClusterSpec>(
     '--exec <on|off>',
     'Allow or forbid "swarm exec", attach, cp and port-forward in the whole swarm',
-    (spec, value, flag) => {
-      if (value !== 'on' && value !== 'off')
-        throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on or off' });
-      spec.exec_off = value === 'off';
-    },
+    (spec, value, flag) => (spec.exec_off = isOff(flag, value)),
   ),
   text<ClusterSpec>(
-    '--alert-delay <duration>',
-    'How long a node or service may be down before an alert. All other times of alerts change with it (default 30s)',
+    '--last-lines <on|off>',
+    'Keep the last log lines of failed tasks in the timeline, or keep none in the whole swarm',
     (spec, value, flag) => {
-      spec.alert_delay = parseDuration(flag, value);
-      checkAlertDelay(spec.alert_delay);
+      if (isOff(flag, value)) spec.labels[LAST_LINES_LABEL] = 'off';
+      else delete spec.labels[LAST_LINES_LABEL];
     },
   ),
 ];
+
+function isOff(flag: string, value: string): boolean {
+  if (value !== 'on' && value !== 'off')
+    throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on or off' });
+  return value === 'off';
+}
 
 export const addCommand: AddCommand = (command, app) => {
   withoutDefaults(addFlags(command, flags).option(...EXTERNAL_CA, collect));

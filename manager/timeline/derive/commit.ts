@@ -33,7 +33,7 @@ export function entriesOf({ events, origin, notes = [] }: Commit, { view, positi
     makeEntry({
       ...input,
       key: keyAt(position, place),
-      time,
+      time: input.time || time,
       author: input.author || (origin?.author ?? ''),
       loop: origin?.loop ?? '',
     }),

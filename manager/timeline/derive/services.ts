@@ -6,10 +6,9 @@ import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
 import { canaryPhase } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
-import { taskName } from '../../../model/task/name.js';
 import { serviceDifferences } from '../../../model/words/differences.js';
 import type { Service, ServiceRevision, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { nodeNamed, type Context, type EventOf, type Told } from './told.js';
+import { aboutTask, type Context, type EventOf, type Told } from './told.js';
 
 export function ofService(event: EventOf<'service'>, context: Context): Told[] {
   const { id, spec } = event.object;
@@ -120,12 +119,7 @@ export function ofTask(event: EventOf<'task'>, { view }: Context): Told[] {
   if (state !== 'failed' && state !== 'rejected' && !(state === 'complete' && task.job_iteration)) return [];
   // An unheard task has ended with its node, which has an entry of its own.
   if (event.action !== 'update' || event.old.status.state === state || unheard) return [];
-  const common = {
-    subject: { kind: 'task', id: task.id, name: taskName(task) },
-    service: task.service_name,
-    stack: task.service_labels[STACK_LABEL] ?? '',
-    node: nodeNamed(view, task.node_id),
-  };
+  const common = aboutTask(view, task);
   if (state === 'complete') return [{ ...common, type: 'job.completed' }];
   const facts = { state, exit_code: container?.exit_code, error: err, reason: taskReason(task.status) };
   return [{ ...common, type: 'task.failed', facts }];

@@ -1,6 +1,9 @@
 /** What the files of this folder share. */
+import { STACK_LABEL } from '../../../model/labels.js';
+import { taskName } from '../../../model/task/name.js';
 import type { Note } from '../../../model/timeline/types.js';
 import type { Difference } from '../../../model/words/differences.js';
+import type { Task } from '../../../proto/types.js';
 import { nameOf } from '../../features/levels.js';
 import type { Kind, StoreEvent, StoreView } from '../../store/types.js';
 
@@ -23,3 +26,10 @@ export function nodeNamed(view: StoreView, id: string): string {
   const node = view.nodes.get(id);
   return node ? nameOf(node) : id;
 }
+
+export const aboutTask = (view: StoreView, task: Task): Pick<Note, 'subject' | 'service' | 'stack' | 'node'> => ({
+  subject: { kind: 'task', id: task.id, name: taskName(task) },
+  service: task.service_name,
+  stack: task.service_labels[STACK_LABEL] ?? '',
+  node: nodeNamed(view, task.node_id),
+});

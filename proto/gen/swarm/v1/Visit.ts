@@ -5,10 +5,12 @@ export interface VisitInput {
   'container_id'?: (string);
   'action'?: (string);
   'attributes'?: ({[key: string]: string});
+  'time'?: (string);
 }
 
 export interface Visit {
   'container_id': (string);
   'action': (string);
   'attributes': ({[key: string]: string});
+  'time': (string);
 }

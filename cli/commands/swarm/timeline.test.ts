@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { makeEntry } from '../../../manager/timeline/entry.js';
+import { matches, queryOf } from '../../../manager/timeline/query.js';
+import type { Note } from '../../../model/timeline/types.js';
+import { FakeSwarm } from '../../testing/fake-swarm.js';
+
+const NIGHT = ['--since', '2026-01-30T00:00:00Z', '--until', '2026-02-01T00:00:00Z'];
+
+async function swarmWith(t: TestContext, notes: Note[], { level = 3, no_majority = false } = {}) {
+  const all = notes.map((note, i) => makeEntry({ ...note, key: String(100 + i) }));
+  const fake = await FakeSwarm.start();
+  fake.cluster.feature_level = level;
+  fake.timeline = (request) => ({ entries: all.filter((entry) => matches(queryOf(request), entry)), no_majority });
+  t.after(() => fake.stop());
+  return (...args: string[]) =>
+    fake.swarm(['timeline', ...args], { env: { SWARM_HOST: fake.host, TZ: 'Europe/Berlin' } });
+}
+
+const at = (clock: string) => ({ time: `2026-01-30T${clock}:00.000Z` });
+const shop = { subject: { kind: 'stack', name: 'shop' }, stack: 'shop', author: 'ana', deploy: 4 };
+const web = { subject: { kind: 'service', name: 'shop_web' }, stack: 'shop', service: 'shop_web' };
+const task = { ...web, subject: { kind: 'task', name: 'shop_web.1' }, node: 'h2' };
+const crash = { ...task, type: 'task.failed', facts: { error: 'task: non-zero exit (137): out of memory' } } as const;
+const h2 = { subject: { kind: 'node', name: 'h2' }, node: 'h2' };
+const limit = { key: 'deploy.resources.limits.memory', old: '512M', new: '128M' };
+
+const night: Note[] = [
+  { ...at('21:00'), ...web, type: 'service.created', facts: { image: 'web:1@sha256:ab' }, differences: [limit] },
+  { ...at('22:00'), ...shop, type: 'deploy.started' },
+  { ...at('22:00'), ...shop, ...web, type: 'service.updated', revision: 7, differences: [limit] },
+  { ...at('22:01'), ...crash },
+  { ...at('22:01'), ...task, type: 'task.last_lines', log_lines: ['1', '2', '3', '4', '5', 'Killed'] },
+  { ...at('22:02'), ...shop, type: 'deploy.failed', facts: { message: 'shop_web keeps failing' } },
+  { ...at('22:30'), ...crash, repeats: 11, last_time: at('22:31').time },
+  { ...at('23:05'), ...h2, type: 'node.down', facts: { message: 'no heartbeat' } },
+  { ...at('23:10'), ...crash, node: 'h3', repeats: 1, last_time: at('23:11').time },
+  { ...at('23:12'), type: 'gap', last_time: at('23:14').time },
+  { ...at('23:15'), ...h2, type: 'node.back', facts: { down_since: at('23:05').time } },
+  { ...at('23:20'), ...web, type: 'service.scaled', author: 'bob', facts: { from: '3', to: '1' } },
+  { ...at('23:21'), ...crash },
+];
+
+test('timeline: it tells a night in local time, with a deploy as one item and repeats counted', async (t) => {
+  const timeline = await swarmWith(t, night);
+  const { out, err } = await timeline(...NIGHT);
+  assert.equal(err, '');
+  assert.equal(
+    out,
+    `Friday, 2026-01-30 (UTC+01:00)
+22:00:00   service shop_web was created with image web:1
+23:00:00   ana deployed stack shop (revision 4)
+23:00:00     service shop_web was updated (revision 7)
+               deploy.resources.limits.memory: 512M -> 128M
+23:01:00 !   shop_web.1 failed on h2: non-zero exit (137): out of memory
+               1 earlier line (--details)
+               | 2
+               | 3
+               | 4
+               | 5
+               | Killed
+23:02:00 !   the deploy of shop failed: shop_web keeps failing
+23:30:00 ! shop_web failed 14 times: non-zero exit (137): out of memory (until 2026-01-31 00:11:00)
+
+Saturday, 2026-01-31 (UTC+01:00)
+00:05:00 ! node h2 went down: no heartbeat
+00:12:00   entries may be missing here: no manager has supplied them (until 00:14:00)
+00:15:00 + node h2 came back after 10m0s
+00:20:00   bob scaled service shop_web from 3 to 1
+00:21:00 ! shop_web.1 failed on h2: non-zero exit (137): out of memory
+`,
+  );
+  const details = (await timeline(...NIGHT, '--details', 'shop_web')).out;
+  assert.match(details, /with image web:1\n +deploy.resources.limits.memory: 128M\n/);
+  assert.match(details, /ana updated service shop_web \(revision 7\) \(in deploy 4 of shop\)/);
+  assert.match(details, /\| 1\n/);
+});
+
+test('timeline: it says why it has nothing, or may lack something', async (t) => {
+  const timeline = await swarmWith(t, night);
+  assert.match((await timeline(...NIGHT, 'web')).err, /did you mean "shop_web"/);
+  const later = await timeline('--since', '2026-02-01T00:00:00Z', 'h2');
+  assert.equal(later.err, 'h2 has no entries since 2026-02-01 01:00:00. Its latest is from 2026-01-31 00:21:00.\n');
+  assert.match((await timeline('--since', '1d', '--until', '1d1h')).err, /--since 1d is later than --until 1d1h/);
+  assert.match((await (await swarmWith(t, night, { level: 2 }))(...NIGHT)).err, /level 2.*Upgrade/);
+  assert.match((await (await swarmWith(t, night, { no_majority: true }))(...NIGHT)).err, /no contact with a majority/);
+  const old = await FakeSwarm.start();
+  t.after(() => old.stop());
+  assert.match((await old.swarm(['timeline'])).err, /too old to have a timeline/);
+});
+
+test('timeline: text of users is escaped for people, and unchanged for programs', async (t) => {
+  const odd = '\x1b[2J\nForged';
+  const timeline = await swarmWith(t, [
+    { ...at('22:00'), ...web, type: 'service.updated', author: odd, differences: [{ key: odd, new: odd }] },
+    { ...at('22:01'), ...task, type: 'task.last_lines', log_lines: [odd] },
+  ]);
+  const { out } = await timeline(...NIGHT);
+  assert.equal(out.match(/\\x1b\[2J\\x0aForged/g)?.length, 4);
+  assert.doesNotMatch(out, /[^\P{Cc}\n]/u);
+  const [first = ''] = (await timeline(...NIGHT, '--format', 'json')).out.split('\n');
+  assert.equal((JSON.parse(first) as { Text: string }).Text, `${odd} updated service shop_web`);
+});

@@ -1,0 +1,189 @@
+import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { nameSuggestion } from '../../../lib/suggestion.js';
+import { DAY, zoneNamed, type Zone } from '../../../lib/time-zone.js';
+import { MONITORING_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { Story } from '../../../model/timeline/story.js';
+import type { EntryType, TimelineEntry } from '../../../model/timeline/types.js';
+import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
+import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
+import type { App, Io } from '../../app.js';
+import { unary } from '../../call.js';
+import { streamError } from '../../clients.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { parseMoment } from '../../flags/units.js';
+import { parseTemplate } from '../../render/template.js';
+import { localTime, timelineRow, TimelineText } from '../../render/timeline.js';
+import { asLines, exact } from '../../render/visible.js';
+import { listRequest, nodeNames, type AddCommand } from '../shared.js';
+
+interface Options {
+  since?: string;
+  until?: string;
+  follow?: boolean;
+  details?: boolean;
+  format?: string;
+}
+
+type Request = Partial<TimelineRequest>;
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('[name...]')
+    .option('--since <time>', 'Begin at a time (e.g. "2026-01-31T22:00:00Z") or a while ago (e.g. "12h", "7d")')
+    .option('--until <time>', 'End at a time, or a while ago')
+    .option('-f, --follow', 'Go on with new entries as they happen')
+    .option('--details', 'Show all settings, differences and log lines in full')
+    .option('--format <string>', "Format each entry: 'json' or a Go template such as '{{.Time}} {{.Text}}'")
+    .addHelpText(
+      'after',
+      `
+A name is that of a service, a stack, a node or another object, also of one that has been removed. Without
+--since, it shows 24 hours. Times are local. "!" marks what went wrong, and "+" what has ended well.
+
+Examples:
+  swarm timeline --since 12h
+  swarm timeline shop_web --since 7d --details`,
+    )
+    .action(app.action<Options>((names, options) => tell(app, names, options)));
+};
+
+async function tell(app: App, subjects: string[], options: Options): Promise<ExitCode> {
+  const { io } = app;
+  const request = { ...periodOf(io, options), subjects, follow: options.follow === true };
+  const printer = options.format ? forPrograms(io, options.format) : forPeople(io, options.details === true);
+  const interrupted = new AbortController();
+  const forget = io.onInterrupt(() => interrupted.abort());
+  const seen = new Set<string>();
+  let isPast = true;
+  try {
+    for await (const { entries, synced, no_majority } of read(app, request, interrupted.signal)) {
+      for (const entry of entries) {
+        if (isPast) for (const name of namesIn(entry)) seen.add(name);
+        printer.add(entry);
+      }
+      if (synced || !isPast) printer.flush();
+      await io.drained();
+      if (!synced) continue;
+      isPast = false;
+      await remark(app, { ...request, seen, hasMajority: !no_majority });
+    }
+  } finally {
+    forget();
+  }
+  return interrupted.signal.aborted ? exitCodes.interrupted : exitCodes.done;
+}
+
+function periodOf({ clock }: Io, options: Options): { since: string; until: string } {
+  const until = options.until === undefined ? '' : parseMoment('--until', options.until, clock);
+  if (options.since === undefined)
+    return { since: rfc3339(Math.min(clock.now(), until ? parseTime(until) : Infinity) - DAY), until };
+  const since = parseMoment('--since', options.since, clock);
+  if (until !== '' && parseTime(until) < parseTime(since))
+    throw swarmError('USAGE', { why: `--since ${options.since} is later than --until ${options.until}` });
+  return { since, until };
+}
+
+/** Ends without an error when `signal` is aborted. */
+async function* read({ control }: App, request: Request, signal?: AbortSignal): AsyncGenerator<TimelineResponse> {
+  const call = control.Timeline(request);
+  const cancel = (): void => call.cancel();
+  signal?.addEventListener('abort', cancel);
+  try {
+    yield* call as AsyncIterable<TimelineResponse>;
+  } catch (error) {
+    if (signal?.aborted) return;
+    const cause = streamError(control, 'Control.Timeline', error as Error);
+    throw cause.code === 'UNIMPLEMENTED' ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+  }
+}
+
+interface Printer {
+  add(entry: TimelineEntry): void;
+  /** Prints what has waited for later entries. */
+  flush(): void;
+}
+
+function forPeople(io: Io, details: boolean): Printer {
+  const text = new TimelineText({ zone: zoneOf(io), details, hasColours: io.hasColours === true });
+  let story = new Story();
+  return {
+    add: (entry) => story.add(entry),
+    flush: () => {
+      for (const item of story.items) io.out(exact(text.of(item)));
+      story = new Story();
+    },
+  };
+}
+
+function forPrograms(io: Io, format: string): Printer {
+  const show = format === 'json' ? JSON.stringify : parseTemplate(format);
+  return { add: (entry) => io.out(exact(`${show(timelineRow(entry))}\n`)), flush: () => undefined };
+}
+
+const zoneOf = ({ env }: Io): Zone =>
+  (env['TZ'] ? zoneNamed(env['TZ']) : undefined) ?? ((at) => -new Date(at).getTimezoneOffset() * 60_000);
+
+/** A gap has none. */
+const namesIn = ({ stack, service, node, subject }: TimelineEntry): string[] =>
+  [stack, service, node, subject?.name ?? '', subject?.id ?? ''].filter((name) => name !== '');
+
+interface Shown {
+  subjects: readonly string[];
+  since: string;
+  until: string;
+  /** The names in the entries that were shown. */
+  seen: ReadonlySet<string>;
+  hasMajority: boolean;
+}
+
+/** Says why entries may be missing, or why there are none. Throws NOT_FOUND. */
+async function remark(app: App, { subjects, since, until, seen, hasMajority }: Shown): Promise<void> {
+  const say = (line: string): void => app.io.err(asLines([line]));
+  const local = (time: string): string => localTime(parseTime(time), zoneOf(app.io));
+  if (!hasMajority) {
+    say('Warning: this manager has no contact with a majority of the managers. Its copy may lack the latest entries.');
+  } else {
+    const { feature_level: level = 0 } = await unary(app.control, 'GetCluster', {});
+    if (level < MONITORING_LEVEL)
+      say(
+        `Warning: the swarm has feature level ${level}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
+      );
+  }
+  const period = until === '' ? `since ${local(since)}` : `from ${local(since)} to ${local(until)}`;
+  if (subjects.length === 0 && seen.size === 0) say(`The timeline has no entries ${period}.`);
+  for (const name of subjects.filter((each) => !seen.has(each))) {
+    const last = await lastEntry(app, name);
+    if (!last) await checkExists(app, name, hasMajority);
+    say(`${name} has no entries ${period}.${last ? ` Its latest is from ${local(last.time)}.` : ''}`);
+  }
+}
+
+async function lastEntry(app: App, name: string): Promise<TimelineEntry | undefined> {
+  let last: TimelineEntry | undefined;
+  // Gaps match every name, so the very last entry may be none of this one.
+  for await (const { entries } of read(app, { subjects: [name], limit: 20 }))
+    last = entries.findLast(({ type }) => type !== 'gap') ?? last;
+  return last;
+}
+
+/** These have the names that users may mean, and are few. */
+const NAMING: EntryType[] = ['service.created', 'service.removed', 'node.joined', 'node.removed'];
+
+async function checkExists(app: App, ref: string, hasMajority: boolean): Promise<void> {
+  const names = new Set<string>();
+  for await (const { entries } of read(app, { types: NAMING }))
+    for (const { stack, service, node } of entries) names.add(stack).add(service).add(node);
+  if (hasMajority) {
+    const { services } = await unary(app.control, 'ListServices', listRequest({}));
+    for (const { service } of services)
+      names.add(service?.spec?.name ?? '').add(service?.spec?.labels[STACK_LABEL] ?? '');
+    for (const name of (await nodeNames(app, true)).values()) names.add(name);
+  }
+  names.delete('');
+  if (names.has(ref)) return;
+  throw swarmError('NOT_FOUND', { kind: 'service, stack or node', ref }, { suggestion: nameSuggestion(ref, names) });
+}

@@ -1,0 +1,92 @@
+/**
+ * Adds the last log lines of a failed task to the timeline, since its container is soon removed.
+ *
+ * Watches: tasks that fail. Writes: notes. Never: delays a restart or a removal, or tries a task again.
+ */
+import type { Millis } from '../../lib/clock.js';
+import { cut } from '../../lib/cut.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { areLastLinesOff } from '../../model/labels.js';
+import type { Task } from '../../proto/types.js';
+import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
+import type { TaskLines } from '../logs/task-lines.js';
+import { keepsOrigins, writeNotes } from '../store/origin.js';
+import type { StoreEvent } from '../store/types.js';
+import { aboutTask } from './derive/told.js';
+
+const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
+
+/** The keys are ids of tasks. */
+export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
+  readonly name = 'last-lines';
+  /** When the lines of each service were last asked for, in monotonic time. */
+  readonly #askedAt = new Map<string, Millis>();
+  #reading = new AbortController();
+
+  override stop(): Promise<void> {
+    this.#reading.abort();
+    return super.stop();
+  }
+
+  /** Nobody knows whether an earlier leader has read the tasks that had failed by now. */
+  protected markAll(): void {
+    for (const id of this.#askedAt.keys()) if (!this.options.store.view.services.get(id)) this.#askedAt.delete(id);
+  }
+
+  protected take(event: StoreEvent): void {
+    if (event.kind === 'service' && event.action === 'remove') this.#askedAt.delete(event.object.id);
+    if (event.kind !== 'task' || event.action !== 'update' || event.old.status.state === 'failed') return;
+    const { id, service_id, status } = event.object;
+    if (status.state !== 'failed' || status.unheard || !status.container_status?.container_id) return;
+    const now = this.options.clock.monotonic();
+    const isDue = now - (this.#askedAt.get(service_id) ?? -Infinity) >= limits.last_lines_every_ms;
+    if (!isDue || !this.#isWanted(service_id)) return;
+    this.#askedAt.set(service_id, now);
+    this.mark(id);
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, log } = this.options;
+    const task = store.view.tasks.get(id);
+    if (!task) return;
+    try {
+      const log_lines = lastPart(await this.#read(task));
+      if (log_lines.length === 0) return;
+      await writeNotes(store, { type: 'task.last_lines', ...aboutTask(store.view, task), log_lines });
+    } catch (error) {
+      log.debug({ task: id, reason: messageOf(error) }, 'cannot keep the last lines of a failed task');
+    }
+  }
+
+  #isWanted(serviceId: string): boolean {
+    const { view } = this.options.store;
+    const owners = [view.services.get(serviceId), view.cluster()];
+    return keepsOrigins(view) && owners.every((owner) => owner && !areLastLinesOff(owner.spec.labels));
+  }
+
+  async #read(task: Task): Promise<string[]> {
+    const { clock, lines } = this.options;
+    const reading = (this.#reading = new AbortController());
+    const cancel = clock.after(limits.last_lines_within_ms, () => reading.abort());
+    let texts: string[] = [];
+    try {
+      for await (const part of lines.read(task, QUERY, reading.signal)) {
+        const more = part.map(({ data }) => cut(data.toString(), limits.last_lines_bytes_max / 4));
+        texts = [...texts, ...more].slice(-limits.last_lines_max);
+      }
+      reading.signal.throwIfAborted(); // the lines so far are not the last ones
+      return texts;
+    } finally {
+      cancel();
+    }
+  }
+}
+
+/** Returns as many whole lines from the end as fit. */
+function lastPart(lines: readonly string[]): string[] {
+  let bytes = 0;
+  return lines.slice(
+    lines.findLastIndex((line) => (bytes += Buffer.byteLength(line) + 1) > limits.last_lines_bytes_max) + 1,
+  );
+}

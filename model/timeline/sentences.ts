@@ -1,0 +1,202 @@
+/** One sentence for each type of entry. They contain users' text, so whoever shows them must escape them. */
+import { parseTime } from '../../lib/clock.js';
+import { someOf } from '../../lib/some-of.js';
+import { formatDuration } from '../../lib/units.js';
+import type { EntryType, TimelineEntry } from './types.js';
+
+type Sentence = (entry: TimelineEntry) => string;
+
+/** Returns the sentence without a full stop. It may begin with a name, so it has no capital letter either. */
+export function sentenceOf(entry: TimelineEntry): string {
+  const sentence = Object.hasOwn(SENTENCES, entry.type) ? SENTENCES[entry.type as EntryType] : unknown;
+  return sentence(entry);
+}
+
+/** `bad`: something went wrong. `good`: it is over, or has ended well. */
+export type Tone = 'bad' | 'good' | 'plain';
+
+export function toneOf({ type, facts }: TimelineEntry): Tone {
+  if (BAD.has(type) && !facts['left']) return 'bad';
+  return GOOD.has(type) ? 'good' : 'plain';
+}
+
+const BAD: ReadonlySet<string> = new Set<EntryType>([
+  'update.paused',
+  'update.rollback_started',
+  'update.rollback_paused',
+  'deploy.failed',
+  'node.down',
+  'manager.unreachable',
+  'volume.failed',
+  'managers_backup.failed',
+  'incident.opened',
+  'task.failed',
+]);
+const GOOD: ReadonlySet<string> = new Set<EntryType>([
+  'deploy.succeeded',
+  'node.back',
+  'manager.reachable',
+  'incident.closed',
+]);
+
+const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
+  'service.created': (e) => `${did(e, 'created')} with image ${fact(e, 'image').replace(/(:[^/@]+)@.*/, '$1')}`,
+  'service.updated': updated,
+  'service.restarted': (e) => did(e, 'restarted'),
+  'service.scaled': (e) => `${did(e, 'scaled')} ${fromTo(e)}`,
+  'service.autoscaled': (e) =>
+    `the autoscaler scaled ${name(e)} ${fromTo(e)}, at ${Math.round(Number(fact(e, 'cpu_percent')))}% CPU`,
+  'service.stopped': (e) => did(e, 'stopped'),
+  'service.started': (e) => did(e, 'started'),
+  'service.removed': (e) => did(e, 'removed'),
+
+  'update.completed': (e) => `the update of ${name(e)} completed`,
+  'update.paused': (e) => `the update of ${name(e)} was paused${why(e)}`,
+  'update.rollback_started': (e) => `the rollback of ${name(e)} began${why(e)}`,
+  'update.rollback_paused': (e) => `the rollback of ${name(e)} was paused${why(e)}`,
+  'update.rollback_completed': (e) => `the rollback of ${name(e)} completed`,
+  'canary.holding': (e) => `the canaries of ${name(e)} were up, and the update waited`,
+  'canary.switched': (e) => `the traffic of ${name(e)} was switched to the new version`,
+  'canary.promoted': (e) => did(e, 'promoted', `the new version of ${name(e)}`),
+
+  'deploy.started': (e) =>
+    fact(e, 'cause') === 'rolled_back'
+      ? `${did(e, 'rolled back')}${restored(e)} (now revision ${e.deploy})`
+      : `${did(e, 'deployed')} (revision ${e.deploy})`,
+  'deploy.succeeded': (e) => `the deploy of ${name(e)} succeeded`,
+  'deploy.failed': (e) => `the deploy of ${name(e)} failed${why(e)}`,
+  'deploy.superseded': (e) => `the deploy of ${name(e)} was superseded${why(e)}`,
+
+  'task.failed': failed,
+  'task.last_lines': (e) => `the last lines of ${name(e)}${onNode(e)}`,
+  'task.visited': visited,
+  'job.started': (e) => `${did(e, 'started', `job ${name(e)}`)}${times(e)}`,
+  'job.completed': (e) =>
+    e.repeats > 0 ? `${e.repeats + 1} tasks of job ${e.service} completed` : `${name(e)} completed${onNode(e)}`,
+
+  'node.joined': (e) => `${thing(e)} joined as a ${fact(e, 'role')}`,
+  'node.down': (e) => (fact(e, 'left') ? `${thing(e)} left the swarm` : `${thing(e)} went down${why(e)}`),
+  'node.back': (e) => `${thing(e)} came back${after(fact(e, 'down_since'), e.time)}`,
+  'node.availability': (e) => did(e, AVAILABILITIES[fact(e, 'to')] ?? 'changed'),
+  'node.role': (e) => `${did(e, fact(e, 'to') === 'manager' ? 'promoted' : 'demoted')} to a ${fact(e, 'to')}`,
+  'node.updated': (e) => did(e, 'updated'),
+  'node.removed': (e) => did(e, 'removed'),
+  'manager.unreachable': (e) => `manager ${name(e)} stopped answering the leader`,
+  'manager.reachable': (e) => `manager ${name(e)} answered again`,
+  'leader.elected': (e) => `manager ${name(e)} became the leader`,
+
+  'secret.created': (e) => did(e, 'created'),
+  'secret.updated': (e) => did(e, 'updated'),
+  'secret.removed': (e) => did(e, 'removed'),
+  'config.created': (e) => did(e, 'created'),
+  'config.updated': (e) => did(e, 'updated'),
+  'config.removed': (e) => did(e, 'removed'),
+  'network.created': (e) => did(e, 'created'),
+  'network.removed': (e) => did(e, 'removed'),
+
+  'volume.started': (e) => did(e, 'started', operation(e)),
+  'volume.succeeded': (e) => `${operation(e)} succeeded${why(e)}`,
+  'volume.failed': (e) => `${operation(e)} failed${why(e)}`,
+  'volume.cancelled': (e) => did(e, 'cancelled', operation(e)),
+  'volume.relocated': (e) => `the true copy of ${thing(e)} changed ${fromTo(e)}`,
+  'backup_target.created': (e) => did(e, 'added'),
+  'backup_target.updated': (e) => did(e, 'updated'),
+  'backup_target.removed': (e) => did(e, 'removed'),
+  'managers_backup.succeeded': (e) => `the managers' state was backed up to ${name(e)}`,
+  'managers_backup.failed': (e) => `the backup of the managers' state to ${name(e)} failed${why(e)}`,
+
+  'cluster.created': (e) => did(e, 'created', 'the swarm'),
+  'cluster.updated': (e) => did(e, 'updated', 'the swarm'),
+  'cluster.rotated': (e) => did(e, 'replaced', ROTATED[fact(e, 'what')] ?? fact(e, 'what')),
+  'cluster.recovered': () => 'the swarm was recovered, from a backup or with --force-new-cluster',
+
+  'incident.opened': (e) => `an incident began: ${fact(e, 'title')}`,
+  'incident.closed': (e) => `an incident ended${after(fact(e, 'since'), e.time)}: ${fact(e, 'title')}`,
+  'silence.created': (e) => did(e, 'added', 'a silence for alerts'),
+  'silence.removed': (e) => (e.author ? did(e, 'removed', 'a silence for alerts') : 'a silence for alerts ended'),
+  'alert_channel.created': (e) => did(e, 'added'),
+  'alert_channel.updated': (e) => did(e, 'updated'),
+  'alert_channel.removed': (e) => did(e, 'removed'),
+  'alert.sent': (e) => `a message was sent to ${name(e)}: ${fact(e, 'title')}`,
+
+  touched: (e) => did(e, 'written'),
+  gap,
+};
+
+const AVAILABILITIES: Readonly<Record<string, string>> = { active: 'activated', pause: 'paused', drain: 'drained' };
+const ROTATED: Readonly<Record<string, string>> = {
+  worker_token: 'the join token for workers',
+  manager_token: 'the join token for managers',
+  unlock_key: 'the unlock key',
+  root: 'the root certificate',
+};
+
+const fact = ({ facts }: TimelineEntry, key: string): string => facts[key] ?? '';
+const name = ({ subject }: TimelineEntry): string => subject?.name || (subject?.id ?? '');
+/** Returns "backup target offsite". */
+const thing = (e: TimelineEntry): string => `${e.subject?.kind.replaceAll('_', ' ') ?? ''} ${name(e)}`.trim();
+
+/** Returns "ana removed service web", or "service web was removed" if no user is known. */
+const did = (e: TimelineEntry, verb: string, object = thing(e)): string =>
+  e.author ? `${e.author} ${verb} ${object}` : `${object} was ${verb}`;
+
+const why = (e: TimelineEntry): string => (fact(e, 'message') ? `: ${fact(e, 'message')}` : '');
+const fromTo = (e: TimelineEntry): string => `from ${fact(e, 'from')} to ${fact(e, 'to')}`;
+const onNode = ({ node }: TimelineEntry): string => (node ? ` on ${node}` : '');
+const times = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats + 1} times` : '');
+const restored = (e: TimelineEntry): string => (fact(e, 'restores') ? ` to revision ${fact(e, 'restores')}` : '');
+
+/** Returns " after 4m12s", or "" if that is not known. */
+function after(from: string, to: string): string {
+  const seconds = Math.round((parseTime(to) - parseTime(from)) / 1000);
+  return seconds > 0 ? ` after ${formatDuration(seconds * 1e9)}` : '';
+}
+
+function updated(e: TimelineEntry): string {
+  const cause = fact(e, 'cause');
+  if (cause === 'rolled_back') return `${did(e, 'rolled back')}${restored(e)}`;
+  const sentence = cause === 'auto_updated' ? `${thing(e)} got a newer image automatically` : did(e, 'updated');
+  return e.revision > 0 ? `${sentence} (revision ${e.revision})` : sentence;
+}
+
+function failed(e: TimelineEntry): string {
+  const verb = fact(e, 'state') === 'rejected' ? 'was rejected' : 'failed';
+  const cause = fact(e, 'error').replace(/^task: /, '');
+  return `${e.repeats > 0 ? e.service : name(e)} ${verb}${times(e)}${onNode(e)}${cause && `: ${cause}`}`;
+}
+
+/** By the actions of engine/audited-calls.ts. */
+const VISITS: Readonly<Record<string, string>> = {
+  exec: 'ran a command in',
+  attach: 'attached to',
+  'copy-from': 'copied files from',
+  'copy-to': 'copied files to',
+  kill: 'sent a signal to',
+  'port-forward': 'connected to a port of',
+};
+
+function visited(e: TimelineEntry): string {
+  const command = fact(e, 'command');
+  const verb = VISITS[fact(e, 'action')] ?? 'worked in';
+  return `${e.author || 'somebody'} ${verb} ${name(e)}${onNode(e)}${times(e)}${command && `: ${command}`}`;
+}
+
+function operation(e: TimelineEntry): string {
+  const kind = fact(e, 'operation');
+  const what = `the ${kind === 'test' ? 'test restore' : kind} of ${thing(e)}`;
+  return kind === 'move' && fact(e, 'to') ? `${what} to ${fact(e, 'to')}` : what;
+}
+
+function gap(e: TimelineEntry): string {
+  const what = { activity: 'failures and runs of jobs', changes: 'changes' }[fact(e, 'only')] ?? 'entries';
+  return fact(e, 'beginning')
+    ? `no earlier ${what} are known`
+    : `${what} may be missing here: no manager has supplied them`;
+}
+
+/** For a type that only a newer version knows. */
+function unknown(e: TimelineEntry): string {
+  const facts = Object.entries(e.facts).map(([key, value]) => `${key}=${value}`);
+  const words = [e.type, name(e), e.author && `by ${e.author}`, facts.length > 0 && `(${someOf(facts)})`];
+  return words.filter(Boolean).join(' ');
+}
