@@ -1,21 +1,45 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { metric, metricsText } from './metrics.js';
+import { register } from 'prom-client';
+import { counter, Durations, gauge, histogram, metricsText, only, printers } from './metrics.js';
 
-test('metrics: the text has the format of Prometheus', () => {
-  const text = metricsText([
-    metric('leader', 'Whether it leads', true),
-    { name: 'tasks', help: 'Tasks', samples: [{ labels: { service: 'a"\\\nb', state: 'new' }, value: 3 }] },
-    { name: 'none', help: 'Nothing', samples: [] },
-  ]);
+test('metrics: the text has the format of Prometheus, and no series for what is not known', async () => {
+  const table = [
+    gauge('leader', [], 'Whether it leads', () => only(true)),
+    counter('tasks_total', ['service'], 'Tasks', (service: string) => [[{ service }, 3]]),
+    gauge('unknown', [], 'Nothing', () => only(undefined)),
+  ];
   assert.equal(
-    text,
+    await metricsText(printers(table, 'a"\\\nb')),
     `# HELP leader Whether it leads
 # TYPE leader gauge
 leader 1
-# HELP tasks Tasks
-# TYPE tasks gauge
-tasks{service="a\\"\\\\\\nb",state="new"} 3
+# HELP tasks_total Tasks
+# TYPE tasks_total counter
+tasks_total{service="a\\"\\\\\\nb"} 3
 `,
   );
+  assert.deepEqual(register.getMetricsAsArray(), []);
+});
+
+test('metrics: a negative duration counts as 0, and an unknown one not at all', async () => {
+  const durations = new Durations(histogram('wait_seconds', 'Waits', [1]));
+  for (const duration of [1500, -20, NaN]) durations.observe(duration);
+  assert.deepEqual((await durations.print()).trim().split('\n').slice(2), [
+    'wait_seconds_bucket{le="1"} 1',
+    'wait_seconds_bucket{le="+Inf"} 2',
+    'wait_seconds_sum 1.5',
+    'wait_seconds_count 2',
+  ]);
+});
+
+test('metrics: other work gets a turn between two metrics', async () => {
+  const order: string[] = [];
+  const printer = (): Promise<string> => {
+    order.push('metric');
+    setImmediate(() => order.push('other'));
+    return Promise.resolve('');
+  };
+  await metricsText([printer, printer]);
+  assert.deepEqual(order, ['metric', 'other', 'metric']);
 });

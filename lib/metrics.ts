@@ -1,40 +1,90 @@
-/** Metrics in the text format of Prometheus. */
+/**
+ * Metrics as tables, from which both the answer to Prometheus and the reference are made. Loads prom-client, so only
+ * code that `swarmd --metrics` loads may import this file.
+ */
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { atEndOfTurn, type Millis } from './clock.js';
 
-export interface Sample {
-  value: number;
-  labels?: Record<string, string>;
-}
+export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
+
 export interface Metric {
   name: string;
+  type: 'gauge' | 'counter' | 'histogram';
+  labels: readonly string[];
   help: string;
-  samples: readonly Sample[];
 }
 
-export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
+/** Undefined: not known. Then the series is missing, and not 0. */
+type Value = number | boolean | undefined;
+export type Series<Label extends string> = readonly [labels: Readonly<Record<Label, string>>, value: Value];
 
-export const metric = (name: string, help: string, value: number | boolean): Metric => ({
+/** A metric whose series are read from a source at each scrape. So they go away with the objects that they are about. */
+export interface Reading<Source> extends Metric {
+  type: 'gauge' | 'counter';
+  read: (source: Source) => Iterable<Series<string>>;
+}
+
+const reading =
+  (type: Reading<never>['type']) =>
+  <Source, const Label extends string>(
+    name: string,
+    labels: readonly Label[],
+    help: string,
+    read: (source: Source) => Iterable<Series<NoInfer<Label>>>,
+  ): Reading<Source> => ({ name, type, labels, help, read });
+
+export const gauge = reading('gauge');
+export const counter = reading('counter');
+/** The series of a metric without labels. */
+export const only = (value: Value): Series<never>[] => [[{}, value]];
+
+export interface DurationMetric extends Metric {
+  /** Upper bounds, in seconds. */
+  buckets: readonly number[];
+}
+export const histogram = (name: string, help: string, buckets: readonly number[]): DurationMetric => ({
   name,
+  type: 'histogram',
+  labels: [],
   help,
-  samples: [{ value: Number(value) }],
+  buckets,
 });
 
-/** Formats all metrics as gauges, since they may decrease. Metrics without samples are omitted. */
-export function metricsText(metrics: readonly Metric[]): string {
-  const lines = metrics.flatMap(({ name, help, samples }) =>
-    samples.length === 0
-      ? []
-      : [
-          `# HELP ${name} ${help}`,
-          `# TYPE ${name} gauge`,
-          ...samples.map(({ value, labels = {} }) => `${name}${labelsText(labels)} ${value}`),
-        ],
-  );
-  return `${lines.join('\n')}\n`;
+/** Returns one metric in the text format. */
+export type Printer = () => Promise<string>;
+
+export class Durations {
+  readonly #registry = new Registry();
+  readonly #histogram: Histogram;
+
+  constructor({ name, help, buckets }: DurationMetric) {
+    this.#histogram = new Histogram({ name, help, buckets: [...buckets], registers: [this.#registry] });
+  }
+  /** Never throws. The ends of a duration may be unknown, or come from clocks that disagree. */
+  observe(duration: Millis): void {
+    if (Number.isFinite(duration)) this.#histogram.observe(Math.max(0, duration) / 1000);
+  }
+  readonly print: Printer = () => this.#registry.metrics();
 }
 
-function labelsText(labels: Record<string, string>): string {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`);
-  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+export const printers = <Source>(readings: readonly Reading<Source>[], source: Source): Printer[] =>
+  readings.map((each) => () => print(each, source));
+
+async function print<Source>({ name, type, labels, help, read }: Reading<Source>, source: Source): Promise<string> {
+  const known = [...read(source)].filter(([, value]) => value !== undefined);
+  if (known.length === 0) return '';
+  const registry = new Registry();
+  const metric = new (type === 'gauge' ? Gauge : Counter)({ name, help, labelNames: labels, registers: [registry] });
+  for (const [values, value] of known) metric.inc(values, Number(value));
+  return registry.metrics();
 }
-const escaped = (value: string): string =>
-  value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('"', '\\"');
+
+/** Takes a turn of the event loop for each metric, since raft's heartbeats share the thread. */
+export async function metricsText(all: readonly Printer[]): Promise<string> {
+  let text = '';
+  for (const printer of all) {
+    await new Promise<void>(atEndOfTurn);
+    text += await printer();
+  }
+  return text;
+}

@@ -9,7 +9,6 @@
 import { join } from 'node:path';
 import type { Cancel } from '../lib/clock.js';
 import { messageOf, swarmError } from '../lib/errors.js';
-import type { Metric } from '../lib/metrics.js';
 import {
   Control,
   Dispatcher as DispatcherService,
@@ -59,7 +58,7 @@ import { Leadership, LeaderTerm } from './leadership.js';
 import { MergedLogs } from './logs/merged-logs.js';
 import { PublishedLines } from './logs/published-lines.js';
 import { EngineLines, type TaskLines } from './logs/task-lines.js';
-import { managerMetrics } from './metrics.js';
+import { timedProposer, type Probe } from './metrics/probe.js';
 import { managerAddr, managerAddrs } from './members/addresses.js';
 import { Departed } from './members/departed.js';
 import { Admission } from './members/admission.js';
@@ -104,6 +103,8 @@ export class Manager {
   readonly recentUse: RecentUse;
   /** What they have used in the last weeks. */
   readonly usage: UsageHistory;
+  /** What its metrics read. */
+  readonly probe: Probe;
   readonly #options: ManagerOptions;
   readonly #raft: RaftNode<ApplyResult>;
   readonly #transport: GrpcRaftTransport;
@@ -174,8 +175,8 @@ export class Manager {
     try {
       const found = start.kind === 'found';
       const group = await openGroup({ ...options, cipher: keys.cipher, store, found, admission, listen });
-      store.attach(patientProposer(group.raft, clock));
       manager = new Manager(options, { ...group, store, server, stopping, admission, timeline, usage });
+      store.attach(timedProposer(patientProposer(group.raft, clock), manager.probe, clock));
       if (found) await store.update(() => start.seed);
       await listen();
       checkReadable(store.view.cluster());
@@ -234,6 +235,7 @@ export class Manager {
       barrier: () => raft.readBarrier(),
       onSample: (nodeId, sample) => this.recentUse.take(nodeId, sample),
     });
+    this.probe = { store, raft, dispatcher, recentUse: this.recentUse };
     const dial: TaskContainers['dial'] = (nodeId, signal) => this.#tunnels.dial(nodeId, signal);
     const callNode = nodeCalls({ dial, view: store.view, clock });
     const cpuUse = new CpuUse({ recent: this.recentUse, view: store.view, dial, clock, log });
@@ -334,9 +336,6 @@ export class Manager {
       voter: membership.members.includes(id),
       managers: membership.members.length,
     };
-  }
-  get metrics(): Metric[] {
-    return managerMetrics(this.#store.view, this.standing);
   }
   /** Resolves once this manager is a full member of the group. */
   voting(): Promise<void> {

@@ -6,6 +6,7 @@
  * Never: decides whether this host is a member; membership/ does.
  */
 import type { StopReason } from '../agent/agent.js';
+import type { Measured } from '../agent/usage/measured.js';
 import type { PublishedAt } from '../api/host.js';
 import type { Clock, Millis } from '../lib/clock.js';
 import { freeBytes } from '../lib/disk.js';
@@ -166,6 +167,10 @@ export class Member {
   /** What its administrator should know, or "". */
   get notice(): string {
     return this.#agentHost.notice;
+  }
+  /** What this node and its tasks used at the last measurement. */
+  get measured(): Measured | undefined {
+    return this.#agentHost.agent.measured;
   }
   isPublished(at: PublishedAt): boolean {
     return this.#agentHost.agent.isPublished(at);

@@ -1,4 +1,4 @@
-import type { Clock } from '../lib/clock.js';
+import type { Clock, Millis } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import type { Membership } from './membership.js';
@@ -46,6 +46,15 @@ export interface RaftNodeOptions<Result> {
    * limits.raft_snapshot_entries.
    */
   readonly snapshotEntries?: number | (() => number);
+}
+
+/** The snapshots that a member has taken since it was opened. */
+export interface Compaction {
+  readonly count: number;
+  /** Of all together. */
+  readonly took: Millis;
+  /** Of the last one, or else of the one that it was opened with. */
+  readonly bytes: number;
 }
 
 export interface RaftStatus {

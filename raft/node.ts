@@ -20,7 +20,7 @@ import { RaftCore, type Ready, type Stored } from './core.js';
 import { loadOrBootstrap } from './bootstrap.js';
 import { decodeMembership, everybodyIn, isJoint, type MemberChange, type Membership } from './membership.js';
 import { entryBytes, type Entry, type Message } from './messages.js';
-import type { RaftNodeOptions, RaftStatus } from './node-options.js';
+import type { Compaction, RaftNodeOptions, RaftStatus } from './node-options.js';
 import { ProposalWaiters } from './proposal-waiters.js';
 import { TickDelay } from './tick-delay.js';
 import { ReadWaiters, Waiters } from './waiters.js';
@@ -69,6 +69,7 @@ export class RaftNode<Result> {
   #applied: { index: number; term: number };
   /** Bytes of entries applied since the last snapshot. */
   #grown = 0;
+  #compaction: Compaction;
   #inOffice = false;
   #saving = false;
   #stopped = false;
@@ -109,6 +110,7 @@ export class RaftNode<Result> {
     const { index, term, data } = stored.snapshot;
     if (index > 0) stateMachine.restore(index, data); // otherwise there is no state yet
     this.#applied = { index, term };
+    this.#compaction = { count: 0, took: 0, bytes: data.length };
   }
 
   /**
@@ -207,6 +209,9 @@ export class RaftNode<Result> {
     const { term, role, leader, commit, last, membership, peers } = this.#core;
     const known = { ...(leader !== undefined && { leader }), ...(peers && { peers }) };
     return { id: this.#options.id, term, role, ...known, commit, applied: this.#applied.index, last, membership };
+  }
+  get compaction(): Compaction {
+    return this.#compaction;
   }
 
   /**
@@ -394,12 +399,16 @@ export class RaftNode<Result> {
   }
 
   async #compact(): Promise<void> {
+    const { clock } = this.#options;
+    const start = clock.monotonic();
     this.#grown = 0;
     const membership = this.#core.membershipAt(this.#applied.index);
     const snapshot = { ...this.#applied, ...membership, data: this.#options.stateMachine.snapshot() };
     this.#core.beginCompaction();
     await this.#options.storage.compact(snapshot);
     this.#core.compact(snapshot);
+    const { count, took } = this.#compaction;
+    this.#compaction = { count: count + 1, took: took + clock.monotonic() - start, bytes: snapshot.data.length };
     this.#options.log.info({ index: snapshot.index, bytes: snapshot.data.length }, 'compacted the raft log');
   }
 

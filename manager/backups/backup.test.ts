@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
-import { metricsText } from '../../lib/metrics.js';
+import { metricsText, printers } from '../../lib/metrics.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
 import { setStopped } from '../control/stop-start.js';
+import { BACKUP_METRICS } from '../metrics/backups.js';
 import { SERVICE_STOPPED } from '../orchestrator/plan.js';
-import { backupMetrics } from './metrics.js';
 import { BackupWorld, DAY, HOUR, MINUTE, NEVER } from './testing/backup-world.js';
 
 const isSecondPass = (request: object): boolean => JSON.stringify(request).includes('"atRest":true');
@@ -38,7 +38,7 @@ test('backup: a target that is down stops no task, and its failures never apply 
   const [problem] = volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
   assert.equal(problem?.text, 'the last backup has failed: cannot reach vault: the target is down');
   assert.match(
-    metricsText(backupMetrics(world.cluster.view)),
+    await metricsText(printers(BACKUP_METRICS, world.cluster.view)),
     /^swarm_backup_failed{volume="data",target="vault"} 1$/m,
   );
 });

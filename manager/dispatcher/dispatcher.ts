@@ -79,6 +79,7 @@ export class Dispatcher implements LeaderLoop {
   readonly #options: DispatcherOptions;
   readonly #log: Log;
   readonly #sessions = new Map<string, Session>();
+  #sessionsOpened = 0;
   readonly #networks: SessionNetworks;
   readonly #presence: Presence;
   readonly #election: Election;
@@ -165,6 +166,7 @@ export class Dispatcher implements LeaderLoop {
       networks: this.#networks.forNode(node.id),
     });
     this.#sessions.set(node.id, session);
+    this.#sessionsOpened++;
     this.#presence.came(node.id);
 
     let isGreeted = false;
@@ -186,6 +188,11 @@ export class Dispatcher implements LeaderLoop {
         this.#end(session);
       },
     };
+  }
+
+  /** How many sessions there are, and how many there have been. */
+  get sessions(): { open: number; opened: number } {
+    return { open: this.#sessions.size, opened: this.#sessionsOpened };
   }
 
   /** Sends a message over the node's session. Returns false if no session has started. */

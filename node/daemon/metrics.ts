@@ -1,16 +1,32 @@
+import type { Manager } from '../../manager/manager.js';
 import type { Membership } from '../membership/membership.js';
-import { MetricsServer, metricsOf } from '../metrics-server.js';
+import type { Exporter } from '../metrics/exporter.js';
+import type { MetricsServer } from '../metrics/server.js';
 import type { Part } from '../parts.js';
 import type { DaemonOptions } from './options.js';
 
-/** Serves the metrics of the present member, if `swarmd --metrics` asks for it. */
-export function metricsServer({ metricsAt: at, clock, log }: DaemonOptions, membership: Membership): Part {
+/** Serves the metrics of the present member, if `swarmd --metrics` asks for it. Otherwise their code is not loaded. */
+export function metricsServer({ metricsAt: at, version, clock, log }: DaemonOptions, membership: Membership): Part {
   if (!at) return {};
-  let server: MetricsServer | undefined;
-  return {
-    start: () => {
-      server = new MetricsServer({ at, metrics: () => metricsOf(membership.member), clock, log });
+  let manager: Manager | undefined;
+  let running: { exporter: Exporter; server: MetricsServer } | undefined;
+  membership.watch({
+    onManager: (present) => {
+      manager = present;
+      running?.exporter.follow(manager?.probe);
     },
-    stop: () => server?.close(),
+  });
+  return {
+    start: async () => {
+      const { Exporter } = await import('../metrics/exporter.js');
+      const { MetricsServer } = await import('../metrics/server.js');
+      const exporter = new Exporter(() => ({ version, member: membership.member }), clock);
+      exporter.follow(manager?.probe);
+      running = { exporter, server: new MetricsServer({ at, text: () => exporter.text(), clock, log }) };
+    },
+    stop: async () => {
+      running?.exporter.close();
+      await running?.server.close();
+    },
   };
 }

@@ -58,7 +58,7 @@ export function ofBackupTarget(event: EventOf<'backup_target'>): Told[] {
   return [{ subject, type: 'backup_target.updated', differences: differences(target, event.old.spec, now.spec) }];
 }
 
-function managersBackup({ managers_status: old }: BackupTarget, { managers_status: now }: BackupTarget): Told[] {
+export function managersBackup({ managers_status: old }: BackupTarget, { managers_status: now }: BackupTarget): Told[] {
   if (now.last_good_at !== old.last_good_at) return [{ type: 'managers_backup.succeeded' }];
   const hasFailed = now.failure !== '' && (now.failure !== old.failure || now.last_turn !== old.last_turn);
   return hasFailed ? [{ type: 'managers_backup.failed', facts: { message: now.failure } }] : [];

@@ -3,11 +3,10 @@ import diagnostics from 'node:diagnostics_channel';
 import { EventEmitter, once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import test from 'node:test';
-import { SimClock } from '../lib/clock.js';
-import { silentLog } from '../lib/log.js';
-import { metric } from '../lib/metrics.js';
-import { freePort } from '../lib/testing/free-port.js';
-import { MetricsServer } from './metrics-server.js';
+import { SimClock } from '../../lib/clock.js';
+import { silentLog } from '../../lib/log.js';
+import { freePort } from '../../lib/testing/free-port.js';
+import { MetricsServer } from './server.js';
 
 test('metrics server: keeps listening if a connection cannot be accepted', async () => {
   const at = { host: '127.0.0.1', port: await freePort() };
@@ -18,7 +17,7 @@ test('metrics server: keeps listening if a connection cannot be accepted', async
   const events = new EventEmitter();
   const served = once(events, 'served');
   const log = { ...silentLog, info: () => events.emit('served') };
-  const metricsServer = new MetricsServer({ at, metrics: () => [], clock, log });
+  const metricsServer = new MetricsServer({ at, text: () => Promise.resolve(''), clock, log });
   await served;
   const ask = async () => (await fetch(`http://127.0.0.1:${at.port}/metrics`)).status;
   assert.equal(await ask(), 200);
@@ -26,6 +25,20 @@ test('metrics server: keeps listening if a connection cannot be accepted', async
   server?.emit('error', new Error('accept EMFILE'));
   await clock.advance(5_000);
   assert.equal(await ask(), 200);
+  await metricsServer.close();
+});
+
+test('metrics server: a scrape that fails is answered with 500, and the next one is tried again', async () => {
+  const at = { host: '127.0.0.1', port: await freePort() };
+  const events = new EventEmitter();
+  const served = once(events, 'served');
+  const log = { ...silentLog, info: () => events.emit('served') };
+  let scrapes = 0;
+  const text = (): Promise<string> => (scrapes++ === 0 ? Promise.reject(new Error('broken')) : Promise.resolve(''));
+  const metricsServer = new MetricsServer({ at, text, clock: new SimClock(), log });
+  await served;
+  const ask = async () => (await fetch(`http://127.0.0.1:${at.port}/metrics`)).status;
+  assert.deepEqual([await ask(), await ask()], [500, 200]);
   await metricsServer.close();
 });
 
@@ -38,7 +51,7 @@ test('metrics server: waits until its address is free, answers only /metrics, an
   const log = { ...silentLog, warn: () => events.emit('refused'), info: () => events.emit('served') };
   const refused = once(events, 'refused');
   const served = once(events, 'served');
-  const metricsServer = new MetricsServer({ at, metrics: () => [metric('m', 'M', 1)], clock, log });
+  const metricsServer = new MetricsServer({ at, text: () => Promise.resolve('m 1\n'), clock, log });
   await refused;
   await new Promise((resolve) => other.close(resolve));
   await clock.advance(5_000);

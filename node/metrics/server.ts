@@ -1,35 +1,20 @@
-/** Serves this node's metrics over HTTP, without authentication. They contain ids, counts and the names of services. */
+/** Serves this node's metrics over HTTP, without authentication. They contain ids, figures and names. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { inOrder, limitPipelining } from '../engine/http/pipelining.js';
-import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { limits } from '../lib/limits.js';
-import type { Log } from '../lib/log.js';
-import { metric, METRICS_TYPE, metricsText, type Metric } from '../lib/metrics.js';
-import { connectionsMax } from '../lib/open-files.js';
-import { formatAddr, type HostPort } from '../proto/rpc/address.js';
-import { Connections } from '../proto/rpc/connections.js';
-import type { Member } from './member.js';
+import { inOrder, limitPipelining } from '../../engine/http/pipelining.js';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { METRICS_TYPE } from '../../lib/metrics.js';
+import { connectionsMax } from '../../lib/open-files.js';
+import { formatAddr, type HostPort } from '../../proto/rpc/address.js';
+import { Connections } from '../../proto/rpc/connections.js';
 
 const RETRY: Millis = 5_000;
 
-/** `member`: undefined on a host that is in no swarm. */
-export function metricsOf(member: Pick<Member, 'manager' | 'identity'> | undefined): Metric[] {
-  const { manager, identity } = member ?? {};
-  const info = identity && { node_id: identity.current.nodeId, swarm_id: identity.current.clusterId };
-  return [
-    {
-      name: 'swarm_node_info',
-      help: 'The ids of this node and its swarm',
-      samples: info ? [{ labels: info, value: 1 }] : [],
-    },
-    metric('swarm_node_manager', 'Whether this node is a manager', manager !== undefined),
-    ...(manager?.metrics ?? []),
-  ];
-}
-
 export interface MetricsServerOptions {
   at: HostPort;
-  metrics: () => Metric[];
+  text: () => Promise<string>;
   clock: Clock;
   log: Log;
 }
@@ -44,6 +29,8 @@ export class MetricsServer {
   readonly #connections = new Connections(this.#server, { pending: connectionsMax('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;
   #complaint = '';
+  /** Requests that arrive meanwhile share it, so that many of them cost no more than one. */
+  #scrape: Promise<string> | undefined;
 
   /** Listens as soon as the address is free. The node works without metrics. */
   constructor(options: MetricsServerOptions) {
@@ -72,6 +59,13 @@ export class MetricsServer {
     const isKnown = url.split('?')[0] === '/metrics';
     if (!isKnown) return void response.writeHead(404).end('see /metrics\n');
     if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405, { Allow: 'GET, HEAD' }).end();
-    response.writeHead(200, { 'Content-Type': METRICS_TYPE }).end(metricsText(this.#options.metrics()));
+    this.#scrape ??= this.#options.text().finally(() => (this.#scrape = undefined));
+    this.#scrape.then(
+      (text) => response.writeHead(200, { 'Content-Type': METRICS_TYPE }).end(text),
+      (error: unknown) => {
+        this.#options.log.warn({ reason: messageOf(error) }, 'metrics cannot be read');
+        response.writeHead(500).end('see the log of swarmd\n');
+      },
+    );
   }
 }

@@ -1,0 +1,47 @@
+/** The metrics about the safety of data. */
+import { parseTime } from '../../lib/clock.js';
+import { gauge, type Reading } from '../../lib/metrics.js';
+import { isSplit } from '../../model/volume/copies.js';
+import { MANAGERS } from '../../model/volume/repository.js';
+import type { BackupStatus } from '../../proto/types.js';
+import type { StoreView } from '../store/types.js';
+
+export const BACKUP = ['volume', 'target'] as const;
+
+/** Returns all that is backed up. `id`: of the volume, or of the target for the managers' own backups. */
+export function backedUp({ volumes, backupTargets }: StoreView) {
+  return [
+    ...[...volumes.values()].flatMap(({ id, in_use, policy: { backup }, backup_status: status }) =>
+      in_use && backup ? [{ id, labels: { volume: id, target: backup.target }, status }] : [],
+    ),
+    ...[...backupTargets.values()].flatMap(({ id, spec, managers_status: status }) =>
+      spec.managers_schedule === '' ? [] : [{ id, labels: { volume: MANAGERS, target: spec.name }, status }],
+    ),
+  ];
+}
+
+const ofBackups = (name: string, help: string, valueOf: (status: BackupStatus) => number | boolean) =>
+  gauge(name, BACKUP, help, (view: StoreView) => backedUp(view).map(({ labels, status }) => [labels, valueOf(status)]));
+
+export const BACKUP_METRICS: Reading<StoreView>[] = [
+  ofBackups(
+    'swarm_backup_last_success_timestamp_seconds',
+    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS}\``,
+    ({ last_good_at: time }) => (time === '' ? 0 : Math.floor(parseTime(time) / 1000)),
+  ),
+  ofBackups('swarm_backup_failed', 'Whether the last backup of a volume has failed', ({ failure }) => failure !== ''),
+  ofBackups(
+    'swarm_backup_damaged',
+    'Whether the last check of its repository has found damage',
+    ({ damage }) => damage !== '',
+  ),
+  gauge(
+    'swarm_volume_split',
+    ['volume'],
+    'Whether another copy of a volume may have data that the true one lacks',
+    ({ volumes }) =>
+      [...volumes.values()]
+        .filter((volume) => volume.services.length > 0 || isSplit(volume))
+        .map((volume) => [{ volume: volume.id }, isSplit(volume)]),
+  ),
+];

@@ -1,0 +1,30 @@
+/** What a manager lets its metrics see. It is the only file here that a daemon without `--metrics` loads. */
+import type { Clock, Millis } from '../../lib/clock.js';
+import type { RaftNode } from '../../raft/node.js';
+import type { Dispatcher } from '../dispatcher/dispatcher.js';
+import type { Proposer, Store } from '../store/types.js';
+import type { RecentUse } from '../usage/recent-use.js';
+
+export interface Probe {
+  store: Pick<Store, 'view' | 'watch'>;
+  raft: Pick<RaftNode<unknown>, 'status' | 'compaction' | 'onLeader' | 'onLeadership'>;
+  dispatcher: Pick<Dispatcher, 'sessions'>;
+  recentUse: Pick<RecentUse, 'ofNode' | 'ofServices'>;
+  /** Set by whoever wants to know. */
+  onProposal?: ((took: Millis, isCommitted: boolean) => void) | undefined;
+}
+
+export function timedProposer(proposer: Proposer, probe: Probe, clock: Clock): Proposer {
+  return {
+    propose: (data, options) => {
+      const result = proposer.propose(data, options);
+      const { onProposal } = probe;
+      if (onProposal) {
+        const start = clock.monotonic();
+        const ended = (isCommitted: boolean) => () => onProposal(clock.monotonic() - start, isCommitted);
+        result.then(ended(true), ended(false));
+      }
+      return result;
+    },
+  };
+}
