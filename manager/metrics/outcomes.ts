@@ -11,7 +11,7 @@ export const OUTCOMES = {
   failure: ['exited', 'out_of_memory', 'unhealthy', 'never_ready', 'start_failed', 'rejected'],
   update: ['completed', 'paused', 'rolled_back', 'rollback_paused'],
   run: ['succeeded', 'failed'],
-  deploy: ['succeeded', 'failed', 'superseded'],
+  deploy: ['succeeded', 'failed', 'superseded', 'untried'],
   backup: ['succeeded', 'failed'],
 } as const;
 export type Topic = keyof typeof OUTCOMES;
