@@ -64,6 +64,7 @@ const LONG = [
   'never-stale',
   'overlay',
   'placement',
+  'prometheus',
   'ready',
   'rebalance',
   'recipes',

@@ -92,12 +92,13 @@ export class Cluster {
     return cluster;
   }
 
-  /** Starts the daemons of the first `joined` hosts, and makes them a cluster. `settings`: flags of `swarm init`. */
+  /** Makes the first `joined` hosts a cluster. Starts daemons that do not run. `settings`: flags of `swarm init`. */
   async form(joined: number, managers: number, settings: readonly string[] = []): Promise<void> {
     const { lab } = this;
     const [first, ...others] = lab.hosts.slice(0, joined).map((host) => host.name);
     if (first === undefined) return;
-    await Promise.all([first, ...others].map((host) => lab.startSwarmd(host)));
+    const idle = [first, ...others].filter((host) => !lab.isRunning(host, 'swarmd'));
+    await Promise.all(idle.map((host) => lab.startSwarmd(host)));
     await this.swarm('init', '--advertise-addr', this.address('h1'), ...settings);
     this.#follow();
     const tokens = { manager: await this.token('manager'), worker: await this.token() };

@@ -1,6 +1,7 @@
 import { stackFileForm } from '../../stackfiles/schema/stack.js';
 import { errorsPage } from '../errors-doc.js';
 import { commandPages } from './commands.js';
+import { DASHBOARD } from './dashboard.js';
 import { jsonSchema } from './json-schema.js';
 import { metricsPage } from './metrics.js';
 import { stackKeysPage } from './stack-keys.js';
@@ -8,6 +9,7 @@ import { stackKeysPage } from './stack-keys.js';
 /** Returns the text of each generated file of the docs, by its path. */
 export async function generatedDocs(): Promise<Map<string, string>> {
   return new Map([
+    ['docs/prometheus/dashboard.json', `${JSON.stringify(DASHBOARD, null, 2)}\n`],
     ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/stack-files.md', stackKeysPage(stackFileForm)],

@@ -18,8 +18,8 @@ Combine them with \`max without (instance)\`, never with \`sum\`. The four gauge
   },
   {
     title: 'What has happened',
-    text: `**Every manager** serves what it has counted **while it led**, since its start. No two count the same
-event, so add them up: \`sum without (instance) (increase(swarm_tasks_failed_total[1h]))\`. Each
+    text: `**Every manager** serves what it has counted **while it led**, since its start. No two count the
+same event, so add them up: \`sum without (instance) (increase(swarm_tasks_failed_total[1h]))\`. Each
 series begins with 0. Prometheus misses what a new service does before its first scrape.`,
     metrics: [...COUNT_METRICS, ...DURATION_METRICS.values()],
   },
@@ -71,9 +71,9 @@ export function metricsPage(): string {
 
 <!-- Made by \`npm run docs\` from the tables that scripts/docs/metrics.ts lists. Do not edit. -->
 
-What \`swarmd --metrics\` serves. [Monitoring](../guides/monitoring.md#metrics-for-prometheus) shows how
-to set it up. No label contains the id of a task. The series of a service, stack, node, volume or
-channel go away when it is removed. \`stack\` is empty for a service that belongs to none.
+What \`swarmd --metrics\` serves ([how to set it up](../guides/monitoring.md#metrics-for-prometheus)).
+No label contains the id of a task. The series of a service, stack, node, volume or channel go away
+when it is removed. \`stack\` is empty for a service that belongs to none.
 
 ${sections.join('\n\n')}
 `;
