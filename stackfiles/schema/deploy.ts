@@ -107,6 +107,7 @@ const updateConfig = withZero(
       duration,
       'How long after its start the failure of a task counts. Default: 5s, and the time that its checks need to fail.',
     ),
+    'x-canary': unsupported('write it directly under "deploy"'),
     max_failure_ratio: field(ratio, 'The share of tasks that may fail without consequences. Default: 0.'),
     order: field(
       oneOf('stop-first', 'start-first'),

@@ -144,6 +144,7 @@ const healthcheck = record({
   start_period: field(withZero(duration), 'How long after the start failed checks do not count.'),
   start_interval: field(withZero(duration), 'The time between two checks during `start_period`.'),
   disable: field(flag, 'Turns off the check of the image.'),
+  'x-ready': unsupported('write it beside "healthcheck"'),
 });
 
 const logging = record({
