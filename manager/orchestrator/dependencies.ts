@@ -40,7 +40,7 @@ export function waitsOf(moment: Moment, service: Service): Waits | undefined {
   if (unmet.length === 0) return undefined;
   return {
     message: `waiting for ${unmet.map(({ what, count }) => `${what}${count && ` (${count})`}`).join(', ')}`,
-    summary: unmet.map(({ what }) => what).join(', '),
+    summary: unmet.map(({ what, hasFailed }) => `${what}${hasFailed ? ' (it has failed)' : ''}`).join(', '),
     services: unmet.map(({ service }) => service),
   };
 }
@@ -127,6 +127,7 @@ export const hasBeenPastNew = ({ status, ran_well, crashes }: Task): boolean =>
 interface Unmet {
   what: string;
   count: string;
+  hasFailed?: boolean;
 }
 
 function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Moment): Unmet | undefined {
@@ -143,7 +144,8 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
   if (met < of) {
     if (service.stopped) return required ? { what: `${what} (it is stopped)`, count: '' } : undefined;
     const failed = condition === 'completed' ? givenUp(moment, service) : 0;
-    return { what, count: `${met} of ${of} tasks${failed > 0 ? `; ${failed} failed and will not restart` : ''}` };
+    const count = `${met} of ${of} tasks${failed > 0 ? `; ${failed} failed and will not restart` : ''}`;
+    return { what, count, hasFailed: failed > 0 };
   }
   return condition === 'healthy' && isUpdating(service) ? { what, count: 'its update is under way' } : undefined;
 }

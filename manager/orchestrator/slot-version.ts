@@ -23,7 +23,7 @@ type Source = Pick<Task, 'spec' | 'spec_version' | 'ports'>;
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;
-  if (service.update_status?.state === 'paused' && !keepsStable(service)) {
+  if (hasFailedToTakeOver(service, view) && !keepsStable(service)) {
     // A version that has failed is not tried beside the one that serves, nor in new slots.
     const last = lastToServe(tasks, view);
     return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
@@ -31,6 +31,13 @@ export function versionFor(tasks: readonly Task[], service: Service, view: Store
   if (!isPutOff(service) && !keepsStable(service)) return service;
   const serving = tasks.findLast((task) => serves(task, view));
   return serving ? versionOf(serving, service, view) : (stableVersion(service, view) ?? service);
+}
+
+/** Whether the update is paused. A rollback to a version that has never run well counts as an update. */
+function hasFailedToTakeOver({ id, spec, update_status: status }: Service, view: StoreView): boolean {
+  if (status?.state !== 'rollback_paused') return status?.state === 'paused';
+  const good = view.serviceRevisions.byService(id).filter(({ outcome }) => outcome === 'well');
+  return good.length > 0 && !good.some((one) => isSameTask(one.spec.task_template, spec.task_template));
 }
 
 const versionOf = (task: Task, service: Service, view: StoreView): Service =>

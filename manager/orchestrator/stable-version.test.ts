@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import { makeServiceSpec } from '../../proto/objects.js';
 import { restoration } from '../control/service-writes.js';
 import { World } from '../testing/orchestrator.js';
 
@@ -36,6 +37,7 @@ for (const revisions of [true, false]) {
   test(`after a failed migration, the old version heals and scales, ${where}`, async () => {
     const w = await shop(replicas(2), { revisions });
     await failToMigrate(w);
+    assert.match(w.service('web').update_status?.message ?? '', /migrate to be completed \(it has failed\)$/);
     for (const task of w.wanted('web')) await w.report(task, 'failed');
     await w.settle();
     assert.deepEqual(running(w), ['v1 running', 'v1 running']);
@@ -224,4 +226,12 @@ test('the rollback of a running dependency does not hold a service that was chan
   await w.rollBack('web');
   await w.settle();
   assert.equal(w.wanted('proxy')[0]?.status.state, 'running');
+});
+
+test('the last good version heals after a failed rollback to a version that never ran', async () => {
+  const w = await shop(replicas(1));
+  const broken = makeServiceSpec({ ...w.service('web').spec, ...image('bad') });
+  await w.store.update((view) => restoration({ view, now: w.clock.now() }, w.service('web'), broken, {}));
+  await w.settle();
+  assert.deepEqual([w.service('web').update_status?.state, running(w)], ['rollback_paused', ['v1 running']]);
 });
