@@ -35,6 +35,8 @@ export function taskCounts(view: StoreView, service: Service): TaskCounts {
   if (replicated) counts.desired_tasks = replicated.replicas;
   // A job that waits for the first time of its schedule needs no tasks yet.
   if (job) counts.desired_tasks = service.job_status ? jobSize(service.spec).concurrent : 0;
+  // It has done its work with this version before, and must not look like a job that has failed.
+  if (job && service.run_skipped) counts.completed_tasks = jobSize(service.spec).completions;
   if (service.stopped) counts.desired_tasks = 0;
   return counts;
 }

@@ -106,7 +106,10 @@ function takingUpAgain(operation: ServiceOperation): ServiceOperation {
     ...operation,
     action: 'update',
     changes: [...operation.changes, { field: 'UpdateStatus.State', old: state, new: null }],
-    differences: [...operation.differences, { key: 'update', old: state.replace('_', ' '), new: 'started again' }],
+    differences: [
+      ...operation.differences,
+      { key: 'the last update', old: state.replace('_', ' '), new: 'started again' },
+    ],
   };
 }
 

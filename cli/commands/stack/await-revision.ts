@@ -54,10 +54,15 @@ export async function awaitRevision(
   }
   const code = view.conclude(end);
   if (isUnderWay(revision)) return exitCodes.awaitsPromotion;
-  if (revision.state === 'failed') await showJobLogs(app, deployed);
-  // The errors of services say more than the revision's message.
-  if (revision.state === 'failed')
+  if (revision.state === 'failed') {
+    await showJobLogs(app, deployed);
+    if (revision.timeout > 0 && revision.cause === 'deployed')
+      io.err(
+        `Nothing is rolled back, and this release may still start. To end it: swarm stack rollback ${shellQuote(stack)}\n`,
+      );
+    // The errors of services say more than the revision's message.
     return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
+  }
   if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
   return exitCodes.done;
 }
