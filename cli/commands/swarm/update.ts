@@ -23,6 +23,14 @@ const flags = [
     (spec, value, flag) => (spec.exec_off = isOff(flag, value)),
   ),
   text<ClusterSpec>(
+    '--alert-delay <duration>',
+    'How long a node or service may be down before an alert. All other times of alerts change with it (default 30s)',
+    (spec, value, flag) => {
+      spec.alert_delay = parseDuration(flag, value);
+      checkAlertDelay(spec.alert_delay);
+    },
+  ),
+  text<ClusterSpec>(
     '--last-lines <on|off>',
     'Keep the last log lines of failed tasks in the timeline, or keep none in the whole swarm',
     (spec, value, flag) => {
