@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { DASHBOARD } from '../../scripts/docs/dashboard.js';
 import { ROOT } from '../../scripts/tidy/project.js';
+import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../backups/s3.js';
 import { BACKUP_PASSWORD } from '../backups/store.js';
 import { loadImage } from '../images/load.js';
 import { resticImage } from '../images/restic.js';
@@ -54,6 +55,8 @@ test('prometheus: the rules pass promtool, and each query of the dashboard retur
   if (!restic) return;
   const cluster = await Cluster.up(t, 4, 0);
   const { lab } = cluster;
+  const s3 = await available(t, S3Store.start(lab, 'h1'));
+  if (!s3) return;
   const [chapter, write] = [chapters(t), folder(t)];
   const hosts = [...MANAGERS, WORKER];
   await Promise.all([loadImage(lab, restic), ...hosts.map((host) => lab.startSwarmd(host, METRICS))]);
@@ -109,9 +112,10 @@ test('prometheus: the rules pass promtool, and each query of the dashboard retur
   await chapter('each query of the dashboard returns data', async () => {
     const crashing = ['--label', 'com.docker.stack.namespace=shop', '--name', 'shop_bad', 'busybox', 'false'];
     await cluster.swarm('service', 'create', '--detach', ...crashing);
-    await Promise.all(MANAGERS.map((host) => lab.must(host, ['mkdir', '/var/lib/backups'])));
+    const keys = ['--access-key-id-file', write('id', ACCESS_KEY_ID)];
+    keys.push('--secret-access-key-file', write('key', SECRET_ACCESS_KEY));
     const target = ['--password-file', write('password', BACKUP_PASSWORD), '--managers-schedule', '@daily'];
-    await cluster.swarm('volume', 'target', 'create', ...target, 'vault', '/var/lib/backups');
+    await cluster.swarm('volume', 'target', 'create', ...keys, ...target, 'vault', s3.address);
 
     let empty = QUERIES;
     const allAnswer = async (): Promise<boolean> => {
