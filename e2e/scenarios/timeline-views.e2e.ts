@@ -26,12 +26,17 @@ test('timeline: it tells the story of a bad deploy, and events reach past a rest
 
   await chapter('a deploy has its author, and a crash its last lines', async () => {
     await deploy('sleep 1000', '--detach=false');
-    await lab.must('h1', ana('exec', 'shop_db', 'echo', 'hello'));
+    await lab.must('h1', ['swarm', 'exec', 'shop_db', 'echo', 'hello']);
     await deploy('echo starting; echo no database >&2; exit 3', '--detach');
     await tells(/ana deployed stack shop \(revision 2\)\n.*service shop_web was updated.*\n +command: /, 'shop');
-    await tells(/shop_web failed \d+ times.*non-zero exit \(3\)/, 'shop_web');
     await tells(/\| no database/, 'shop_web');
-    await tells(/ana ran a command in shop_db\.1 on \S+: echo hello/, 'shop_db');
+    await tells(/root ran a command in shop_db\.1 on \S+: echo hello/, 'shop_db');
+  });
+
+  await chapter('a crash loop is counted', async () => {
+    await cluster.swarm('service', 'create', '-d', '--name', 'loop', '--restart-delay', '1s', 'busybox', 'false');
+    await tells(/loop failed \d+ times.*non-zero exit \(1\)/, 'loop');
+    await cluster.swarm('service', 'rm', 'loop');
   });
 
   await chapter('what is removed is still found, and a wrong name gets a suggestion', async () => {
@@ -53,7 +58,7 @@ test('timeline: it tells the story of a bad deploy, and events reach past a rest
     await lab.startSwarmd('h1');
     await cluster.agreed(['h1', 'h2']);
     assert.equal(await events(), before);
-    await tells(/became the leader/);
+    await tells(/manager h1 became the leader[^]*manager h[12] became the leader/);
     t.diagnostic(await cluster.on('h2', 'timeline'));
   });
 });

@@ -12,7 +12,7 @@ const shared: Readonly<Record<string, string>> = {
   leave: '',
   unlock: '',
   'unlock-key': '',
-  update: 'alert-delay exec on-loss',
+  update: 'alert-delay exec last-lines on-loss',
   'node demote': 'detach force',
   'node inspect': '',
   'node ls': '',

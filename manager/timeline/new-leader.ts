@@ -1,6 +1,7 @@
 /** Adds to the timeline that this manager has begun to lead. The store does not say who leads. */
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { writeNotes } from '../store/origin.js';
+import type { StoreEvent } from '../store/types.js';
 import { nodeNamed } from './derive/told.js';
 
 export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
@@ -9,12 +10,15 @@ export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
   protected markAll(): void {
     this.mark(this.options.nodeId);
   }
-  protected take(): void {
-    // No change of the store makes a leader.
+  /** The founder of a swarm leads before its agent has reported its name. */
+  protected take(event: StoreEvent): void {
+    if (event.kind !== 'node' || event.action !== 'update' || event.object.id !== this.options.nodeId) return;
+    if (!event.old.description && event.object.description) this.markAll();
   }
-  protected reconcile(id: string): Promise<void> {
+  protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
+    if (!store.view.nodes.get(id)?.description) return;
     const name = nodeNamed(store.view, id);
-    return writeNotes(store, { type: 'leader.elected', subject: { kind: 'node', id, name }, node: name });
+    await writeNotes(store, { type: 'leader.elected', subject: { kind: 'node', id, name }, node: name });
   }
 }

@@ -51,9 +51,9 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'service.removed': (e) => did(e, 'removed'),
 
   'update.completed': (e) => `the update of ${name(e)} completed`,
-  'update.paused': (e) => `the update of ${name(e)} was paused${why(e)}`,
-  'update.rollback_started': (e) => `the rollback of ${name(e)} began${why(e)}`,
-  'update.rollback_paused': (e) => `the rollback of ${name(e)} was paused${why(e)}`,
+  'update.paused': (e) => `the update of ${name(e)} was paused${whyHalted(e)}`,
+  'update.rollback_started': (e) => `the rollback of ${name(e)} began${whyHalted(e)}`,
+  'update.rollback_paused': (e) => `the rollback of ${name(e)} was paused${whyHalted(e)}`,
   'update.rollback_completed': (e) => `the rollback of ${name(e)} completed`,
   'canary.holding': (e) => `the canaries of ${name(e)} were up, and the update waited`,
   'canary.switched': (e) => `the traffic of ${name(e)} was switched to the new version`,
@@ -141,6 +141,8 @@ const did = (e: TimelineEntry, verb: string, object = thing(e)): string =>
   e.author ? `${e.author} ${verb} ${object}` : `${object} was ${verb}`;
 
 const why = (e: TimelineEntry): string => (fact(e, 'message') ? `: ${fact(e, 'message')}` : '');
+/** The usual message would only repeat the sentence. */
+const whyHalted = (e: TimelineEntry): string => (fact(e, 'reason') === 'task_failed' ? ': a task has failed' : why(e));
 const fromTo = (e: TimelineEntry): string => `from ${fact(e, 'from')} to ${fact(e, 'to')}`;
 const onNode = ({ node }: TimelineEntry): string => (node ? ` on ${node}` : '');
 const times = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats + 1} times` : '');
