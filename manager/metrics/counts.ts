@@ -51,7 +51,10 @@ export const COUNT_METRICS: Reading<Counted>[] = [
     of: lasting,
   }),
   byOutcome('swarm_job_runs_total', SERVICE, 'Runs that have ended before the next began', { topic: 'run', of: jobs }),
-  byOutcome('swarm_stack_deploys_total', ['stack'], 'Deploys and rollbacks of stacks that have ended', { topic: 'deploy', of: stacks }),
+  byOutcome('swarm_stack_deploys_total', ['stack'], 'Deploys and rollbacks of stacks that have ended', {
+    topic: 'deploy',
+    of: stacks,
+  }),
   byOutcome('swarm_backups_total', BACKUP, 'Backups that have ended', { topic: 'backup', of: backedUp }),
 ];
 
