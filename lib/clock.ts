@@ -35,6 +35,8 @@ export const millisToNanos = (ms: Millis): Nanos => ms * 1e6;
  * Calls `fn` after all current events have been handled. This does not depend on the time, so it is not part of Clock.
  */
 export const atEndOfTurn = (fn: () => void): void => void setImmediate(fn);
+/** Lets other work run between the slices of a long one. */
+export const nextTurn = (): Promise<void> => new Promise((resolve) => atEndOfTurn(resolve));
 
 /** Resolves after `ms`, or rejects with the signal's reason as soon as it is aborted. */
 export function sleep(clock: Clock, ms: Millis, signal?: AbortSignal): Promise<void> {

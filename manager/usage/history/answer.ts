@@ -1,6 +1,5 @@
 /** Answers a query from the archive, one block after the other. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { nextTurn, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { KeptMeasure, Usage, UsageLine, UsageSeries } from '../../../model/usage/history.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';

@@ -1,6 +1,5 @@
 /** The points of all nodes and services in a span of time: a minute, an hour of minutes, or a day of half hours. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Millis } from '../../../lib/clock.js';
+import { nextTurn, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
