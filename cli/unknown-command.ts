@@ -17,7 +17,6 @@ export const SAID_HERE: ReadonlyMap<string, string> = new Map([
   ['uncordon', 'swarm node update --availability active NODE'],
   ['restart', 'swarm service update --force SERVICE'],
   ['run', 'swarm service create IMAGE'],
-  ['status', 'swarm info'],
   ['compose', 'swarm stack deploy'],
   ['stack create', 'swarm stack deploy'],
   ['stack update', 'swarm stack deploy'],
