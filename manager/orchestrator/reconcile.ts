@@ -25,6 +25,7 @@ import { endEarlierRuns, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { carryOver, endRun, followSchedule, isBetweenRuns } from './schedule.js';
+import { stableVersion } from './slot-version.js';
 import { reconcileStopped } from './stopped.js';
 import { isDirty } from './task.js';
 import { dateUpdate, forgetPreviousSpec, turnsTaken, updateService } from './update.js';
@@ -93,7 +94,10 @@ function reconcileService(plan: Plan, service: Service): void {
  */
 function putOffUpdate(plan: Plan, service: Service, waits: Waits): boolean {
   const { view } = plan;
-  const isEarlier = (task: Task): boolean => isWanted(task) && hasBeenPastNew(task) && isDirty(task, service, view);
+  // A task of the stable version may be `new` too, while its restart waits for a dependency.
+  const isOfStable = (task: Task): boolean => !isDirty(task, stableVersion(service, view) ?? service, view);
+  const isEarlier = (task: Task): boolean =>
+    isWanted(task) && isDirty(task, service, view) && (hasBeenPastNew(task) || isOfStable(task));
   const isDue = isPutOff(service) || [...view.tasks.byService(service.id)].some(isEarlier);
   const message = `update waits for ${waits.summary}`;
   const { message: told, started_at } = service.update_status ?? { message: '', started_at: '' };
