@@ -63,19 +63,27 @@ test("a deploy's clean-up keeps a secret exactly as long as a kept revision has 
   assert.deepEqual([await isKept(), (await secrets()).length], [false, limits.revisions_kept]);
 });
 
-test('the forecast of a rollback has no task for a job', async (t) => {
-  const { context, deployed } = await start(t);
-  const { cluster, call } = context;
-  const [job] = convert(
+const jobStack = () =>
+  convert(
     loadFiles({ 'a.yml': 'services: {job: {image: a, network_mode: host, deploy: {mode: replicated-job}}}' }).project,
     'shop',
-  ).services;
-  await cluster.createService({ spec: makeServiceSpec(must(job, 'a job')) }, call);
-  await deployed('services: {web: {image: a}}');
-  const planned = await makeRollbackPlan(context, { stack: 'shop', to: 1, credentials });
-  assert.deepEqual(
-    planned.plan.operations.map(({ action, name }) => `${action} ${name}`),
-    ['remove shop_web', 'create shop_job'],
   );
-  assert.equal((await outlookOf(context, planned)).services.get('shop_job')?.created, 0);
+
+test('a rollback to a found state is refused if its job had never run', async (t) => {
+  const { context, deployed } = await start(t);
+  await context.cluster.createService({ spec: makeServiceSpec(must(jobStack().services[0], 'a job')) }, context.call);
+  await deployed('services: {web: {image: a}}');
+  await assert.rejects(
+    makeRollbackPlan(context, { stack: 'shop', to: 1, credentials }),
+    /shop_job: no deploy has succeeded/,
+  );
+});
+
+test('the forecast of a rollback has no task for a job', async (t) => {
+  const { context } = await start(t);
+  const request = { stack: 'shop', wanted: jobStack(), credentials, prune: false, resolveImage: 'never' } as const;
+  const planned = await makePlan(context, request, quiet);
+  const created = async (more: { restores?: number }) =>
+    (await outlookOf(context, { ...planned, plan: { ...planned.plan, ...more } })).services.get('shop_job')?.created;
+  assert.deepEqual([await created({}), await created({ restores: 1 })], [1, 0]);
 });
