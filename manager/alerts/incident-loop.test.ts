@@ -285,3 +285,16 @@ test('incidents, notices and texts are bounded', async () => {
     /\n- and \d+ more: see "swarm status"\nCheck/,
   );
 });
+
+test('services of one stack that are broken by hand after its deploy give a message each', async () => {
+  const world = await AlertWorld.start();
+  await world.deploy([shop('a', 'app:1'), shop('b', 'app:1')]);
+  for (const name of ['a', 'b']) {
+    await world.setService(world.named(name).id, { task_template: { container_spec: { image: 'app:bad' } } });
+    await world.pass(2 * MINUTE);
+  }
+  assert.deepEqual(
+    world.notices.map(({ kind, labels }) => `${kind} ${labels['service']}`),
+    ['firing a', 'firing b'],
+  );
+});

@@ -151,11 +151,18 @@ class Tracer {
     const { spec, stack_revision: madeBy = 0 } = this.#found.services.get(subject.id)?.service ?? {};
     const stack = this.#found.stacks.get(spec?.labels[STACK_LABEL] ?? '');
     const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');
-    if (!deploy) return keyOf(subject);
+    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return keyOf(subject);
     const since = Math.min(...this.#problemsOf(subject.id).map((problem) => problem.since));
     const hasFailed = deploy.state === 'failed' && deploy.number === madeBy;
     const isOfDeploy = hasFailed || isUnderWay(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY;
     return keyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject);
+  }
+
+  /** Whether the service has got a version in another way than by a deploy. Rollbacks may be part of one. */
+  #isChangedSince(serviceId: string, time: string): boolean {
+    const history = this.#facts.view.serviceRevisions.byService(serviceId);
+    const last = history.findLast(({ cause }) => cause === 'updated' || cause === 'auto_updated');
+    return last !== undefined && last.stack_revision === 0 && last.created_at > time;
   }
 
   #problemsOf(serviceId: string): readonly Problem[] {
