@@ -16,7 +16,8 @@ export function sentenceOf(entry: TimelineEntry): string {
 export type Tone = 'bad' | 'good' | 'plain';
 
 export function toneOf({ type, facts }: TimelineEntry): Tone {
-  if (BAD.has(type) && !facts['left']) return 'bad';
+  const isWanted = Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
+  if (BAD.has(type) && !isWanted) return 'bad';
   return GOOD.has(type) ? 'good' : 'plain';
 }
 
@@ -112,8 +113,10 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
 
   'incident.opened': (e) => `an incident began: ${fact(e, 'title')}`,
   'incident.closed': (e) => `an incident ended${after(fact(e, 'since'), e.time)}: ${fact(e, 'title')}`,
-  'silence.created': (e) => did(e, 'added', 'a silence for alerts'),
-  'silence.removed': (e) => (e.author ? did(e, 'removed', 'a silence for alerts') : 'a silence for alerts ended'),
+  'silence.created': (e) =>
+    `${did(e, 'added', `a silence of ${alertsOf(e)}`)}, until ${fact(e, 'until')}${fact(e, 'comment') && `: ${fact(e, 'comment')}`}`,
+  'silence.removed': (e) =>
+    e.author ? did(e, 'ended', `the silence of ${alertsOf(e)}`) : `the silence of ${alertsOf(e)} ended`,
   'alert_channel.created': (e) => did(e, 'added'),
   'alert_channel.updated': (e) => did(e, 'updated'),
   'alert_channel.removed': (e) => did(e, 'removed'),
@@ -202,3 +205,6 @@ function unknown(e: TimelineEntry): string {
   const words = [e.type, name(e), e.author && `by ${e.author}`, facts.length > 0 && `(${someOf(facts)})`];
   return words.filter(Boolean).join(' ');
 }
+
+const alertsOf = ({ subject }: TimelineEntry): string =>
+  subject?.name ? `the alerts about ${subject.name}` : 'all alerts';

@@ -8,6 +8,7 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
   labels: at('labels', mapping()),
   task_history_retention_limit: at('task_history_limit', always),
   heartbeat_period: at('dispatcher_heartbeat', duration),
+  alert_delay: at('alert_delay', duration),
   node_cert_expiry: at('cert_expiry', duration),
   encryption_config: message({ auto_lock_managers: at('autolock') }),
   // Their addresses and options may contain logins.
