@@ -78,7 +78,11 @@ test('update service: the warnings are those of the swarm command, by the tasks 
     Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }],
     Healthcheck: { Test: ['CMD', 'true'] },
   };
-  const spec = { Name: 'db', TaskTemplate: { ContainerSpec }, UpdateConfig: { FailureAction: 'rollback', Monitor: 10e9 } };
+  const spec = {
+    Name: 'db',
+    TaskTemplate: { ContainerSpec },
+    UpdateConfig: { FailureAction: 'rollback', Monitor: 10e9 },
+  };
   assert.match(
     JSON.stringify((await post('db/update?version=1', spec)).body),
     /"db: its health check takes 1m30s to fail.*","db\.1 moves away from n1, but its local volume data stays there"/,

@@ -1,7 +1,7 @@
 /**
  * A manager with a real raft member, store, dispatcher and all deciding loops. Its disk and its network are in memory.
  */
-import type { Cancel, Clock } from '../../lib/clock.js';
+import type { Cancel } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { Autoscaler } from '../../manager/autoscale/autoscaler.js';
 import type { Processors } from '../../manager/autoscale/cpu-use.js';
