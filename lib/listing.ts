@@ -1,5 +1,5 @@
 /** Lists that may be too large to build whole. Their items are converted and written no faster than they are read. */
-import { atEndOfTurn } from './clock.js';
+import { nextTurn } from './clock.js';
 
 /** The items of a list, which may be read only once. Those of another node arrive while they are read. */
 export type Listing<Item> = Iterable<Item> | AsyncIterable<Item>;
@@ -40,7 +40,7 @@ export async function writeSlices<Item, Part extends string | Buffer>(
     if (size < SLICE_BYTES) continue;
     size = 0;
     await write(slice.splice(0));
-    await new Promise<void>(atEndOfTurn);
+    await nextTurn();
   }
   return slice;
 }

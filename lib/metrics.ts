@@ -3,7 +3,7 @@
  * code that `swarmd --metrics` loads may import this file.
  */
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { atEndOfTurn, type Millis } from './clock.js';
+import { nextTurn, type Millis } from './clock.js';
 
 export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
@@ -83,7 +83,7 @@ async function print<Source>({ name, type, labels, help, read }: Reading<Source>
 export async function metricsText(all: readonly Printer[]): Promise<string> {
   let text = '';
   for (const printer of all) {
-    await new Promise<void>(atEndOfTurn);
+    await nextTurn();
     text += await printer();
   }
   return text;
