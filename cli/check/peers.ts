@@ -4,7 +4,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { NodeNetworks } from '../../proto/gen/swarm/v1/NodeNetworks.js';
-import { humanDuration } from '../render/human.js';
+import { humanDuration } from '../../lib/human.js';
 import type { Finding } from '../../host/check.js';
 
 const TIMEOUT_MS = 3_000;

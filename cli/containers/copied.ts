@@ -1,6 +1,6 @@
 import type { Cancel, Millis } from '../../lib/clock.js';
 import type { Io } from '../app.js';
-import { bytesSize } from '../render/human.js';
+import { bytesSize } from '../../lib/human.js';
 
 const SHOWN_EVERY: Millis = 500;
 const CLEAR_LINE = '\r\x1b[K';

@@ -8,7 +8,7 @@ import { findNode } from '../commands/node/self.js';
 import { forEach } from '../commands/shared.js';
 import { nodeName } from '../../model/node/name.js';
 import type { ExitCode } from '../exit-codes.js';
-import { naturalOrder } from '../render/human.js';
+import { naturalOrder } from '../../lib/human.js';
 
 /** A whole node, as NodeEngine needs it. */
 export interface NodeSpot {

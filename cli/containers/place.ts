@@ -1,7 +1,7 @@
 /** Finds the container that the user means. */
 import { swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
-import { naturalOrder } from '../render/human.js';
+import { naturalOrder } from '../../lib/human.js';
 import type { NodeEngine, Place } from './engine.js';
 
 /**

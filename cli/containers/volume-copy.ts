@@ -6,7 +6,7 @@ import { EngineFailure } from '../../engine/client.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 import { noteCopy, sourceWarnings } from '../commands/volume/copy-records.js';
-import { bytesSize } from '../render/human.js';
+import { bytesSize } from '../../lib/human.js';
 import { Copied } from './copied.js';
 import { NodeEngine } from './engine.js';
 import { findNodes } from './node-engines.js';

@@ -5,7 +5,7 @@ import { isEncrypted } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { IpamConfig, Network, NetworkSpec, Node } from '../../proto/types.js';
-import { naturalOrder } from '../render/human.js';
+import { naturalOrder } from '../../lib/human.js';
 import type { DockerSwarm } from './docker-swarm.js';
 
 type SavedNetwork = DockerSwarm['networks'][number];

@@ -11,7 +11,7 @@ import { localVolumes } from '../../model/service/local-volumes.js';
 import { makeConfig, makeSecret, makeServiceSpec } from '../../proto/objects.js';
 import { isJob } from '../../model/service/mode.js';
 import type { Config, Node, Secret, ServiceSpec, TaskSpec } from '../../proto/types.js';
-import { naturalOrder } from '../render/human.js';
+import { naturalOrder } from '../../lib/human.js';
 import { hostsOf, type DockerPayload, type DockerService, type DockerSwarm } from './docker-swarm.js';
 import { planNetworks, type NetworkPlan, type NetworksHere } from './networks.js';
 

@@ -1,4 +1,4 @@
-import { dashed, ellipsis } from '../render/human.js';
+import { dashed, ellipsis } from '../../lib/human.js';
 import { slotErrors } from '../../model/convergence/converge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
 

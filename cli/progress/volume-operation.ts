@@ -1,7 +1,7 @@
 /** The words for an operation on a volume. Pure. */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import type { VolumeOperation, VolumeProgress } from '../../proto/types.js';
-import { bytesSize } from '../render/human.js';
+import { bytesSize } from '../../lib/human.js';
 
 /** A file or a pipe gets each new line, so there the amount changes only at each tenth. */
 export function operationLine(

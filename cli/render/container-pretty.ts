@@ -4,7 +4,7 @@
  */
 import type { ContainerSpec, HealthConfig } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
-import { bytesSize } from './human.js';
+import { bytesSize } from '../../lib/human.js';
 
 export function containerLines(container: ContainerSpec): string[] {
   return [

@@ -1,6 +1,6 @@
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { Task } from '../../proto/types.js';
-import { shortId } from './human.js';
+import { shortId } from '../../lib/human.js';
 import { onOneLine } from './visible.js';
 
 export interface LogFormat {

@@ -1,7 +1,7 @@
 /** Networks as Docker lists them. */
 import { driverOf, SCOPE } from '../../model/json/network.js';
 import type { Network } from '../../proto/types.js';
-import { shortId } from './human.js';
+import { shortId } from '../../lib/human.js';
 import type { Column } from './list.js';
 
 export function networkColumns(trunc: boolean): readonly Column<Network>[] {

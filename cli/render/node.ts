@@ -1,6 +1,6 @@
 import { nodeReason } from '../../model/reasons.js';
 import type { GenericResource, Node, NodeStatus } from '../../proto/types.js';
-import { bytesSize, capital } from './human.js';
+import { bytesSize, capital } from '../../lib/human.js';
 import type { Column } from './list.js';
 import { asLines } from './visible.js';
 

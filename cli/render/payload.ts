@@ -1,7 +1,7 @@
 /** Secrets and configs as Docker shows them. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Config, Secret } from '../../proto/types.js';
-import { humanDuration } from './human.js';
+import { humanDuration } from '../../lib/human.js';
 import type { Column } from './list.js';
 import { asLines } from './visible.js';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
-import { bytesSize, ellipsis, familiarImage, humanDuration, naturalOrder } from './human.js';
+import { bytesSize, ellipsis, familiarImage, humanDuration, naturalOrder } from '../../lib/human.js';
 import { renderInspect } from './inspect.js';
 import { renderList } from './list.js';
 import { renderLogLine, serviceMarker, type LogFormat } from './log-line.js';

@@ -6,7 +6,7 @@ import { isNewRun } from '../../model/service/mode.js';
 import type { Network, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 import { withNetworkNames } from '../../model/network/targets.js';
 import { describeDifference, serviceDifferences, type Difference } from '../../model/words/differences.js';
-import { ellipsis, familiarImage, humanDuration } from './human.js';
+import { ellipsis, familiarImage, humanDuration } from '../../lib/human.js';
 import type { Column } from './list.js';
 
 const CHANGES_WIDTH = 60;

@@ -14,7 +14,7 @@ import type {
 import { formatDuration } from '../../lib/units.js';
 import { jobSize } from '../../model/service/mode.js';
 import { containerLines, healthLines } from './container-pretty.js';
-import { bytesSize, dashed, humanDuration } from './human.js';
+import { bytesSize, dashed, humanDuration } from '../../lib/human.js';
 import { nextSteps } from '../../model/convergence/paused.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { completeCheck } from '../../model/service/ready-check.js';

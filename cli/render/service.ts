@@ -1,6 +1,6 @@
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
 import { jobSize } from '../../model/service/mode.js';
-import { familiarImage, shortId } from './human.js';
+import { familiarImage, shortId } from '../../lib/human.js';
 import type { Column } from './list.js';
 
 export interface ServiceRow {

@@ -3,7 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import type { StackRevision } from '../../proto/types.js';
 import { compareStacks } from '../../stackfiles/plan/compare.js';
-import { ellipsis, humanDuration } from './human.js';
+import { ellipsis, humanDuration } from '../../lib/human.js';
 import type { Column } from './list.js';
 
 interface Row {

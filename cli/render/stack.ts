@@ -1,6 +1,6 @@
 import { groupBy } from '../../lib/group-by.js';
 import type { Service } from '../../proto/types.js';
-import { naturalOrder } from './human.js';
+import { naturalOrder } from '../../lib/human.js';
 import type { Column } from './list.js';
 import { STACK_LABEL } from '../../model/labels.js';
 

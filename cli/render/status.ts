@@ -4,7 +4,7 @@ import { counted, spanText } from '../../model/health/times.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Silence } from '../../proto/gen/swarm/v1/Silence.js';
 import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
-import { capital } from './human.js';
+import { capital } from '../../lib/human.js';
 import { asLines } from './visible.js';
 
 /** Longer lists are cut, so that the worst stays on the screen. */

@@ -1,7 +1,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
 import { runsUnready } from '../../model/task/readiness.js';
-import { capital, ellipsis, familiarImage, humanDuration, naturalOrder, shortId } from './human.js';
+import { capital, ellipsis, familiarImage, humanDuration, naturalOrder, shortId } from '../../lib/human.js';
 import type { Column } from './list.js';
 import { portList } from './service.js';
 

@@ -5,7 +5,7 @@ import { sentenceOf, toneOf, type Tone } from '../../model/timeline/sentences.js
 import type { Item } from '../../model/timeline/story.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import { describeDifference } from '../../model/words/differences.js';
-import { ellipsis, familiarImage } from './human.js';
+import { ellipsis, familiarImage } from '../../lib/human.js';
 import { onOneLine } from './visible.js';
 
 export interface TimelineStyle {

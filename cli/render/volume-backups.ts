@@ -5,7 +5,7 @@ import { MANAGERS } from '../../model/volume/repository.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
 import type { BackupSnapshot } from '../../proto/gen/swarm/v1/BackupSnapshot.js';
 import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
-import { bytesSize, humanDuration, naturalOrder } from './human.js';
+import { bytesSize, humanDuration, naturalOrder } from '../../lib/human.js';
 import { renderList, type Column } from './list.js';
 
 /** The backups of one volume, or those of the managers in one target. */

@@ -6,7 +6,7 @@ import { nodeName } from '../../model/node/name.js';
 import { volumesOn } from '../../model/service/local-volumes.js';
 import { taskName } from '../../model/task/name.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
-import { bytesSize, naturalOrder } from './human.js';
+import { bytesSize, naturalOrder } from '../../lib/human.js';
 import type { Column } from './list.js';
 import { ago, copiesOf, type KnownCopy } from './volume-records.js';
 

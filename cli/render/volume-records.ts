@@ -2,7 +2,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
 import type { Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
-import { bytesSize, humanDuration } from './human.js';
+import { bytesSize, humanDuration } from '../../lib/human.js';
 import { asLines } from './visible.js';
 import { settingLines } from './volume-policy.js';
 

@@ -4,7 +4,7 @@ import type { NodeVerdict } from '../../proto/gen/swarm/v1/NodeVerdict.js';
 import type { Task } from '../../proto/types.js';
 import { toApiJson } from '../../proto/api-json.js';
 import { taskName } from '../../model/task/name.js';
-import { capital, dashed, naturalOrder, shortId } from './human.js';
+import { capital, dashed, naturalOrder, shortId } from '../../lib/human.js';
 import { renderTable } from './table.js';
 import { asLines } from './visible.js';
 

@@ -15,7 +15,7 @@ import { makeServiceSpec, makeStackRevision } from '../../proto/objects.js';
 import { BLUE_GREEN, canaryWorld, imageOf, MINUTE, pass, phaseOf, promote, rest } from '../testing/canary.js';
 import type { World } from '../testing/orchestrator.js';
 import { failsOn, setImage } from '../testing/update.js';
-import { taskCounts } from './service-status.js';
+import { taskCounts } from '../../model/service/task-counts.js';
 import { readSpec } from './service-writes.js';
 import { ServiceApi } from './services.js';
 import { TaskApi } from './tasks.js';

@@ -17,7 +17,7 @@ import { promotion } from './promotion.js';
 import { withCredentials } from './registry-auth.js';
 import { shownService, shownServiceRevision } from './redact.js';
 import { resolveService } from '../resolve.js';
-import { taskCounts, type TaskCounts } from './service-status.js';
+import { taskCounts, type TaskCounts } from '../../model/service/task-counts.js';
 import { creation, readSpec, rollback, rollbackTo, update } from './service-writes.js';
 import { assertServiceVersion } from './versions.js';
 

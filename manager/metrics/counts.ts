@@ -1,7 +1,7 @@
 /** The counters and histograms of what has happened in the cluster. */
 import { counter, Durations, histogram, printers, type Printer, type Reading, type Series } from '../../lib/metrics.js';
 import type { Service } from '../../proto/types.js';
-import { isJob } from '../orchestrator/jobs.js';
+import { isJob } from '../../model/service/job-runs.js';
 import type { StoreView } from '../store/types.js';
 import { backedUp, BACKUP } from './backups.js';
 import { SERVICE, serviceLabels } from './labels.js';

@@ -5,7 +5,7 @@ import { slotOf } from '../../model/convergence/observed.js';
 import { jobSize } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
-import { currentIteration, isGlobal, isJob, isOfCurrentRun } from '../orchestrator/jobs.js';
+import { currentIteration, isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import type { Moment } from '../orchestrator/plan.js';
 import { slotState } from '../orchestrator/slot.js';
 import { endedByItself, hasEnded, isLost } from '../orchestrator/task.js';

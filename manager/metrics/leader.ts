@@ -2,7 +2,7 @@
 import { groupBy } from '../../lib/group-by.js';
 import { counter, gauge, only, printers, type Printer, type Reading } from '../../lib/metrics.js';
 import { hostMetrics, useMetrics } from '../../model/usage/metrics.js';
-import { isJob } from '../orchestrator/jobs.js';
+import { isJob } from '../../model/service/job-runs.js';
 import type { StoreView } from '../store/types.js';
 import type { JobRuns, PastRuns } from './job-runs.js';
 import { NODE, nodeLabels, SERVICE, serviceLabels } from './labels.js';

@@ -6,8 +6,8 @@ import { gauge, only, type Reading, type Series } from '../../lib/metrics.js';
 import { modeOf } from '../../model/service/mode.js';
 import { TASK_STATE_ORDER } from '../../model/task/state.js';
 import { _swarm_v1_NodeStatus_State as NODE_STATES } from '../../proto/gen/swarm/v1/NodeStatus.js';
-import { taskCounts, type TaskCounts } from '../control/service-status.js';
-import { isJob } from '../orchestrator/jobs.js';
+import { taskCounts, type TaskCounts } from '../../model/service/task-counts.js';
+import { isJob } from '../../model/service/job-runs.js';
 import type { StoreView } from '../store/types.js';
 import { NODE, nodeLabels, SERVICE, serviceLabels } from './labels.js';
 

@@ -10,7 +10,7 @@ import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import { TASK_STATE_ORDER, isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import { allocateAll } from '../testing/allocator.js';
-import { isGlobal, isJob } from './jobs.js';
+import { isGlobal, isJob } from '../../model/service/job-runs.js';
 import { slotState } from './slot.js';
 import { fitsPlacement, hasOpenNode, isDirty, isLost, isRefused, isStranded } from './task.js';
 import { World } from '../testing/orchestrator.js';

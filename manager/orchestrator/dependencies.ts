@@ -17,7 +17,7 @@ import { isRollingBack, isUpdating } from '../../model/service/update-state.js';
 import { hasAddresses } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
-import { isCompletion, isGlobal, isJob } from './jobs.js';
+import { isCompletion, isGlobal, isJob } from '../../model/service/job-runs.js';
 import { outageOf } from './outage.js';
 import type { Moment, Plan, Waits } from './plan.js';
 import { sideOf, tasksOfSlot } from './reap.js';

@@ -4,7 +4,7 @@
  */
 import type { Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
-import { isJob } from './jobs.js';
+import { isJob } from '../../model/service/job-runs.js';
 import { lastToServe } from './slot-version.js';
 import { versionBefore } from './record.js';
 import { endedByItself, isDirty } from './task.js';

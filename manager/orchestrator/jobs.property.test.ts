@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import type { Task } from '../../proto/types.js';
-import { currentIteration } from './jobs.js';
+import { currentIteration } from '../../model/service/job-runs.js';
 import { World } from '../testing/orchestrator.js';
 
 const NODES = ['n1', 'n2', 'n3'];

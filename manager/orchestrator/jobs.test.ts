@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { currentIteration } from './jobs.js';
+import { currentIteration } from '../../model/service/job-runs.js';
 import { World } from '../testing/orchestrator.js';
 
 const job = (max_concurrent: number, total_completions: number): ServiceSpecInput => ({

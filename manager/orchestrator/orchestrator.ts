@@ -23,7 +23,7 @@ import type { Cluster, Node, Task } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreEvent } from '../store/types.js';
-import { isGlobal } from './jobs.js';
+import { isGlobal } from '../../model/service/job-runs.js';
 import type { Plan } from './plan.js';
 import { reconcile } from './reconcile.js';
 import { hasEnded } from './task.js';

@@ -6,7 +6,7 @@ import { isRollingBack } from '../../model/service/update-state.js';
 import { isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, ServiceDependency, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
-import { isJob } from './jobs.js';
+import { isJob } from '../../model/service/job-runs.js';
 import type { Waits } from './plan.js';
 import { endedWithService, hasEnded, isLost, isRefused } from './task.js';
 

@@ -4,7 +4,7 @@ import { isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { evidenceOf } from './evidence.js';
-import { isCompletion, isJob } from './jobs.js';
+import { isCompletion, isJob } from '../../model/service/job-runs.js';
 import { isAttempt } from './restart.js';
 import { endedByItself, hasEnded } from './task.js';
 

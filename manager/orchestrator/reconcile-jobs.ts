@@ -11,7 +11,7 @@ import type { Millis } from '../../lib/clock.js';
 import { jobSize } from '../../model/service/mode.js';
 import { isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
-import { isGlobal, isOfCurrentRun } from './jobs.js';
+import { isGlobal, isOfCurrentRun } from '../../model/service/job-runs.js';
 import type { Moment, Plan } from './plan.js';
 import { slotsOf, removeAll, type NumberedSlot } from './reconcile-replicated.js';
 import { closeSlot, dismiss, fillSlot, givenUpAt, slotState, tendSlot } from './slot.js';

@@ -16,7 +16,7 @@ import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
 import { beginCanaries, settleCanaries, tryCanaries } from './canary.js';
 import { admit, hasBeenPastNew, waitsForDependents, waitsOf } from './dependencies.js';
-import { isGlobal, isJob } from './jobs.js';
+import { isGlobal, isJob } from '../../model/service/job-runs.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { Plan, type Context, type Waits } from './plan.js';

@@ -11,7 +11,7 @@ import { isWanted } from '../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
 import { runsReady } from '../../model/task/readiness.js';
-import { isGlobal, isJob, isOfCurrentRun } from './jobs.js';
+import { isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import type { Moment } from './plan.js';
 import { crashesUpTo, STEADY_MS } from './restart.js';
 import { endedByItself, hasEnded, isDirty } from './task.js';

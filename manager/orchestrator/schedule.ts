@@ -3,7 +3,7 @@ import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Service, Task } from '../../proto/types.js';
 import { nodeName } from '../resolve.js';
-import { currentIteration, isGlobal, isOfCurrentRun } from './jobs.js';
+import { currentIteration, isGlobal, isOfCurrentRun } from '../../model/service/job-runs.js';
 import type { Moment, Plan } from './plan.js';
 import { isUnderWay } from './reconcile-jobs.js';
 import { isAlive, takesTasks } from './task.js';

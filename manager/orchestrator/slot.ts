@@ -5,7 +5,7 @@ import type { TaskError } from '../../model/reasons.js';
 import { compareStates, isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { runsReady } from '../../model/task/readiness.js';
-import { isCompletion, isJob, isOfCurrentRun } from './jobs.js';
+import { isCompletion, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
 import { makeWay } from './make-way.js';

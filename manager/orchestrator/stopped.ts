@@ -8,7 +8,7 @@ import { isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { suspendCanaries } from './canary.js';
 import { waitsForDependents } from './dependencies.js';
-import { isJob } from './jobs.js';
+import { isJob } from '../../model/service/job-runs.js';
 import { SERVICE_STOPPED, type Plan } from './plan.js';
 import { clearSlot } from './reconcile-replicated.js';
 import { suspendSchedule } from './schedule.js';

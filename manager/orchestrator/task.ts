@@ -11,7 +11,7 @@ import type { Node, PortConfig, Service, Task } from '../../proto/types.js';
 import { isMeshPort, needsAddresses, portsOf } from '../../model/network/needs.js';
 import { suitsPlatforms } from '../../model/image/platform.js';
 import type { StoreView } from '../store/types.js';
-import { isGlobal, isJob, isOfCurrentRun } from './jobs.js';
+import { isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type Context } from './plan.js';
 import { waitsUntil } from './wait.js';
 

@@ -3,7 +3,7 @@ import type { Millis } from '../../lib/clock.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, ServiceRevision } from '../../proto/types.js';
-import { isJob } from '../orchestrator/jobs.js';
+import { isJob } from '../../model/service/job-runs.js';
 import type { Moment } from '../orchestrator/plan.js';
 import { provenAt, recordOf } from '../orchestrator/record.js';
 import { hasEnded, isDirty } from '../orchestrator/task.js';

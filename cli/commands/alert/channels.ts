@@ -3,7 +3,7 @@ import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { AlertChannel } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 
 /** For calls in which a manager sends a test message. */
 export const WITH_TEST = {

@@ -1,5 +1,5 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { humanDuration } from '../../render/human.js';
+import { humanDuration } from '../../../lib/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';

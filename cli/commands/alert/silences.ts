@@ -1,7 +1,7 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Silence } from '../../../proto/gen/swarm/v1/Silence.js';
 import { unary } from '../../call.js';
-import { humanDuration, naturalOrder } from '../../render/human.js';
+import { humanDuration, naturalOrder } from '../../../lib/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { listFormat, type AddCommand, type ListOptions } from '../shared.js';

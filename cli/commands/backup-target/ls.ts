@@ -2,7 +2,7 @@ import { makeBackupTarget } from '../../../proto/objects.js';
 import type { BackupTarget } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { listFormat, type AddCommand, type ListOptions } from '../shared.js';

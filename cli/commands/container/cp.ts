@@ -8,7 +8,7 @@ import { NodeEngine } from '../../containers/engine.js';
 import type { Inside } from '../../containers/paths.js';
 import { findPlace } from '../../containers/place.js';
 import { exitCodes } from '../../exit-codes.js';
-import { bytesSize } from '../../render/human.js';
+import { bytesSize } from '../../../lib/human.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {

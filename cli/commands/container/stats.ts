@@ -9,7 +9,7 @@ import type { StatsAnswer } from '../../../engine/stats.js';
 import { usageOf, type Usage } from '../../containers/usage.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { TerminalDisplay } from '../../progress/display.js';
-import { bytesSize, shortId } from '../../render/human.js';
+import { bytesSize, shortId } from '../../../lib/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';

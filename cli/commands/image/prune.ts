@@ -8,7 +8,7 @@ import { isAbsent, NodeEngine, type Spot } from '../../containers/engine.js';
 import { findNodes, onEach } from '../../containers/node-engines.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
-import { bytesSize, shortId } from '../../render/human.js';
+import { bytesSize, shortId } from '../../../lib/human.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 interface Options {

@@ -1,6 +1,6 @@
 import { makeNetwork } from '../../../proto/objects.js';
 import { unary } from '../../call.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { networkColumns } from '../../render/network.js';
 import { exact } from '../../render/visible.js';

@@ -6,7 +6,7 @@ import { parseDuration } from '../../../lib/units.js';
 import { unary } from '../../call.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { confirm, listNetworks, type AddCommand } from '../shared.js';
 
 const WARNING =

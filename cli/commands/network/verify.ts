@@ -1,6 +1,6 @@
 import { unary } from '../../call.js';
 import { exitCodes } from '../../exit-codes.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { isAsItShouldBe, renderVerdicts } from '../../render/network-verify.js';
 import { asAsked } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';

@@ -2,7 +2,7 @@ import { nodeReason } from '../../../model/reasons.js';
 import { storedNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import { unary } from '../../call.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { someOf } from '../../../lib/some-of.js';
 import { renderList } from '../../render/list.js';
 import { nodeColumns } from '../../render/node.js';

@@ -1,4 +1,4 @@
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { payloadColumns } from '../../render/payload.js';
 import { exact } from '../../render/visible.js';

@@ -3,7 +3,7 @@ import { isWanted } from '../../../model/task/state.js';
 import { storedService } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { runningImageLines, serviceColumns, type ServiceRow } from '../../render/service.js';
 import { asLines, exact } from '../../render/visible.js';

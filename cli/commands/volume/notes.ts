@@ -10,7 +10,7 @@ import { storedService } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { contextOf } from '../../cluster-client.js';
-import { naturalOrder } from '../../render/human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceRow } from '../../render/service.js';
 import { asLines } from '../../render/visible.js';
 import { backupLines, splitLines } from '../../render/volume-records.js';

@@ -1,7 +1,7 @@
 /** A table of nodes and services, each with a small chart, the mean and the peak of its processor and memory. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { UsageSeries } from '../../../model/usage/history.js';
-import { naturalOrder } from '../human.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { onOneLine } from '../visible.js';
 import { BARS, highest, HOLE, STYLES } from './words.js';
 

@@ -1,7 +1,7 @@
 /** The output of `swarm stats --since`. */
 import type { Zone } from '../../../lib/time-zone.js';
 import { KEPT_MEASURES, type Usage, type UsageSeries } from '../../../model/usage/history.js';
-import { capital } from '../human.js';
+import { capital } from '../../../lib/human.js';
 import { asLines } from '../visible.js';
 import { chart, LEGEND } from './chart.js';
 import { summaryPoints, summaryTables } from './summary.js';

@@ -1,9 +1,13 @@
-import { jobSize } from '../../model/service/mode.js';
-import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
-import type { Service } from '../../proto/types.js';
-import { isCompletion, isGlobal, isJob, isOfCurrentRun } from '../orchestrator/jobs.js';
-import type { StoreView } from '../store/types.js';
-import { runsReady } from '../../model/task/readiness.js';
+import { jobSize } from './mode.js';
+import { isAtLeast, isTerminal, isWanted } from '../task/state.js';
+import type { Node, Service, Task } from '../../proto/types.js';
+import { isCompletion, isGlobal, isJob, isOfCurrentRun } from './job-runs.js';
+import { runsReady } from '../task/readiness.js';
+
+interface View {
+  nodes: { get(id: string): Node | undefined };
+  tasks: { byService(serviceId: string): Iterable<Task> };
+}
 
 export interface TaskCounts {
   running_tasks: number;
@@ -16,7 +20,7 @@ export interface TaskCounts {
  * number of tasks that should run. For a job, only the present run counts. For a replicated job, the second number is
  * that of tasks that may run at once (swarmkit, ListServiceStatuses). Canaries are no replicas yet.
  */
-export function taskCounts(view: StoreView, service: Service): TaskCounts {
+export function taskCounts(view: View, service: Service): TaskCounts {
   const counts: TaskCounts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
   for (const task of view.tasks.byService(service.id)) {
     if (isJob(service)) {
@@ -42,7 +46,7 @@ export function taskCounts(view: StoreView, service: Service): TaskCounts {
 }
 
 /** Counts the nodes on which a global service or job has only failed. Without them, it would look complete. */
-function failedNodes(view: StoreView, service: Service): number {
+function failedNodes(view: View, service: Service): number {
   const failed = new Set<string>();
   const served = new Set<string>();
   for (const task of view.tasks.byService(service.id)) {

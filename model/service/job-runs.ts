@@ -2,7 +2,7 @@
  * Questions about jobs: services whose tasks are done when they end well. Each change of a job's specification starts a
  * new run. The number of the present run is `job_status.job_iteration`, and its tasks carry that number.
  */
-import { isJob as isJobSpec, modeOf } from '../../model/service/mode.js';
+import { isJob as isJobSpec, modeOf } from './mode.js';
 import type { Service, Task } from '../../proto/types.js';
 
 export const isJob = ({ spec }: Service): boolean => isJobSpec(spec);

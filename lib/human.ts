@@ -1,4 +1,4 @@
-import type { Millis } from '../../lib/clock.js';
+import type { Millis } from './clock.js';
 
 /** Returns a duration in the words of Docker's lists: "About a minute", "3 hours". */
 export function humanDuration(ms: Millis): string {

@@ -5,8 +5,8 @@ import { must } from '../../lib/assert.js';
 import type { ServiceModeInput } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { TaskState } from '../../proto/types.js';
-import { storeWith } from '../testing/store.js';
-import { taskCounts } from './service-status.js';
+import { storeWith } from '../../manager/testing/store.js';
+import { taskCounts } from './task-counts.js';
 
 type Counted = readonly [state: TaskState, isOfPresentRun: boolean];
 
