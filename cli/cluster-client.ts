@@ -1,27 +1,29 @@
-/** `ClusterApi` over the control socket, as far as the code in model/ and stackfiles/deploy/ needs it. */
+/** `ClusterApi` over the control socket, as far as the code in model/, stackfiles/deploy/ and web/ needs it. */
+import type { ClientReadableStream } from '@grpc/grpc-js';
 import { shellQuote } from '../lib/shell-quote.js';
 import type { Call, ClusterApi, Sink } from '../model/cluster-api.js';
+import { makeSilence } from '../proto/alert-objects.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
-import type { WatchEvent } from '../proto/gen/swarm/v1/WatchEvent.js';
-import type { WatchRequest } from '../proto/gen/swarm/v1/WatchRequest.js';
 import {
   makeCluster,
   makeConfig,
   makeNetwork,
   makeSecret,
+  makeServiceRevision,
   makeStackRevision,
   makeVolume,
   storedNode,
   storedService,
   storedTask,
 } from '../proto/objects.js';
-import type { Context, DeployMethod } from '../stackfiles/deploy/context.js';
+import type { Context } from '../stackfiles/deploy/context.js';
+import type { PageMethod } from '../web/server/context.js';
 import type { App } from './app.js';
 import { unary } from './call.js';
 import { streamError } from './clients.js';
 
-/** The registry may be far away, and the engine may first try other addresses of it. */
-const RESOLVE_TIMEOUT_MS = 60_000;
+/** A registry or a backup target may be far away, and the engine may first try other addresses of it. */
+const FAR_TIMEOUT_MS = 60_000;
 
 /** Returns what a command gives to these libraries. Ctrl-C interrupts their waits. */
 export function contextOf({ control, io }: App): Context {
@@ -35,7 +37,7 @@ export function contextOf({ control, io }: App): Context {
 }
 
 /** Each method retries as `unary` does, and finds out in the same way whether a change without an answer was made. */
-function clusterClient(control: ControlClient): Pick<ClusterApi, DeployMethod> {
+export function clusterClient(control: ControlClient): Pick<ClusterApi, PageMethod> {
   return {
     getCluster: (request) => unary(control, 'GetCluster', request).then(makeCluster),
     listVolumes: async (request) => ({
@@ -62,7 +64,7 @@ function clusterClient(control: ControlClient): Pick<ClusterApi, DeployMethod> {
       return { revision: revision && makeStackRevision(revision) };
     },
     preview: (request) => unary(control, 'Preview', request),
-    resolveImage: (request) => unary(control, 'ResolveImage', request, { timeoutMs: RESOLVE_TIMEOUT_MS }),
+    resolveImage: (request) => unary(control, 'ResolveImage', request, { timeoutMs: FAR_TIMEOUT_MS }),
 
     listSecrets: async (request) => ({
       secrets: (await unary(control, 'ListSecrets', request)).secrets.map(makeSecret),
@@ -86,29 +88,63 @@ function clusterClient(control: ControlClient): Pick<ClusterApi, DeployMethod> {
     createNetwork: (request) => unary(control, 'CreateNetwork', request).then(makeNetwork),
     findListeners: (request) => unary(control, 'FindListeners', request),
 
-    watch: (request, call, sink) => watch(control, request, call, sink),
+    getNetwork: (request) => unary(control, 'GetNetwork', request),
+
+    getNode: (request) => unary(control, 'GetNode', request).then(storedNode),
+    updateNode: (request) => unary(control, 'UpdateNode', request).then(storedNode),
+    getTask: (request) => unary(control, 'GetTask', request).then(storedTask),
+    explainTask: (request) => unary(control, 'ExplainTask', request),
+    promote: (request) => unary(control, 'Promote', request),
+    listServiceRevisions: async (request) => ({
+      revisions: (await unary(control, 'ListServiceRevisions', request)).revisions.map(makeServiceRevision),
+    }),
+
+    getVolume: (request) => unary(control, 'GetVolume', request).then(makeVolume),
+    moveVolume: (request) => unary(control, 'MoveVolume', request).then(makeVolume),
+    listBackups: (request) => unary(control, 'ListBackups', request, { timeoutMs: FAR_TIMEOUT_MS }),
+
+    getHealth: (request) => unary(control, 'GetHealth', request),
+    getUsage: (request) => unary(control, 'GetUsage', request),
+    listAlertChannels: (request) => unary(control, 'ListAlertChannels', request),
+    addAlertChannel: (request) => unary(control, 'AddAlertChannel', request),
+    testAlertChannel: (request) => unary(control, 'TestAlertChannel', request),
+    removeAlertChannel: (request) => unary(control, 'RemoveAlertChannel', request),
+    setSilence: (request) => unary(control, 'SetSilence', request).then(makeSilence),
+    endSilence: (request) => unary(control, 'EndSilence', request).then(makeSilence),
+
+    watch: async (request, call, sink) => {
+      await pipe(control, 'Watch', control.Watch(request), call, sink);
+      if (!call.signal.aborted) throw streamError(control, 'Control.Watch', undefined);
+    },
+    serviceLogs: (request, call, sink) => pipe(control, 'ServiceLogs', control.ServiceLogs(request), call, sink),
+    timeline: (request, call, sink) => pipe(control, 'Timeline', control.Timeline(request), call, sink),
   };
 }
 
-function watch(control: ControlClient, request: WatchRequest, { signal }: Call, sink: Sink<WatchEvent>): Promise<void> {
+/** Resolves when the stream is complete, or the call is cancelled. */
+function pipe<Message>(
+  control: ControlClient,
+  method: string,
+  stream: ClientReadableStream<Message>,
+  { signal }: Call,
+  sink: Sink<Message>,
+): Promise<void> {
   return new Promise((resolve, reject) => {
-    if (signal.aborted) return resolve();
-    const stream = control.Watch(request);
     const finish = (settle: () => void): void => {
-      signal.removeEventListener('abort', abort);
+      signal.removeEventListener('abort', end);
       stream.removeAllListeners('error').on('error', () => stream.destroy()); // a cancellation is reported as an error
       stream.cancel();
       settle();
     };
-    const abort = (): void => finish(resolve);
-    const broken = (error?: Error): void => finish(() => reject(streamError(control, 'Control.Watch', error)));
-    signal.addEventListener('abort', abort);
-    stream.on('data', (event: WatchEvent) => {
-      if (sink.write(event)) return;
+    const end = (): void => finish(resolve);
+    signal.addEventListener('abort', end);
+    stream.on('data', (message: Message) => {
+      if (sink.write(message)) return;
       stream.pause();
       sink.onDrain(() => stream.resume());
     });
-    stream.on('error', broken);
-    stream.on('end', () => broken());
+    stream.on('error', (error) => finish(() => reject(streamError(control, `Control.${method}`, error))));
+    stream.on('end', end);
+    if (signal.aborted) end();
   });
 }

@@ -19,6 +19,7 @@ export const swarmVerbs: readonly Verb[] = [
   verb('join', 'Join a swarm as a node and/or manager', () => import('./commands/swarm/join.js')),
   verb('join-token', 'Manage join tokens', () => import('./commands/swarm/join-token.js')),
   verb('leave', 'Leave the swarm', () => import('./commands/swarm/leave.js')),
+  verb('ui', 'Show the swarm in a browser', () => import('./commands/swarm/ui.js')),
   verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js')),
   verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js')),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),

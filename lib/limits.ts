@@ -13,6 +13,7 @@ import { names } from './limits/names.js';
 import { network } from './limits/network.js';
 import { orchestration } from './limits/orchestration.js';
 import { raft } from './limits/raft.js';
+import { page } from './limits/page.js';
 import { releases } from './limits/releases.js';
 import { restic } from './limits/restic.js';
 import { rpc } from './limits/rpc.js';
@@ -42,6 +43,7 @@ export const limits = {
   ...orchestration,
   ...raft,
   ...releases,
+  ...page,
   ...restic,
   ...rpc,
   ...sessions,

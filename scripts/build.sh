@@ -4,7 +4,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 sources() {
-  find . -mindepth 1 \( -name node_modules -o -name dist -o -name '.*' \) -prune -o -name '*.ts' -print | sort
+  find . -mindepth 1 \( -name node_modules -o -name dist -o -name '.*' \) -prune -o \
+    \( -name '*.ts' -o -path './web/page/*' -type f \) -print | sort
 }
 if [ "${1:-}" = --sources ]; then
   sources
@@ -16,6 +17,8 @@ trap 'rm -f "$stamp"' EXIT
 sources >"$stamp"
 status=0
 node node_modules/typescript-native/bin/tsc -p tsconfig.json || status=$?
+node node_modules/typescript-native/bin/tsc -p web/page/tsconfig.json || status=$?
+node dist/scripts/page.js || status=$?
 for program in dist/cli/main.js dist/node/main.js; do [ ! -e $program ] || chmod +x $program; done
 [ $status -ne 0 ] || mv "$stamp" dist/.built
 exit $status

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type Metafile } from 'esbuild';
+import { build } from 'esbuild';
+import { STATIC_FOLDER } from '../web/server/static-folder.js';
 import { ROOT } from './tidy/project.js';
 
 /*
@@ -41,7 +42,9 @@ const { metafile } = await build({
   logLevel: 'warning',
 });
 copyNativeCode();
-const packages = packagesIn(metafile);
+cpSync(STATIC_FOLDER, join(ROOT, OUT, 'static'), { recursive: true });
+const ofPage = JSON.parse(readFileSync(join(ROOT, 'dist/page-inputs.json'), 'utf8')) as string[];
+const packages = packagesIn([...Object.keys(metafile.inputs), ...ofPage]);
 writeFileSync(join(ROOT, OUT, 'licences.txt'), licences(packages));
 writeFileSync(join(ROOT, 'dist/bundled-packages.txt'), `${packages.join('\n')}\n`); // for audit.ts
 
@@ -64,8 +67,8 @@ function copyNativeCode(): void {
 }
 
 /** Returns the folders of the packages in the bundle. */
-function packagesIn({ inputs }: Metafile): string[] {
-  const folders = Object.keys(inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
+function packagesIn(inputs: readonly string[]): string[] {
+  const folders = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []);
   return [...new Set(folders)].sort();
 }
 

@@ -36,7 +36,7 @@ build() {
   local newer
   if [ -e dist/.built ]; then
     newer=$(find . -mindepth 1 \( -name node_modules -o -name dist -o -name '.*' \) -prune -o \
-      \( -name '*.ts' -o -name '*.proto' -o -name tsconfig.json -o -name build.sh -o -name package-lock.json \) \
+      \( -name '*.ts' -o -path './web/page/*' -o -name '*.proto' -o -name tsconfig.json -o -name build.sh -o -name package-lock.json \) \
       -newer dist/.built -print -quit)
     if [ -z "$newer" ] && bash scripts/build.sh --sources | cmp -s - dist/.built; then return; fi
   fi

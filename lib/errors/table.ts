@@ -11,6 +11,7 @@ import { members } from './members.js';
 import { moves } from './moves.js';
 import { network } from './network.js';
 import { node } from './node.js';
+import { page } from './page.js';
 import { raft } from './raft.js';
 import { releases } from './releases.js';
 import { restic } from './restic.js';
@@ -24,6 +25,7 @@ export const errorTable = {
   ...raft,
   ...control,
   ...releases,
+  ...page,
   ...members,
   ...ca,
   ...channels,

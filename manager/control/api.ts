@@ -98,8 +98,8 @@ function methodsOn(options: Options): ClusterApi {
   const volumes = new VolumeApi(options);
   const settings = new SettingsApi(options);
 
-  const upToDate = async ({ caller }: Call, audience: Audience = 'managers'): Promise<void> => {
-    await barrier();
+  const upToDate = async ({ caller }: Call, audience: Audience = 'managers', wait = barrier): Promise<void> => {
+    await wait();
     const refusal = whyRefused(store.view, caller, audience);
     if (refusal) throw refusal;
   };
@@ -223,8 +223,9 @@ function methodsOn(options: Options): ClusterApi {
     cancelVolumeOperation: method('CancelVolumeOperation', ({ ref }) => volumes.cancel(ref)),
 
     watch: async (request, call, sink) => {
-      await upToDate(call, 'readers');
-      await whileAllowed(store, call, (signal) => serveWatch({ store, barrier, clock }, request, sink, signal));
+      const source = { store, clock, barrier: request.own_copy ? () => Promise.resolve() : barrier };
+      await upToDate(call, 'readers', source.barrier);
+      await whileAllowed(store, call, (signal) => serveWatch(source, request, sink, signal));
     },
     timeline: options.timeline,
     getUsage: options.getUsage,

@@ -1,19 +1,27 @@
 /** Tells users what they can do about a paused update. */
 import { shellQuote } from '../../lib/shell-quote.js';
+import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { updateReason } from '../reasons.js';
-import { isJob } from '../service/mode.js';
+import { isOneOffJob } from '../service/mode.js';
 import { isPutOff } from '../service/update-state.js';
 
 /** Returns the command that leaves a failed version, and what it does. Undefined: none can be recommended. */
-export function wayBack({ spec, previous_spec: before, stack_revision: deploy }: Service): string | undefined {
+export function wayBack(service: Service): string | undefined {
+  const scope = rollbackScope(service);
+  if (!scope) return undefined;
+  return scope.stack
+    ? `"swarm stack rollback ${shellQuote(scope.stack)}" to return the whole stack to an earlier revision`
+    : `"swarm service rollback ${scope.service}" to return to the previous version`;
+}
+
+/** Returns what to roll back to undo the service's present version: its stack, if a deploy has brought that version. */
+export function rollbackScope({ spec, previous_spec: before, stack_revision: deploy }: Service): WayBack | undefined {
   const stack = spec.labels[STACK_LABEL];
-  if (stack !== undefined && deploy > 1)
-    return `"swarm stack rollback ${shellQuote(stack)}" to return the whole stack to an earlier revision`;
+  if (stack !== undefined && deploy > 1) return { stack, service: '' };
   // The job may be a migration. Its rollback would run the old one on newer data.
-  if (!before || (isJob(spec) && spec.schedule === '')) return undefined;
-  return `"swarm service rollback ${spec.name}" to return to the previous version`;
+  return !before || isOneOffJob(spec) ? undefined : { stack: '', service: spec.name };
 }
 
 /** Returns undefined if no update is paused. */

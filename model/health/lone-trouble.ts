@@ -10,4 +10,5 @@ export const loneTrouble = (rule: string, title: string, advice: string, detail 
   advice,
   incident_id: '',
   is_muted: false,
+  way_back: null,
 });

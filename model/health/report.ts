@@ -13,6 +13,7 @@ import type { Facts } from './problem.js';
 import { survey, type Survey } from './rules.js';
 import { labelsOf, storyOf } from './story.js';
 import { underWay } from './under-way.js';
+import { wayBackFrom } from './way-back.js';
 
 /** `outage`: why this manager has no majority, and what to do about it. */
 export function healthOf(facts: Facts, outage?: string): Health {
@@ -55,6 +56,7 @@ function reported({ incident, problems }: Trouble, silences: readonly Silence[],
     advice: lead.advice,
     incident_id: incident?.id ?? '',
     is_muted: problems.every((problem) => isSilenced(problem, silences, facts) || isTurnedOff(problem, facts)),
+    way_back: before === '' ? null : wayBackFrom(lead, facts),
   };
 }
 

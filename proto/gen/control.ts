@@ -288,6 +288,7 @@ import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as 
 import type { VolumeProgressInput as _swarm_v1_VolumeProgressInput, VolumeProgress as _swarm_v1_VolumeProgress } from './swarm/v1/VolumeProgress.js';
 import type { WatchEventInput as _swarm_v1_WatchEventInput, WatchEvent as _swarm_v1_WatchEvent } from './swarm/v1/WatchEvent.js';
 import type { WatchRequestInput as _swarm_v1_WatchRequestInput, WatchRequest as _swarm_v1_WatchRequest } from './swarm/v1/WatchRequest.js';
+import type { WayBackInput as _swarm_v1_WayBackInput, WayBack as _swarm_v1_WayBack } from './swarm/v1/WayBack.js';
 import type { WelcomeInput as _swarm_v1_WelcomeInput, Welcome as _swarm_v1_Welcome } from './swarm/v1/Welcome.js';
 import type { WithdrawalAckInput as _swarm_v1_WithdrawalAckInput, WithdrawalAck as _swarm_v1_WithdrawalAck } from './swarm/v1/WithdrawalAck.js';
 import type { WithdrawalRequestInput as _swarm_v1_WithdrawalRequestInput, WithdrawalRequest as _swarm_v1_WithdrawalRequest } from './swarm/v1/WithdrawalRequest.js';
@@ -588,6 +589,7 @@ export interface ProtoGrpcType {
       VolumeProgress: MessageTypeDefinition<_swarm_v1_VolumeProgressInput, _swarm_v1_VolumeProgress>
       WatchEvent: MessageTypeDefinition<_swarm_v1_WatchEventInput, _swarm_v1_WatchEvent>
       WatchRequest: MessageTypeDefinition<_swarm_v1_WatchRequestInput, _swarm_v1_WatchRequest>
+      WayBack: MessageTypeDefinition<_swarm_v1_WayBackInput, _swarm_v1_WayBack>
       Welcome: MessageTypeDefinition<_swarm_v1_WelcomeInput, _swarm_v1_Welcome>
       WithdrawalAck: MessageTypeDefinition<_swarm_v1_WithdrawalAckInput, _swarm_v1_WithdrawalAck>
       WithdrawalRequest: MessageTypeDefinition<_swarm_v1_WithdrawalRequestInput, _swarm_v1_WithdrawalRequest>

@@ -13,6 +13,7 @@ import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSil
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from './swarm/v1/Silence.js';
 import type { TroubleInput as _swarm_v1_TroubleInput, Trouble as _swarm_v1_Trouble } from './swarm/v1/Trouble.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
+import type { WayBackInput as _swarm_v1_WayBackInput, WayBack as _swarm_v1_WayBack } from './swarm/v1/WayBack.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -34,6 +35,7 @@ export interface ProtoGrpcType {
       Silence: MessageTypeDefinition<_swarm_v1_SilenceInput, _swarm_v1_Silence>
       Trouble: MessageTypeDefinition<_swarm_v1_TroubleInput, _swarm_v1_Trouble>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
+      WayBack: MessageTypeDefinition<_swarm_v1_WayBackInput, _swarm_v1_WayBack>
     }
   }
 }

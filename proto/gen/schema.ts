@@ -3987,6 +3987,22 @@ export const schema: object = {
         "is_muted": {
          "type": "bool",
          "id": 8
+        },
+        "way_back": {
+         "type": "WayBack",
+         "id": 9
+        }
+       }
+      },
+      "WayBack": {
+       "fields": {
+        "service": {
+         "type": "string",
+         "id": 1
+        },
+        "stack": {
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -5853,6 +5869,11 @@ export const schema: object = {
          "oneof": [
           "stack"
          ]
+        },
+        "_own_copy": {
+         "oneof": [
+          "own_copy"
+         ]
         }
        },
        "fields": {
@@ -5873,6 +5894,13 @@ export const schema: object = {
         "stack": {
          "type": "string",
          "id": 4,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "own_copy": {
+         "type": "bool",
+         "id": 5,
          "options": {
           "proto3_optional": true
          }

@@ -1,16 +1,16 @@
 import { posix } from 'node:path';
 import type { Finding, ProjectFile } from './project.js';
-import { isForTests, isGenerated } from './project.js';
+import { isForTests, isGenerated, isTypeScript } from './project.js';
 
 /** A source file in backticks, with or without its folders. */
-const MENTION = /`([\w./-]+\.ts)`/g;
+const MENTION = /`([\w./-]+\.tsx?)`/g;
 const FILE_TABLE = /^\| *files? *\|/m;
 /** Stands for any file in CONTRIBUTING.md. */
 const EXAMPLE = /^x\./;
 
 /** Checks that pages name only source files that exist, and that a README's table of files lists all of its folder. */
 export function checkFileLists(files: readonly ProjectFile[]): Finding[] {
-  const sources = files.map(({ path }) => path).filter((path) => path.endsWith('.ts'));
+  const sources = files.map(({ path }) => path).filter(isTypeScript);
   return files
     .filter(({ path }) => path.endsWith('.md'))
     .flatMap((page) => [...missingFiles(page, sources), ...unlistedFiles(page, sources)]);

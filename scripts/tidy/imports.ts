@@ -18,8 +18,9 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   manager: ['raft', 'model', 'engine', 'proto', 'lib'],
   agent: ['model', 'engine', 'proto', 'lib'],
   api: ['model', 'engine', 'proto', 'lib'],
-  cli: ['stackfiles', 'host', 'model', 'engine', 'proto', 'lib'],
-  node: ['manager', 'agent', 'api', 'host', 'raft', 'model', 'engine', 'proto', 'lib'],
+  web: ['stackfiles', 'model', 'engine', 'proto', 'lib'],
+  cli: ['web', 'stackfiles', 'host', 'model', 'engine', 'proto', 'lib'],
+  node: ['web', 'manager', 'agent', 'api', 'host', 'raft', 'model', 'engine', 'proto', 'lib'],
 };
 
 interface Import {
@@ -46,7 +47,10 @@ export function importsOf(file: ProjectFile): Import[] {
 
 export function checkImports(files: readonly ProjectFile[]): Finding[] {
   const sources = files.filter((file) => isTypeScript(file.path) && !isGenerated(file.path));
-  const imports = sources.flatMap((file) => importsOf(file));
+  const paths = new Set(sources.map(({ path }) => path));
+  const imports = sources
+    .flatMap((file) => importsOf(file))
+    .map((each) => (paths.has(`${each.to}x`) ? { ...each, to: `${each.to}x` } : each));
   return [...wrongDirections(imports), ...cycles(imports)];
 }
 
@@ -56,6 +60,8 @@ function wrongDirections(imports: readonly Import[]): Finding[] {
     const allowed = MAY_IMPORT[folderOf(from)];
     if (!allowed || isForTests(from)) continue;
     if (isForTests(to)) findings.push({ path: from, line, message: `imports ${to}, which is only for tests` });
+    if (/^web\/(page|server)\//.test(to) && from.startsWith('web/') && from.split('/')[1] !== to.split('/')[1])
+      findings.push({ path: from, line, message: `imports ${to}, but page and server share only web/protocol` });
     if (folderOf(to) === folderOf(from) || allowed.includes(folderOf(to))) continue;
     const others = allowed.length > 0 ? allowed.join(', ') : 'nothing else';
     findings.push({ path: from, line, message: `imports ${to}, but ${folderOf(from)} may import ${others}` });

@@ -18,7 +18,7 @@ export interface Finding {
 
 export const ROOT = join(import.meta.dirname, '../../..');
 
-const TEXT_FILES = /\.(ts|js|json|proto|md|sh|yml|yaml|txt)$|(^|\/)(run|LICENSE)$/;
+const TEXT_FILES = /\.(tsx?|js|css|html|json|proto|md|sh|yml|yaml|txt)$|(^|\/)(run|LICENSE)$/;
 
 /** Returns every text file that is in git, or about to be. */
 export function projectFiles(): ProjectFile[] {
@@ -31,7 +31,7 @@ export function projectFiles(): ProjectFile[] {
 }
 
 export const isGenerated = (path: string): boolean => path.startsWith('proto/gen/');
-export const isTypeScript = (path: string): boolean => path.endsWith('.ts');
+export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const folderOf = (path: string): string => path.split('/')[0] ?? '';
 
 export function parse(file: ProjectFile): ts.SourceFile {

@@ -2,6 +2,7 @@
 
 import type { SeverityInput as _swarm_v1_SeverityInput, Severity as _swarm_v1_Severity } from '../../swarm/v1/Severity.js';
 import type { ProblemInput as _swarm_v1_ProblemInput, Problem as _swarm_v1_Problem } from '../../swarm/v1/Problem.js';
+import type { WayBackInput as _swarm_v1_WayBackInput, WayBack as _swarm_v1_WayBack } from '../../swarm/v1/WayBack.js';
 
 export interface TroubleInput {
   'title'?: (string);
@@ -12,6 +13,7 @@ export interface TroubleInput {
   'advice'?: (string);
   'incident_id'?: (string);
   'is_muted'?: (boolean);
+  'way_back'?: (_swarm_v1_WayBackInput | null);
 }
 
 export interface Trouble {
@@ -23,4 +25,5 @@ export interface Trouble {
   'advice': (string);
   'incident_id': (string);
   'is_muted': (boolean);
+  'way_back': (_swarm_v1_WayBack | null);
 }

@@ -6,7 +6,9 @@ export interface WatchRequestInput {
   'nodes'?: (boolean);
   'kinds'?: (string)[];
   'stack'?: (string);
+  'own_copy'?: (boolean);
   '_stack'?: "stack";
+  '_own_copy'?: "own_copy";
 }
 
 export interface WatchRequest {
@@ -14,4 +16,5 @@ export interface WatchRequest {
   'nodes': (boolean);
   'kinds': (string)[];
   'stack'?: (string);
+  'own_copy'?: (boolean);
 }

@@ -1,0 +1,13 @@
+import { row } from './row.js';
+
+/** Errors of the page. */
+export const page = {
+  PAGE_REQUEST_INVALID: row('invalid {field}: {why}', 'INVALID_ARGUMENT'),
+  PAGE_ROLE_REFUSED: row(
+    'this needs the role {needed}, and you are signed in with the role {role}',
+    'PERMISSION_DENIED',
+  ),
+  PAGE_HOST_REFUSED: row('the page is not served under the name "{name}"', 'PERMISSION_DENIED'),
+  PAGE_ORIGIN_REFUSED: row('a page of {origin} may not use this one', 'PERMISSION_DENIED'),
+  SIGN_IN_REFUSED: row('{why}', 'UNAUTHENTICATED', false, 401),
+};

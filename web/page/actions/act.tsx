@@ -1,0 +1,15 @@
+/** How a view offers an action. Nothing changes before the user has seen its plan. */
+import { signal } from '@preact/signals';
+import type { Action } from '../../protocol/actions.js';
+import { mayOperate } from '../link/connection.js';
+import { Button, type Look } from '../ui/button.js';
+
+/** The action whose dialog is open. Its values are those that the dialog's fields begin with. */
+export const proposed = signal<Action | undefined>(undefined);
+
+/** Shows nothing to a user who may not act. */
+export function ActionButton({ action, ...look }: Look & { action: Action }) {
+  return mayOperate.value ? <Button {...look} onClick={() => (proposed.value = action)} /> : null;
+}
+
+export const ActionHost = () => null;

@@ -1,0 +1,172 @@
+/** The tab's one connection to the server. It signs in, carries all calls, and comes back by itself. */
+import { computed, signal } from '@preact/signals';
+import type { Cancel, Millis } from '../../../lib/clock.js';
+import type { CallName, InputOf, ItemOf, RequestOf } from '../../protocol/calls.js';
+import {
+  HEARTBEAT_MS,
+  SOCKET_PATH,
+  SUBPROTOCOL,
+  TOKEN_PREFIX,
+  type Failure,
+  type Hello,
+  type ServerMessage,
+  type TabMessage,
+} from '../../protocol/messages.js';
+import { clock, serverTime, setServerTime } from './time.js';
+import { check, onOtherToken, redeem, signOut, storedToken, takeLinkToken } from './token.js';
+
+export type Status =
+  | { is: 'connecting' | 'open' }
+  /** `since`: when the server was last heard. Null: never. */
+  | { is: 'lost'; since: Millis | null; why: string }
+  /** `why` is "" if there was no sign-in, or the user has ended it. */
+  | { is: 'signed-out'; why: string };
+
+export const status = signal<Status>({ is: 'connecting' });
+/** Stays while the connection is lost. */
+export const session = signal<Hello | undefined>(undefined);
+export const mayOperate = computed(() => session.value?.role === 'operate');
+
+export interface Handlers<Item> {
+  onItem(item: Item): void;
+  /** Not called after `cancel`. */
+  onEnd(failure?: Failure): void;
+}
+
+export interface OpenCall<Input> {
+  send(input: Input): void;
+  cancel(): void;
+}
+
+export const LOST: Failure = { code: 'UNREACHABLE', message: 'the connection to the server is lost', isPassing: true };
+/** A server that is silent for this long is gone, although no packet has said so. */
+const SILENCE_MAX: Millis = 4 * HEARTBEAT_MS;
+const PAUSES: readonly Millis[] = [100, 500, 1_000, 2_000];
+
+const calls = new Map<number, Handlers<unknown>>();
+let socket: WebSocket | undefined;
+let lastId = 0;
+let failures = 0;
+let heardAt: Millis | null = null;
+let linkToken: string | undefined;
+/** The watch for silence, or the pause before the next attempt. */
+let cancelTimer: Cancel | undefined;
+/** An attempt that has waited for an answer gives way to a newer one. */
+let attempts = 0;
+
+export function start(): void {
+  const restart = (): void => {
+    linkToken = takeLinkToken() ?? linkToken;
+    void connect();
+  };
+  addEventListener('hashchange', () => location.hash.startsWith('#token=') && restart());
+  onOtherToken(restart);
+  restart();
+}
+
+/** Makes a call. Without a connection, it ends with LOST. */
+export function open<Name extends CallName>(
+  name: Name,
+  request: RequestOf<Name>,
+  handlers: Handlers<ItemOf<Name>>,
+): OpenCall<InputOf<Name>> {
+  const id = ++lastId;
+  calls.set(id, handlers);
+  if (status.peek().is === 'open') send({ type: 'call', id, name, request });
+  else queueMicrotask(() => end(id, LOST));
+  return {
+    send: (input) => calls.has(id) && send({ type: 'input', id, input }),
+    cancel: () => calls.delete(id) && send({ type: 'cancel', id }),
+  };
+}
+
+/** Returns why it has failed, if it has. */
+export async function endSignIn(): Promise<string | undefined> {
+  const answer = await signOut(storedToken() ?? '');
+  if (answer.is === 'failed') return answer.why;
+  void connect();
+  return undefined;
+}
+
+async function connect(): Promise<void> {
+  const attempt = disconnect();
+  let refusal = '';
+  if (linkToken !== undefined) {
+    const answer = await redeem(linkToken);
+    if (attempt !== attempts) return;
+    if (answer.is === 'failed') return retry(answer.why);
+    linkToken = undefined;
+    if (answer.is === 'refused') refusal = answer.why;
+  }
+  const token = storedToken();
+  if (token === null) return leave(refusal);
+  socket = new WebSocket(location.origin.replace('http', 'ws') + SOCKET_PATH, [SUBPROTOCOL, TOKEN_PREFIX + token]);
+  const onBreak = (): void => void recover(token, refusal);
+  socket.onclose = onBreak;
+  socket.onmessage = ({ data }: MessageEvent<string>) => {
+    refusal = '';
+    cancelTimer?.();
+    cancelTimer = clock.after(SILENCE_MAX, onBreak);
+    receive(JSON.parse(data) as ServerMessage);
+    heardAt = serverTime();
+  };
+  cancelTimer = clock.after(SILENCE_MAX, onBreak);
+}
+
+/** A browser does not tell why a WebSocket has failed, so another request asks whether the sign-in still holds. */
+async function recover(token: string, refusal: string): Promise<void> {
+  const attempt = disconnect();
+  const answer = await check(token);
+  if (attempt !== attempts) return;
+  if (answer.is === 'refused') leave(refusal || answer.why);
+  else retry(answer.is === 'failed' ? answer.why : 'the server answers, but no WebSocket reaches it');
+}
+
+function retry(why: string): void {
+  status.value = { is: 'lost', since: heardAt, why };
+  cancelTimer = clock.after(PAUSES[Math.min(failures++, PAUSES.length - 1)] ?? 0, () => void connect());
+}
+
+function leave(why: string): void {
+  session.value = undefined;
+  status.value = { is: 'signed-out', why };
+}
+
+/** Returns the number of the attempt that may follow. */
+function disconnect(): number {
+  cancelTimer?.();
+  if (socket) socket.onclose = socket.onmessage = null;
+  socket?.close();
+  socket = undefined;
+  if (status.peek().is === 'open') status.value = { is: 'lost', since: heardAt, why: LOST.message };
+  for (const id of [...calls.keys()]) end(id, LOST);
+  return ++attempts;
+}
+
+function receive(message: ServerMessage): void {
+  switch (message.type) {
+    case 'hello':
+      if (message.build !== (session.peek() ?? message).build) return location.reload();
+      failures = 0;
+      setServerTime(message.time);
+      session.value = message;
+      status.value = { is: 'open' };
+      return;
+    case 'heartbeat':
+      return setServerTime(message.time);
+    case 'item':
+      return calls.get(message.id)?.onItem(message.item);
+    case 'end':
+      return end(message.id, message.failure);
+  }
+}
+
+function end(id: number, failure: Failure | undefined): void {
+  const handlers = calls.get(id);
+  calls.delete(id);
+  handlers?.onEnd(failure);
+}
+
+function send(message: TabMessage): void {
+  if (socket?.readyState === WebSocket.OPEN) socket.send(JSON.stringify(message));
+}

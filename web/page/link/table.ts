@@ -1,0 +1,68 @@
+import { signal, type Signal } from '@preact/signals';
+import type { TableChange } from '../../protocol/picture.js';
+
+/** Rows by id. What reads some of them is drawn again when one of those changes. */
+export class Table<Row extends { id: string }> {
+  readonly #rows = new Map<string, Row>();
+  readonly #groups = new Map<string, Group<Row>>();
+  readonly #keysOf: (row: Row) => string[];
+  readonly #version = signal(0);
+
+  /** `keysOf` names the groups that a row belongs to. */
+  constructor(keysOf: (row: Row) => string[] = () => []) {
+    this.#keysOf = keysOf;
+  }
+
+  all(): Row[] {
+    return [...this.#watched().values()];
+  }
+  get size(): number {
+    return this.#watched().size;
+  }
+  get(id: string): Row | undefined {
+    return this.#watched().get(id);
+  }
+  /** Unlike the other methods, this one does not wake its reader for rows of other groups. */
+  group(key: string): Row[] {
+    const group = this.#groups.get(key);
+    void (group?.version ?? this.#version).value;
+    return [...(group?.rows.values() ?? [])];
+  }
+
+  /** Call it within a batch. */
+  apply({ put, remove }: TableChange<Row>, isWhole: boolean): void {
+    for (const id of isWhole ? [...this.#rows.keys()] : remove) this.#remove(id);
+    for (const row of put) {
+      this.#remove(row.id);
+      this.#rows.set(row.id, row);
+      for (const key of this.#keysOf(row)) {
+        const group = this.#groups.get(key) ?? { rows: new Map<string, Row>(), version: signal(0) };
+        this.#groups.set(key, group);
+        group.rows.set(row.id, row);
+        group.version.value++;
+      }
+    }
+    this.#version.value++;
+  }
+
+  #remove(id: string): void {
+    const row = this.#rows.get(id);
+    this.#rows.delete(id);
+    for (const key of row ? this.#keysOf(row) : []) {
+      const group = this.#groups.get(key);
+      if (!group?.rows.delete(id)) continue;
+      group.version.value++;
+      if (group.rows.size === 0) this.#groups.delete(key);
+    }
+  }
+
+  #watched(): ReadonlyMap<string, Row> {
+    void this.#version.value;
+    return this.#rows;
+  }
+}
+
+interface Group<Row> {
+  rows: Map<string, Row>;
+  version: Signal<number>;
+}

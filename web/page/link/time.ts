@@ -1,0 +1,21 @@
+/** The time by the server's clock, since that of a phone or a laptop may be wrong. */
+import { signal } from '@preact/signals';
+import { SystemClock, type Millis } from '../../../lib/clock.js';
+
+export const clock = new SystemClock();
+
+let offset: Millis = 0;
+
+export const serverTime = (): Millis => clock.now() + offset;
+
+/** What reads it is drawn again every second. */
+export const now = signal(serverTime());
+
+export function setServerTime(time: Millis): void {
+  offset = time - clock.now();
+}
+
+export function startTicking(): void {
+  now.value = serverTime();
+  clock.after(1_000, startTicking);
+}

@@ -1,0 +1,16 @@
+import './style/tokens.css';
+import './style/base.css';
+import { render } from 'preact';
+import { followLinks } from './address.js';
+import { followPicture } from './link/cluster.js';
+import { start } from './link/connection.js';
+import { startTicking } from './link/time.js';
+import { App } from './shell/app.js';
+import { applyTheme } from './style/theme.js';
+
+applyTheme();
+start();
+startTicking();
+followPicture();
+followLinks();
+render(<App />, document.body);

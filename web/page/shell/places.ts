@@ -1,0 +1,136 @@
+/** The views, with their addresses and their entries in the navigation. */
+import {
+  Activity,
+  Bell,
+  Boxes,
+  HardDrive,
+  History,
+  KeyRound,
+  Layers,
+  LayoutGrid,
+  Network,
+  ScrollText,
+  Server,
+  Upload,
+  type LucideIcon,
+} from 'lucide-preact';
+import type { ComponentType } from 'preact';
+import { lazy } from '../ui/lazy.js';
+import { Now } from '../views/now/now.js';
+
+export interface Place {
+  path: string;
+  title: string;
+  icon: LucideIcon;
+  /** Places of one group stand together. */
+  group: 'watch' | 'objects' | 'manage';
+  /** It is in the bar of a phone. */
+  isMain?: true;
+  needsOperate?: true;
+  view: ComponentType;
+  /** For `path/NAME`. */
+  detail?: ComponentType<{ name: string }>;
+}
+
+export const PLACES: readonly Place[] = [
+  { path: '/', title: 'Now', icon: Activity, group: 'watch', isMain: true, view: Now },
+  {
+    path: '/map',
+    title: 'Map',
+    icon: LayoutGrid,
+    group: 'watch',
+    isMain: true,
+    view: lazy(async () => (await import('../views/map/map.js')).MapView),
+  },
+  {
+    path: '/timeline',
+    title: 'Timeline',
+    icon: History,
+    group: 'watch',
+    isMain: true,
+    view: lazy(async () => (await import('../views/timeline/timeline.js')).TimelineView),
+  },
+  {
+    path: '/logs',
+    title: 'Logs',
+    icon: ScrollText,
+    group: 'watch',
+    view: lazy(async () => (await import('../views/logs/logs.js')).LogsView),
+  },
+  {
+    path: '/services',
+    title: 'Services',
+    icon: Boxes,
+    group: 'objects',
+    isMain: true,
+    view: lazy(async () => (await import('../views/services/services.js')).ServicesView),
+    detail: lazy(async () => (await import('../views/services/service.js')).ServiceView),
+  },
+  {
+    path: '/stacks',
+    title: 'Stacks',
+    icon: Layers,
+    group: 'objects',
+    view: lazy(async () => (await import('../views/stacks/stacks.js')).StacksView),
+    detail: lazy(async () => (await import('../views/stacks/stack.js')).StackView),
+  },
+  {
+    path: '/nodes',
+    title: 'Nodes',
+    icon: Server,
+    group: 'objects',
+    view: lazy(async () => (await import('../views/nodes/nodes.js')).NodesView),
+    detail: lazy(async () => (await import('../views/nodes/node.js')).NodeView),
+  },
+  {
+    path: '/networks',
+    title: 'Networks',
+    icon: Network,
+    group: 'objects',
+    view: lazy(async () => (await import('../views/networks/networks.js')).NetworksView),
+    detail: lazy(async () => (await import('../views/networks/network.js')).NetworkView),
+  },
+  {
+    path: '/volumes',
+    title: 'Volumes',
+    icon: HardDrive,
+    group: 'objects',
+    view: lazy(async () => (await import('../views/volumes/volumes.js')).VolumesView),
+    detail: lazy(async () => (await import('../views/volumes/volume.js')).VolumeView),
+  },
+  {
+    path: '/deploy',
+    title: 'Deploy',
+    icon: Upload,
+    group: 'manage',
+    needsOperate: true,
+    view: lazy(async () => (await import('../views/deploy/deploy.js')).DeployView),
+  },
+  {
+    path: '/alerts',
+    title: 'Alerts',
+    icon: Bell,
+    group: 'manage',
+    view: lazy(async () => (await import('../views/alerts/alerts.js')).AlertsView),
+  },
+  {
+    path: '/access',
+    title: 'Access',
+    icon: KeyRound,
+    group: 'manage',
+    needsOperate: true,
+    view: lazy(async () => (await import('../views/access/access.js')).AccessView),
+  },
+];
+
+/** Undefined: the path is that of no view. */
+export function placeAt(path: string): { place: Place; name?: string } | undefined {
+  const [, first = '', name = '', more] = path.split('/');
+  const place = PLACES.find((each) => each.path === `/${first}`);
+  if (!place || name === '') return place && { place };
+  try {
+    return place.detail && !more ? { place, name: decodeURIComponent(name) } : undefined;
+  } catch {
+    return undefined; // its escapes are no UTF-8
+  }
+}

@@ -1,0 +1,57 @@
+import './dialog.css';
+import { X } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
+import { Button } from './button.js';
+
+interface ModalProps {
+  class: string;
+  onClose: () => void;
+  'aria-label'?: string;
+  'aria-labelledby'?: string;
+  children: ComponentChildren;
+}
+
+/** Open while it is rendered. The browser keeps the focus in it, and gives the focus back afterwards. */
+export function Modal({ onClose, children, ...attributes }: ModalProps) {
+  const element = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const dialog = element.current;
+    dialog?.showModal();
+    return () => dialog?.close();
+  }, []);
+  return (
+    <dialog
+      ref={element}
+      {...attributes}
+      onCancel={onClose}
+      onMouseDown={({ target }) => target === element.current && onClose()}
+    >
+      {children}
+    </dialog>
+  );
+}
+
+interface DialogProps {
+  title: string;
+  onClose: () => void;
+  /** Buttons. */
+  footer?: ComponentChildren;
+  children: ComponentChildren;
+}
+
+export function Dialog({ title, onClose, footer, children }: DialogProps) {
+  const id = useId();
+  return (
+    <Modal class="dialog" aria-labelledby={id} onClose={onClose}>
+      <div class="dialog-head">
+        <h2 id={id}>{title}</h2>
+        <Button look="quiet" icon={X} label="Close" onClick={onClose} />
+      </div>
+      <div class="dialog-body column" tabIndex={0} role="group" aria-labelledby={id}>
+        {children}
+      </div>
+      {footer && <div class="dialog-foot row">{footer}</div>}
+    </Modal>
+  );
+}

@@ -1,0 +1,97 @@
+/** The frame of a view, and its parts. */
+import './layout.css';
+import { ChevronRight } from 'lucide-preact';
+import { Fragment, type ComponentChildren } from 'preact';
+import { useEffect, useId } from 'preact/hooks';
+
+interface ViewProps {
+  title: string;
+  /** Links to where it belongs, the outermost first. */
+  trail?: readonly (readonly [text: string, href: string])[];
+  /** Beside the title. */
+  status?: ComponentChildren;
+  /** Below the title. */
+  about?: ComponentChildren;
+  actions?: ComponentChildren;
+  children?: ComponentChildren;
+}
+
+export function View({ title, trail = [], status, about, actions, children }: ViewProps) {
+  useTitle(title);
+  return (
+    <div class="view column">
+      <header class="view-head">
+        <div>
+          {trail.length > 0 && (
+            <nav class="trail" aria-label="Trail">
+              {trail.map(([text, href]) => (
+                <Fragment key={href}>
+                  <a href={href}>{text}</a>
+                  <ChevronRight />
+                </Fragment>
+              ))}
+            </nav>
+          )}
+          <div class="view-title">
+            <h1>{title}</h1>
+            {status}
+          </div>
+          {about && <div class="view-about soft">{about}</div>}
+        </div>
+        {actions && <div class="row">{actions}</div>}
+      </header>
+      {children}
+    </div>
+  );
+}
+
+export function useTitle(title: string): void {
+  useEffect(() => void (document.title = `${title} · swarm-ts`), [title]);
+}
+
+interface CardProps {
+  title?: string;
+  /** At the end of the title's line. */
+  aside?: ComponentChildren;
+  /** The content reaches the edges, as a table or a list does. */
+  isFlush?: boolean;
+  children?: ComponentChildren;
+}
+
+export function Card({ title, aside, isFlush = false, children }: CardProps) {
+  const id = useId();
+  return (
+    <section class="card" aria-labelledby={title && id}>
+      {title && (
+        <div class="card-head">
+          <h2 id={id}>{title}</h2>
+          {aside && <div class="row small">{aside}</div>}
+        </div>
+      )}
+      <div class={isFlush ? 'card-body flush' : 'card-body'}>{children}</div>
+    </section>
+  );
+}
+
+/** Names with their values. A pair without a value is left out. */
+export const Facts = ({ facts }: { facts: readonly (readonly [name: string, value: ComponentChildren])[] }) => (
+  <dl class="facts">
+    {facts.map(
+      ([name, value]) =>
+        (value || value === 0) && (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ),
+    )}
+  </dl>
+);
+
+export const Field = ({ label, hint, children }: { label: string; hint?: string; children: ComponentChildren }) => (
+  <label class="field">
+    <span>{label}</span>
+    {children}
+    {hint && <span class="soft small">{hint}</span>}
+  </label>
+);

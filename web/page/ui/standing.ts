@@ -1,0 +1,79 @@
+/** The tone and the word for a service, a node and a task. What is wrong comes from the rules of model/health. */
+import type { NodeSummary, Phase, ServiceSummary } from '../../protocol/picture.js';
+import { troublesOf, type Subject, type Trouble } from '../link/cluster.js';
+import type { Standing, Tone } from './status.js';
+
+export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
+
+const WORDS_OF_RULES: Record<string, string> = {
+  node_down: 'Down',
+  manager_unreachable: 'Unreachable',
+  disk_full: 'Disk nearly full',
+  memory_full: 'Memory nearly full',
+  certificate_overdue: 'Certificate overdue',
+  out_of_memory: 'Out of memory',
+  crash_loop: 'Crashing',
+  job_failed: 'Failed',
+  awaits_data: 'Waits for data',
+  no_task: 'Down',
+  too_few_tasks: 'Too few tasks',
+  task_pending: 'No place',
+  update_paused: 'Update paused',
+  update_rolled_back: 'Rolled back',
+  deploy_failed: 'Deploy failed',
+  deploy_rolled_back: 'Rolled back',
+  restore_failed: 'Restore failed',
+  backup_damaged: 'Backup damaged',
+  backup_failed: 'Backup failed',
+  backup_overdue: 'Backup overdue',
+};
+
+/** Undefined: the rules find nothing. */
+export function troubleWith(kind: Subject, name: string): Standing | undefined {
+  const [trouble] = troublesOf(kind, name);
+  const rule = trouble?.problems.find(({ labels }) => labels[kind] === name)?.rule ?? '';
+  return trouble && { tone: toneOfTrouble(trouble), word: WORDS_OF_RULES[rule] ?? 'Needs a look' };
+}
+
+const ACTIVITIES: Record<ServiceSummary['activity'], Standing | undefined> = {
+  none: undefined,
+  stopped: { tone: 'idle', word: 'Stopped' },
+  updating: { tone: 'busy', word: 'Updating' },
+  rolling_back: { tone: 'busy', word: 'Rolling back' },
+  paused: { tone: 'warn', word: 'Update paused' },
+  canary: { tone: 'busy', word: 'Trying canaries' },
+};
+
+export const isJob = ({ mode }: Pick<ServiceSummary, 'mode'>): boolean => mode.endsWith('_job');
+
+export function standingOfService(service: ServiceSummary): Standing {
+  const { name, activity, up, wanted } = service;
+  const special = troubleWith('service', name) ?? ACTIVITIES[activity];
+  if (special) return special;
+  if (isJob(service)) return wanted > 0 && up >= wanted ? PHASES.done : { tone: 'idle', word: 'Not done yet' };
+  if (up < wanted) return PHASES.starting;
+  return wanted === 0 ? { tone: 'idle', word: 'No tasks' } : PHASES.running;
+}
+
+export function standingOfNode({ name, isUp, availability }: NodeSummary): Standing {
+  // A node that is down without a problem has left, or was drained before.
+  if (!isUp) return troubleWith('node', name) ?? { tone: 'idle', word: 'Down' };
+  const planned = { active: 'Ready', pause: 'Paused', drain: 'Drained' }[availability];
+  return troubleWith('node', name) ?? { tone: availability === 'active' ? 'good' : 'idle', word: planned };
+}
+
+export const PHASES: Record<Phase, Standing> = {
+  running: { tone: 'good', word: 'Running' },
+  starting: { tone: 'busy', word: 'Starting' },
+  waiting: { tone: 'warn', word: 'Waiting' },
+  unready: { tone: 'warn', word: 'Not ready' },
+  stopping: { tone: 'idle', word: 'Stopping' },
+  done: { tone: 'idle', word: 'Done' },
+  failed: { tone: 'bad', word: 'Failed' },
+  lost: { tone: 'bad', word: 'Node down' },
+};
+
+const RANKS: Record<Tone, number> = { bad: 0, warn: 1, busy: 2, good: 3, idle: 4 };
+
+/** Sorts what needs attention first. */
+export const byUrgency = (a: { tone: Tone }, b: { tone: Tone }): number => RANKS[a.tone] - RANKS[b.tone];

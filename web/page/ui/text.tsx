@@ -1,0 +1,79 @@
+/** Sentences of the server, commands, times and differences. All of them stay text. */
+import './text.css';
+import { ArrowRight, Check, Copy } from 'lucide-preact';
+import { useRef, useState } from 'preact/hooks';
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import type { Difference } from '../../../model/words/differences.js';
+import { clock, now } from '../link/time.js';
+import { Button } from './button.js';
+import { agoText, sentenceCase } from './words.js';
+
+/** Shows a message of the cluster as a sentence, with the commands that it quotes as code. */
+export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) {
+  const whole = sentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop);
+  const parts = whole.split(/"((?:swarm|swarmd|docker) [^"]+)"/);
+  return (
+    <>
+      {parts.map((part, index) =>
+        index % 2 === 0 ? (
+          part
+        ) : (
+          <code key={index} class="inline">
+            {part}
+          </code>
+        ),
+      )}
+    </>
+  );
+}
+
+export function Command({ text }: { text: string }) {
+  const code = useRef<HTMLElement>(null);
+  const [isCopied, setCopied] = useState(false);
+  const select = (): void => void (code.current && getSelection()?.selectAllChildren(code.current));
+  const done = (): void => {
+    setCopied(true);
+    clock.after(1_500, () => setCopied(false));
+  };
+  // Without TLS, a browser gives no page the clipboard.
+  const copy = (): void => (isSecureContext ? void navigator.clipboard.writeText(text).then(done, select) : select());
+  return (
+    <div class="command">
+      <code ref={code}>{text}</code>
+      <Button
+        look="quiet"
+        icon={isCopied ? Check : Copy}
+        label={isCopied ? 'Copied' : 'Copy the command'}
+        onClick={copy}
+      />
+    </div>
+  );
+}
+
+/** "3 min ago", or "in 2 h". Pointing at it shows the date and time. */
+export function Ago({ time }: { time: string | Millis }) {
+  const at = typeof time === 'string' ? parseTime(time) : time;
+  if (Number.isNaN(at)) return null;
+  return (
+    <time class="ago" dateTime={rfc3339(at)} title={dateAndTime.format(at)}>
+      {agoText(now.value - at)}
+    </time>
+  );
+}
+
+const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
+
+export const Differences = ({ differences }: { differences: readonly Difference[] }) => (
+  <dl class="differences">
+    {differences.map(({ key, old, new: next }, index) => (
+      <div key={index}>
+        <dt>{key}</dt>
+        <dd>
+          {old !== null && <del>{old}</del>}
+          {old !== null && <ArrowRight role="img" aria-hidden={false} aria-label="becomes" />}
+          {next === null ? <span class="soft">not set</span> : <ins>{next}</ins>}
+        </dd>
+      </div>
+    ))}
+  </dl>
+);

@@ -1,0 +1,148 @@
+/** What is wrong, what was changed before, and what to do. */
+import './troubles.css';
+import { BellOff, History, ScrollText, Undo2 } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { parseTime } from '../../../lib/clock.js';
+import { ActionButton } from '../actions/act.js';
+import { to } from '../address.js';
+import { troublesOf, type Subject, type Trouble } from '../link/cluster.js';
+import { now } from '../link/time.js';
+import { Button, LinkButton } from './button.js';
+import { toneOfTrouble } from './standing.js';
+import { Tag, ToneIcon } from './status.js';
+import { Sentence } from './text.js';
+import { sentenceCase, spanText } from './words.js';
+
+const TROUBLES_MAX = 5;
+const PROBLEMS_MAX = 4;
+const SUBJECTS = ['service', 'volume', 'node', 'stack'] as const;
+
+/** Shows nothing if all is well with it. */
+export const TroublesOf = ({ kind, name }: { kind: Subject; name: string }) => (
+  <Troubles troubles={troublesOf(kind, name)} />
+);
+
+export function Troubles({ troubles }: { troubles: readonly Trouble[] }) {
+  const [isWhole, setWhole] = useState(false);
+  const shown = isWhole ? troubles : troubles.slice(0, TROUBLES_MAX);
+  return (
+    <>
+      {shown.map((trouble) => (
+        <TroubleCard key={JSON.stringify([trouble.problems[0]?.labels, trouble.title])} trouble={trouble} />
+      ))}
+      {shown.length < troubles.length && (
+        <Button onClick={() => setWhole(true)}>Show all {troubles.length} problems</Button>
+      )}
+    </>
+  );
+}
+
+function subjectOf(labels: Record<string, string> = {}): { kind: Subject; name: string } | undefined {
+  const kind = SUBJECTS.find((each) => labels[each] !== undefined);
+  return kind && { kind, name: labels[kind] ?? '' };
+}
+
+function TroubleCard({ trouble }: { trouble: Trouble }) {
+  const { title, since, problems, before, advice, is_muted } = trouble;
+  const [lead, ...others] = problems;
+  const subject = subjectOf(lead?.labels);
+  const tone = toneOfTrouble(trouble);
+  return (
+    <article class="trouble" data-tone={tone}>
+      <ToneIcon tone={tone} />
+      <div class="trouble-head">
+        <h2>{subject ? <a href={to[subject.kind](subject.name)}>{sentenceCase(title)}</a> : sentenceCase(title)}</h2>
+        {is_muted && <Tag>No alerts</Tag>}
+        {since && <Age since={since} />}
+      </div>
+      <div class="trouble-body">
+        {lead && lead.text !== title && (
+          <p>
+            <Sentence text={lead.text} />
+          </p>
+        )}
+        {lead?.detail && <pre class="output">{lead.detail}</pre>}
+        {others.length > 0 && <Others problems={others} />}
+        <dl class="trouble-facts">
+          {before && (
+            <div>
+              <dt>Before</dt>
+              <dd>
+                <Sentence text={before} />
+              </dd>
+            </div>
+          )}
+          <div>
+            <dt>What to do</dt>
+            <dd>
+              <Sentence text={advice} />
+            </dd>
+          </div>
+        </dl>
+        {subject && <Remedies trouble={trouble} {...subject} />}
+      </div>
+    </article>
+  );
+}
+
+const Age = ({ since }: { since: string }) => (
+  <span class="push soft small">for {spanText(Math.max(1_000, now.value - parseTime(since)))}</span>
+);
+
+function Others({ problems }: { problems: Trouble['problems'] }) {
+  const [isWhole, setWhole] = useState(false);
+  const shown = isWhole ? problems : problems.slice(0, PROBLEMS_MAX);
+  return (
+    <ul class="trouble-others">
+      {shown.map(({ labels, text }, index) => {
+        const subject = subjectOf(labels);
+        return (
+          <li key={index}>{subject ? <a href={to[subject.kind](subject.name)}>{sentenceCase(text)}</a> : text}</li>
+        );
+      })}
+      {shown.length < problems.length && (
+        <li>
+          <button type="button" onClick={() => setWhole(true)}>
+            and {problems.length - shown.length} more
+          </button>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function Remedies({ trouble, kind, name }: { trouble: Trouble; kind: Subject; name: string }) {
+  const { since, way_back: back, is_muted } = trouble;
+  return (
+    <div class="row">
+      {back && (
+        <ActionButton
+          look="primary"
+          icon={Undo2}
+          action={
+            back.stack ? { kind: 'roll-back-stack', stack: back.stack } : { kind: 'roll-back', service: back.service }
+          }
+        >
+          {back.stack ? `Roll back stack ${back.stack}` : 'Roll back'}
+        </ActionButton>
+      )}
+      {(kind === 'service' || kind === 'stack') && (
+        <LinkButton icon={ScrollText} href={to.logs({ [kind]: name, at: since })}>
+          Logs
+        </LinkButton>
+      )}
+      <LinkButton icon={History} href={to.timeline({ subject: name })}>
+        Timeline
+      </LinkButton>
+      {!is_muted && kind !== 'volume' && (
+        <ActionButton
+          look="quiet"
+          icon={BellOff}
+          action={{ kind: 'silence', target: `${kind}/${name}`, duration: '2h', comment: '' }}
+        >
+          Silence
+        </ActionButton>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,3 @@
+import { View } from '../../ui/layout.js';
+
+export const AccessView = () => <View title="Access" />;

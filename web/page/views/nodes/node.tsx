@@ -1,0 +1,3 @@
+import { View } from '../../ui/layout.js';
+
+export const NodeView = ({ name }: { name: string }) => <View title={name} />;

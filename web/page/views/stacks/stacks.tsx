@@ -1,0 +1,3 @@
+import { View } from '../../ui/layout.js';
+
+export const StacksView = () => <View title="Stacks" />;

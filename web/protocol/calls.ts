@@ -1,0 +1,11 @@
+/** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
+import type { PictureCalls } from './picture.js';
+
+// prettier-ignore
+export type Calls =
+  & PictureCalls;
+
+export type CallName = keyof Calls;
+export type RequestOf<Name extends CallName> = Calls[Name]['request'];
+export type ItemOf<Name extends CallName> = Calls[Name]['item'];
+export type InputOf<Name extends CallName> = Calls[Name]['input'];

@@ -1,0 +1,67 @@
+/** The page's own files, as scripts/page.ts has built them. They are the same for everybody, and need no sign-in. */
+import { createHash } from 'node:crypto';
+import { readdir, readFile } from 'node:fs/promises';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { extname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { must } from '../../../lib/assert.js';
+import { STATIC_FOLDER } from '../static-folder.js';
+
+const TYPES: Record<string, string> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.svg': 'image/svg+xml',
+};
+const PREFIX = '/static/';
+
+export interface File {
+  type: string;
+  cache: string;
+  plain: Buffer;
+  gzipped: Buffer;
+}
+
+export class Files {
+  /** Differs if any file does, since the first page names the others with their hashes. */
+  readonly build: string;
+  readonly #byName: ReadonlyMap<string, File>;
+  readonly #first: File;
+
+  private constructor(byName: ReadonlyMap<string, File>) {
+    this.#byName = byName;
+    this.#first = must(byName.get('index.html'), 'the first page');
+    this.build = createHash('sha256').update(this.#first.plain).digest('hex').slice(0, 16);
+  }
+
+  /** Reads all files now. So no request names a path on the disk, and an upgrade does not change a running server. */
+  static async load(): Promise<Files> {
+    const byName = new Map<string, File>();
+    for (const name of await readdir(STATIC_FOLDER)) {
+      const plain = await readFile(join(STATIC_FOLDER, name));
+      const type = must(TYPES[extname(name)], `the type of ${name}`);
+      const cache = name === 'index.html' ? 'no-store' : 'max-age=31536000, immutable';
+      byName.set(name, { type, cache, plain, gzipped: await promisify(gzip)(plain) });
+    }
+    return new Files(byName);
+  }
+
+  /** Every other path is that of a view. */
+  at(path: string): File | undefined {
+    return path.startsWith(PREFIX) ? this.#byName.get(path.slice(PREFIX.length)) : this.#first;
+  }
+}
+
+export function sendFile(file: File, request: IncomingMessage, response: ServerResponse): void {
+  const isGzipped = /\bgzip\b/.test(request.headers['accept-encoding'] ?? '');
+  const body = isGzipped ? file.gzipped : file.plain;
+  response.writeHead(200, {
+    'content-type': file.type,
+    'content-length': body.length,
+    'cache-control': file.cache,
+    vary: 'accept-encoding',
+    ...(isGzipped && { 'content-encoding': 'gzip' }),
+  });
+  response.end(body);
+}

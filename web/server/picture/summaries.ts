@@ -1,0 +1,94 @@
+/** Reduces nodes, services and tasks to what every tab keeps of them. */
+import { cut } from '../../../lib/cut.js';
+import { familiarImage } from '../../../lib/human.js';
+import { isCurrent } from '../../../model/convergence/converge.js';
+import { waitsFor } from '../../../model/convergence/observed.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { nodeName } from '../../../model/node/name.js';
+import { awaitsPromotion, isUp } from '../../../model/service/canary.js';
+import { isJob, jobSize, modeOf } from '../../../model/service/mode.js';
+import { taskCounts } from '../../../model/service/task-counts.js';
+import { isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import type { NodeSummary, Phase, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
+import type { State } from '../mirror.js';
+
+const WHY_BYTES_MAX = 400;
+
+export function nodeSummary(node: Node): NodeSummary {
+  const { id, spec, status, description, manager_status: manager } = node;
+  return {
+    id,
+    name: nodeName(node),
+    address: status.addr,
+    role: manager ? (manager.leader ? 'leader' : 'manager') : 'worker',
+    isUp: status.state === 'ready',
+    availability: spec.availability,
+    labels: spec.labels,
+    cpus: (description?.resources?.nano_cpus ?? 0) / 1e9,
+    memory: description?.resources?.memory_bytes ?? 0,
+  };
+}
+
+export function serviceSummary(service: Service, state: State): ServiceSummary {
+  const { id, spec, endpoint } = service;
+  const mode = modeOf(spec);
+  const { running_tasks: running, desired_tasks: desired, completed_tasks: completed } = taskCounts(state, service);
+  const completions = mode === 'replicated_job' ? jobSize(spec).completions : desired + completed;
+  return {
+    id,
+    name: spec.name,
+    stack: spec.labels[STACK_LABEL] ?? '',
+    image: familiarImage(spec.task_template.container_spec.image),
+    mode,
+    up: isJob(spec) ? completed : running,
+    wanted: isJob(spec) ? completions : desired,
+    activity: activityOf(service),
+    ports: (endpoint?.ports ?? []).map((port) => `${port.published_port}:${port.target_port}/${port.protocol}`),
+  };
+}
+
+function activityOf(service: Service): ServiceSummary['activity'] {
+  if (service.stopped) return 'stopped';
+  if (isUpdatePaused(service)) return 'paused';
+  if (awaitsPromotion(service)) return 'canary';
+  if (!isUpdating(service)) return 'none';
+  return isRollingBack(service) ? 'rolling_back' : 'updating';
+}
+
+/** Whether the task belongs into the picture. One that has failed stays wanted until it has a successor. */
+export function isPresent(task: Task, state: State): boolean {
+  return isWanted(task) || !(isTerminal(task.status.state) || isOnLostNode(task, state));
+}
+
+export function taskSummary(task: Task, state: State): TaskSummary {
+  const { id, service_id, node_id, slot, spec, status } = task;
+  const service = state.services.get(service_id);
+  return {
+    id,
+    serviceId: service_id,
+    nodeId: node_id,
+    slot,
+    phase: phaseOf(task, state),
+    version: task.canary ? 'canary' : service && isCurrent(service, task) ? 'current' : 'old',
+    cpus: (spec.resources?.reservations?.nano_cpus ?? 0) / 1e9,
+    memory: spec.resources?.reservations?.memory_bytes ?? 0,
+    why: cut(status.err || waitsFor(task), WHY_BYTES_MAX),
+  };
+}
+
+export function phaseOf(task: Task, state: State): Phase {
+  const { state: reached } = task.status;
+  if (isTerminal(reached)) return reached === 'failed' || reached === 'rejected' ? 'failed' : 'done';
+  if (!isAtLeast(reached, 'assigned')) return 'waiting';
+  if (isOnLostNode(task, state)) return 'lost';
+  if (!isWanted(task)) return 'stopping';
+  if (reached === 'running') return isUp(task) ? 'running' : 'unready';
+  // The successor of a task that has crashed waits for most of the time, and that is no sign of a start.
+  if (task.desired_state === 'ready') return task.crashes > 0 ? 'failed' : 'waiting';
+  return 'starting';
+}
+
+const isOnLostNode = ({ node_id }: Task, { nodes }: State): boolean =>
+  node_id !== '' && (nodes.get(node_id)?.status.state ?? 'down') === 'down';

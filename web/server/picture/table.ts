@@ -1,0 +1,38 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { TableChange } from '../../protocol/picture.js';
+
+/** The summaries of one kind that the tabs have, and which of them may be outdated. */
+export class Table<Row extends { id: string }> {
+  readonly #rows = new Map<string, Row>();
+  readonly #marked = new Set<string>();
+
+  mark(id: string): void {
+    this.#marked.add(id);
+  }
+  /** Marks these, and all rows that it has. */
+  markAll(objects: Iterable<{ id: string }>): void {
+    for (const { id } of [...objects, ...this.#rows.values()]) this.mark(id);
+  }
+
+  /** Makes the marked rows again. Returns what has changed, if anything. */
+  refresh(rowOf: (id: string) => Row | undefined): TableChange<Row> | undefined {
+    const change: TableChange<Row> = { put: [], remove: [] };
+    for (const id of this.#marked) {
+      const row = rowOf(id);
+      if (isDeepStrictEqual(row, this.#rows.get(id))) continue;
+      if (row) {
+        this.#rows.set(id, row);
+        change.put.push(row);
+      } else {
+        this.#rows.delete(id);
+        change.remove.push(id);
+      }
+    }
+    this.#marked.clear();
+    return change.put.length + change.remove.length > 0 ? change : undefined;
+  }
+
+  whole(): TableChange<Row> {
+    return { put: [...this.#rows.values()], remove: [] };
+  }
+}

@@ -1,0 +1,116 @@
+/** The kinds of row in the table of calls. */
+import * as v from 'valibot';
+import { sleep, type Cancel, type Millis } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import type { Sink } from '../../model/cluster-api.js';
+import type { Call, Nothing, Role } from '../protocol/messages.js';
+import type { Context } from './context.js';
+
+export type Shape<T> = v.GenericSchema<unknown, T>;
+
+export interface Channel<Item, Input = never> extends Sink<Item> {
+  /** Inputs that arrive before there is a listener are dropped. */
+  onInput(listener: (input: Input) => void): void;
+}
+
+export interface Row<Request, Item, Input = never> {
+  /** The least role that may make the call. */
+  role: Role;
+  request: Shape<Request>;
+  input?: Shape<Input>;
+  /** The call ends when this settles. It must settle soon after `context.call.signal` is aborted. */
+  serve(request: Request, context: Context, channel: Channel<Item, Input>): Promise<void>;
+}
+
+/** A row for each of these calls. */
+export type Rows<Calls> = {
+  [Name in keyof Calls]: Calls[Name] extends Call<infer Request, infer Item, infer Input>
+    ? Row<Request, Item, Input>
+    : never;
+};
+
+export const nothing: Shape<Nothing> = v.object({});
+/** The name or id of an object. */
+export const name: Shape<string> = v.pipe(v.string(), v.nonEmpty(), v.maxLength(512));
+
+/** Returns `value` if it has this shape. Throws PAGE_REQUEST_INVALID. */
+export function checked<T>(shape: Shape<T>, value: unknown): T {
+  const result = v.safeParse(shape, value, { abortEarly: true });
+  if (result.success) return result.output;
+  const [issue] = result.issues;
+  throw swarmError('PAGE_REQUEST_INVALID', { field: v.getDotPath(issue) ?? 'request', why: issue.message });
+}
+
+type Answer<Request, Item> = (request: Request, context: Context) => Item | Promise<Item>;
+
+/** A call with one answer. */
+export function query<Request, Item>(
+  role: Role,
+  request: Shape<Request>,
+  answer: Answer<Request, Item>,
+): Row<Request, Item> {
+  return { role, request, serve: async (asked, context, channel) => void channel.write(await answer(asked, context)) };
+}
+
+export interface Pace {
+  /** The least time between two answers. */
+  least: Millis;
+  /** The answer is computed this often even if the mirror has not changed, since the mirror does not have everything. */
+  most: Millis;
+}
+const USUAL_PACE: Pace = { least: 200, most: 3_000 };
+/** A live call pauses this many times as long as its last answer took, so that it cannot keep a manager busy. */
+const REST_FACTOR = 4;
+const REST_MAX: Millis = 2_000;
+
+/** A call that is answered at once, and again whenever the answer has changed. */
+export function live<Request, Item>(
+  role: Role,
+  request: Shape<Request>,
+  answer: Answer<Request, Item>,
+  pace: Pace = USUAL_PACE,
+): Row<Request, Item> {
+  const serve = async (asked: Request, context: Context, channel: Channel<Item>): Promise<void> => {
+    let sent: string | undefined;
+    await context.mirror.loaded(context.call.signal);
+    await repeat(context, context.call.signal, pace, async () => {
+      const item = await answer(asked, context);
+      const json = JSON.stringify(item);
+      if (json !== sent && !channel.write(item)) await drained(channel);
+      sent = json;
+    });
+  };
+  return { role, request, serve };
+}
+
+/** Resolves when the reader has caught up, or has gone. */
+export const drained = (sink: Pick<Sink<never>, 'onDrain'>): Promise<void> =>
+  new Promise((resolve) => sink.onDrain(resolve));
+
+/** Does `work` now and after changes of the mirror, until it throws or `signal` is aborted. Then it rejects. */
+export async function repeat(
+  { mirror, clock }: Pick<Context, 'mirror' | 'clock'>,
+  signal: AbortSignal,
+  { least, most }: Pace,
+  work: () => Promise<void>,
+): Promise<never> {
+  for (;;) {
+    const [start, seen] = [clock.monotonic(), mirror.changes];
+    await work();
+    await sleep(clock, Math.max(least, Math.min(REST_MAX, REST_FACTOR * (clock.monotonic() - start))), signal);
+    if (mirror.changes !== seen) continue;
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        for (const cancel of cancels) cancel();
+        resolve();
+      };
+      const cancels: Cancel[] = [
+        mirror.onChange(wake),
+        clock.after(most - least, wake),
+        () => signal.removeEventListener('abort', wake),
+      ];
+      signal.addEventListener('abort', wake);
+    });
+    signal.throwIfAborted();
+  }
+}
