@@ -17,7 +17,7 @@ import {
   storedTask,
 } from '../proto/objects.js';
 import type { Context } from '../stackfiles/deploy/context.js';
-import type { PageMethod } from '../web/server/context.js';
+import type { PageMethod } from '../web/server/backend.js';
 import type { App } from './app.js';
 import { unary } from './call.js';
 import { streamError } from './clients.js';

@@ -1,41 +1,9 @@
-/** What the page needs from the program that serves it, and what each call gets. */
-import type { Clock } from '../../lib/clock.js';
-import type { Log } from '../../lib/log.js';
-import type { Random } from '../../lib/random.js';
-import type { Call, ClusterApi } from '../../model/cluster-api.js';
-import type { DeployMethod } from '../../stackfiles/deploy/context.js';
+/** What each call gets. */
+import type { Call } from '../../model/cluster-api.js';
 import type { Role } from '../protocol/messages.js';
+import type { Backend } from './backend.js';
 import type { Mirror } from './mirror.js';
 import type { Picture } from './picture/picture.js';
-
-/** The methods of `ClusterApi` that the page calls. None of them returns a key or the data of a secret. */
-export type PageMethod =
-  | DeployMethod
-  | 'getHealth'
-  | 'getNetwork'
-  | 'getNode'
-  | 'getTask'
-  | 'getUsage'
-  | 'getVolume'
-  | 'explainTask'
-  | 'listServiceRevisions'
-  | 'listBackups'
-  | 'moveVolume'
-  | 'promote'
-  | 'serviceLogs'
-  | 'timeline'
-  | 'updateNode'
-  | `${'add' | 'test' | 'remove'}AlertChannel`
-  | 'listAlertChannels'
-  | `${'set' | 'end'}Silence`;
-
-export interface Backend {
-  /** A manager in this process, or a client of one. It must pass on `Call.author`. */
-  cluster: Pick<ClusterApi, PageMethod>;
-  clock: Clock;
-  random: Random;
-  log: Log;
-}
 
 /** Who is signed in. */
 export interface User {

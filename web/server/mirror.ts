@@ -7,7 +7,7 @@ import { nodeName } from '../../model/node/name.js';
 import type { WatchEvent, WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { storedNode, storedService, storedTask } from '../../proto/objects.js';
 import type { Node, Service, Task } from '../../proto/types.js';
-import type { Backend } from './context.js';
+import type { Backend } from './backend.js';
 
 export class TaskTable {
   readonly #all = new Map<string, Task>();

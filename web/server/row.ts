@@ -1,10 +1,10 @@
 /** The kinds of row in the table of calls. */
 import * as v from 'valibot';
-import { sleep, type Cancel, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import type { Sink } from '../../model/cluster-api.js';
 import type { Call, Nothing, Role } from '../protocol/messages.js';
 import type { Context } from './context.js';
+import { repeat, type Pace } from './repeat.js';
 
 export type Shape<T> = v.GenericSchema<unknown, T>;
 
@@ -52,16 +52,7 @@ export function query<Request, Item>(
   return { role, request, serve: async (asked, context, channel) => void channel.write(await answer(asked, context)) };
 }
 
-export interface Pace {
-  /** The least time between two answers. */
-  least: Millis;
-  /** The answer is computed this often even if the mirror has not changed, since the mirror does not have everything. */
-  most: Millis;
-}
 const USUAL_PACE: Pace = { least: 200, most: 3_000 };
-/** A live call pauses this many times as long as its last answer took, so that it cannot keep a manager busy. */
-const REST_FACTOR = 4;
-const REST_MAX: Millis = 2_000;
 
 /** A call that is answered at once, and again whenever the answer has changed. */
 export function live<Request, Item>(
@@ -86,31 +77,3 @@ export function live<Request, Item>(
 /** Resolves when the reader has caught up, or has gone. */
 export const drained = (sink: Pick<Sink<never>, 'onDrain'>): Promise<void> =>
   new Promise((resolve) => sink.onDrain(resolve));
-
-/** Does `work` now and after changes of the mirror, until it throws or `signal` is aborted. Then it rejects. */
-export async function repeat(
-  { mirror, clock }: Pick<Context, 'mirror' | 'clock'>,
-  signal: AbortSignal,
-  { least, most }: Pace,
-  work: () => Promise<void>,
-): Promise<never> {
-  for (;;) {
-    const [start, seen] = [clock.monotonic(), mirror.changes];
-    await work();
-    await sleep(clock, Math.max(least, Math.min(REST_MAX, REST_FACTOR * (clock.monotonic() - start))), signal);
-    if (mirror.changes !== seen) continue;
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        for (const cancel of cancels) cancel();
-        resolve();
-      };
-      const cancels: Cancel[] = [
-        mirror.onChange(wake),
-        clock.after(most - least, wake),
-        () => signal.removeEventListener('abort', wake),
-      ];
-      signal.addEventListener('abort', wake);
-    });
-    signal.throwIfAborted();
-  }
-}

@@ -2,8 +2,9 @@
 import type { WebSocket } from 'ws';
 import type { Cancel, Millis } from '../../lib/clock.js';
 import type { Hello } from '../protocol/messages.js';
+import type { Backend } from './backend.js';
 import { rows } from './calls.js';
-import type { Backend, User } from './context.js';
+import type { User } from './context.js';
 import { Mirror } from './mirror.js';
 import { Picture } from './picture/picture.js';
 import { Tab, type AnyRow } from './tab.js';

@@ -16,7 +16,7 @@ import {
 } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import { lazy } from '../ui/lazy.js';
-import { Now } from '../views/now/now.js';
+import { Now } from '../now/now.js';
 
 export interface Place {
   path: string;
@@ -40,7 +40,7 @@ export const PLACES: readonly Place[] = [
     icon: LayoutGrid,
     group: 'watch',
     isMain: true,
-    view: lazy(async () => (await import('../views/map/map.js')).MapView),
+    view: lazy(async () => (await import('../map/map.js')).MapView),
   },
   {
     path: '/timeline',
@@ -48,14 +48,14 @@ export const PLACES: readonly Place[] = [
     icon: History,
     group: 'watch',
     isMain: true,
-    view: lazy(async () => (await import('../views/timeline/timeline.js')).TimelineView),
+    view: lazy(async () => (await import('../timeline/timeline.js')).TimelineView),
   },
   {
     path: '/logs',
     title: 'Logs',
     icon: ScrollText,
     group: 'watch',
-    view: lazy(async () => (await import('../views/logs/logs.js')).LogsView),
+    view: lazy(async () => (await import('../logs/logs.js')).LogsView),
   },
   {
     path: '/services',
@@ -63,40 +63,40 @@ export const PLACES: readonly Place[] = [
     icon: Boxes,
     group: 'objects',
     isMain: true,
-    view: lazy(async () => (await import('../views/services/services.js')).ServicesView),
-    detail: lazy(async () => (await import('../views/services/service.js')).ServiceView),
+    view: lazy(async () => (await import('../services/services.js')).ServicesView),
+    detail: lazy(async () => (await import('../services/service.js')).ServiceView),
   },
   {
     path: '/stacks',
     title: 'Stacks',
     icon: Layers,
     group: 'objects',
-    view: lazy(async () => (await import('../views/stacks/stacks.js')).StacksView),
-    detail: lazy(async () => (await import('../views/stacks/stack.js')).StackView),
+    view: lazy(async () => (await import('../stacks/stacks.js')).StacksView),
+    detail: lazy(async () => (await import('../stacks/stack.js')).StackView),
   },
   {
     path: '/nodes',
     title: 'Nodes',
     icon: Server,
     group: 'objects',
-    view: lazy(async () => (await import('../views/nodes/nodes.js')).NodesView),
-    detail: lazy(async () => (await import('../views/nodes/node.js')).NodeView),
+    view: lazy(async () => (await import('../nodes/nodes.js')).NodesView),
+    detail: lazy(async () => (await import('../nodes/node.js')).NodeView),
   },
   {
     path: '/networks',
     title: 'Networks',
     icon: Network,
     group: 'objects',
-    view: lazy(async () => (await import('../views/networks/networks.js')).NetworksView),
-    detail: lazy(async () => (await import('../views/networks/network.js')).NetworkView),
+    view: lazy(async () => (await import('../networks/networks.js')).NetworksView),
+    detail: lazy(async () => (await import('../networks/network.js')).NetworkView),
   },
   {
     path: '/volumes',
     title: 'Volumes',
     icon: HardDrive,
     group: 'objects',
-    view: lazy(async () => (await import('../views/volumes/volumes.js')).VolumesView),
-    detail: lazy(async () => (await import('../views/volumes/volume.js')).VolumeView),
+    view: lazy(async () => (await import('../volumes/volumes.js')).VolumesView),
+    detail: lazy(async () => (await import('../volumes/volume.js')).VolumeView),
   },
   {
     path: '/deploy',
@@ -104,14 +104,14 @@ export const PLACES: readonly Place[] = [
     icon: Upload,
     group: 'manage',
     needsOperate: true,
-    view: lazy(async () => (await import('../views/deploy/deploy.js')).DeployView),
+    view: lazy(async () => (await import('../deploy/deploy.js')).DeployView),
   },
   {
     path: '/alerts',
     title: 'Alerts',
     icon: Bell,
     group: 'manage',
-    view: lazy(async () => (await import('../views/alerts/alerts.js')).AlertsView),
+    view: lazy(async () => (await import('../alerts/alerts.js')).AlertsView),
   },
   {
     path: '/access',
@@ -119,7 +119,7 @@ export const PLACES: readonly Place[] = [
     icon: KeyRound,
     group: 'manage',
     needsOperate: true,
-    view: lazy(async () => (await import('../views/access/access.js')).AccessView),
+    view: lazy(async () => (await import('../access/access.js')).AccessView),
   },
 ];
 

@@ -5,7 +5,7 @@ import { WebSocketServer } from 'ws';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { SIGN_IN_PATH, SOCKET_PATH, SUBPROTOCOL, TOKEN_PREFIX, type SignedIn } from '../../protocol/messages.js';
-import type { Backend } from '../context.js';
+import type { Backend } from '../backend.js';
 import type { SignIns } from '../sign-ins.js';
 import { Tabs } from '../tabs.js';
 import { Files, sendFile } from './files.js';

@@ -4,9 +4,9 @@ import type { Cancel, Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
 import type { WatchEvent } from '../../../proto/gen/swarm/v1/WatchEvent.js';
 import type { NodeSummary, Outage, PictureChange, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
-import type { Backend } from '../context.js';
+import type { Backend } from '../backend.js';
 import type { Mirror } from '../mirror.js';
-import { repeat, type Pace } from '../row.js';
+import { repeat, type Pace } from '../repeat.js';
 import { isPresent, nodeSummary, serviceSummary, taskSummary } from './summaries.js';
 import { Table } from './table.js';
 

@@ -1,23 +1,23 @@
 /** The first view: whether all is well, and what to do if not. */
 import './now.css';
 import { Rocket } from 'lucide-preact';
-import { groupBy } from '../../../../lib/group-by.js';
-import { naturalOrder } from '../../../../lib/human.js';
-import type { PictureChange, ServiceSummary } from '../../../protocol/picture.js';
-import { to } from '../../address.js';
-import { health, services, tasksOfService } from '../../link/cluster.js';
-import { mayOperate } from '../../link/connection.js';
-import { isOld } from '../../shell/banner.js';
-import { RecentCard } from '../../story/recent.js';
-import { LinkButton } from '../../ui/button.js';
-import { Cells } from '../../ui/cells.js';
-import { Card, useTitle } from '../../ui/layout.js';
-import { byUrgency, standingOfService, toneOfTrouble } from '../../ui/standing.js';
-import { Empty, Loading } from '../../ui/states.js';
-import { Status, ToneIcon, type Standing } from '../../ui/status.js';
-import { Command, Sentence } from '../../ui/text.js';
-import { Troubles } from '../../ui/troubles.js';
-import { countText } from '../../ui/words.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { naturalOrder } from '../../../lib/human.js';
+import type { PictureChange, ServiceSummary } from '../../protocol/picture.js';
+import { to } from '../address.js';
+import { health, services, tasksOfService } from '../link/cluster.js';
+import { mayOperate } from '../link/connection.js';
+import { isOld } from '../shell/banner.js';
+import { RecentCard } from '../story/recent.js';
+import { LinkButton } from '../ui/button.js';
+import { Cells } from '../ui/cells.js';
+import { Card, useTitle } from '../ui/layout.js';
+import { byUrgency, standingOfService, toneOfTrouble } from '../ui/standing.js';
+import { Empty, Loading } from '../ui/states.js';
+import { Status, ToneIcon, type Standing } from '../ui/status.js';
+import { Command, Sentence } from '../ui/text.js';
+import { Troubles } from '../ui/troubles.js';
+import { countText } from '../ui/words.js';
 
 type Health = NonNullable<PictureChange['health']>;
 

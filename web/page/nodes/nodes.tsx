@@ -1,3 +1,3 @@
-import { View } from '../../ui/layout.js';
+import { View } from '../ui/layout.js';
 
 export const NodesView = () => <View title="Nodes" />;

@@ -1,3 +1,3 @@
-import { View } from '../../ui/layout.js';
+import { View } from '../ui/layout.js';
 
 export const NetworksView = () => <View title="Networks" />;

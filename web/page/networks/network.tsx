@@ -1,3 +1,3 @@
-import { View } from '../../ui/layout.js';
+import { View } from '../ui/layout.js';
 
 export const NetworkView = ({ name }: { name: string }) => <View title={name} />;

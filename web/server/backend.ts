@@ -1,0 +1,35 @@
+/** What the page needs from the program that serves it. */
+import type { Clock } from '../../lib/clock.js';
+import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
+import type { ClusterApi } from '../../model/cluster-api.js';
+import type { DeployMethod } from '../../stackfiles/deploy/context.js';
+
+/** The methods of `ClusterApi` that the page calls. None of them returns a key or the data of a secret. */
+export type PageMethod =
+  | DeployMethod
+  | 'getHealth'
+  | 'getNetwork'
+  | 'getNode'
+  | 'getTask'
+  | 'getUsage'
+  | 'getVolume'
+  | 'explainTask'
+  | 'listServiceRevisions'
+  | 'listBackups'
+  | 'moveVolume'
+  | 'promote'
+  | 'serviceLogs'
+  | 'timeline'
+  | 'updateNode'
+  | `${'add' | 'test' | 'remove'}AlertChannel`
+  | 'listAlertChannels'
+  | `${'set' | 'end'}Silence`;
+
+export interface Backend {
+  /** A manager in this process, or a client of one. It must pass on `Call.author`. */
+  cluster: Pick<ClusterApi, PageMethod>;
+  clock: Clock;
+  random: Random;
+  log: Log;
+}
