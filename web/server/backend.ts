@@ -1,4 +1,5 @@
 /** What the page needs from the program that serves it. */
+import type { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -29,6 +30,11 @@ export type PageMethod =
 export interface Backend {
   /** A manager in this process, or a client of one. It must pass on `Call.author`. */
   cluster: Pick<ClusterApi, PageMethod>;
+  /**
+   * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. It allows everything, so it gets only the
+   * terminal's own fixed requests, and never one that a tab has written.
+   */
+  docker: Pick<EngineClient, 'get' | 'post' | 'upgrade'>;
   clock: Clock;
   random: Random;
   log: Log;

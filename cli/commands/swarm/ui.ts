@@ -2,12 +2,15 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
+import { dockerSocketOf } from '../../../engine/address.js';
+import { EngineClient } from '../../../engine/client.js';
 import { createLog } from '../../../lib/log.js';
 import { LOOPBACK_NAMES } from '../../../web/server/http/guards.js';
 import { PageServer } from '../../../web/server/http/page-server.js';
 import { LocalSignIns } from '../../../web/server/local-sign-ins.js';
 import { authorOf } from '../../author.js';
 import { clusterClient } from '../../cluster-client.js';
+import { socketPath } from '../../connect.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -16,7 +19,8 @@ export const addCommand: AddCommand = (command, app) => {
       const { io } = app;
       const signIns = new LocalSignIns(io);
       const log = createLog('error', { write: (line) => io.err(line) });
-      const backend = { cluster: clusterClient(app.control), clock: io.clock, random: io.random, log };
+      const docker = new EngineClient(`unix://${dockerSocketOf(socketPath(app.host))}`, { keepAlive: false });
+      const backend = { cluster: clusterClient(app.control), docker, clock: io.clock, random: io.random, log };
       const page = await PageServer.create({
         backend,
         signIns,
