@@ -1,0 +1,72 @@
+/** What the role `view` may not see. It is removed here, before it leaves the server. */
+import type { TimelineEntry } from '../../model/timeline/types.js';
+import type { Role } from '../protocol/messages.js';
+
+/** Stands for a value. No true value looks like this, since one with brackets gets quotes. */
+export const HIDDEN = '(hidden)';
+
+/**
+ * The keys of model/words whose values everybody may see. `*` is one name. All other keys are hidden, so a new one is
+ * too. Variables, commands, labels, and the options of drivers are missing on purpose: people put passwords there.
+ */
+// prettier-ignore
+const OPEN_KEYS = [
+  // Of a container
+  'image', 'platform', 'pull_policy', 'hostname', 'domainname', 'working_dir', 'user', 'group_add', 'tty', 'stdin_open',
+  'read_only', 'init', 'stop_signal', 'stop_grace_period', 'extra_hosts', 'dns', 'dns_search', 'dns_opt', 'sysctls.*',
+  'cap_add', 'cap_drop', 'privileged', 'security_opt.(no-new-privileges|seccomp|apparmor)', 'ulimits.*.(soft|hard)',
+  'devices', 'device_cgroup_rules', 'pid', 'ipc', 'userns_mode', 'cgroup', 'cgroup_parent', 'runtime', 'shm_size',
+  'oom_score_adj', 'memswap_limit', 'mem_swappiness', 'logging.driver', 'forced restarts',
+  'healthcheck.(interval|timeout|retries|start_period|start_interval)',
+  'x-ready.(port|interval|timeout|retries|start_period)',
+  // What it is connected to
+  'ports', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
+  '(secrets|configs).*', '(secrets|configs).*.(uid|gid|mode)',
+  'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss)', 'volumes.*.(bind|tmpfs).*',
+  'volumes.*.volume.(nocopy|subpath|driver)',
+  'volumes.*.x-backup.(to|schedule|method|service|max_pause|timeout)', 'volumes.*.x-backup.keep.*',
+  // How it is deployed
+  'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky)',
+  'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary).*',
+  'deploy.resources.(limits|reservations).(cpus|memory|pids|generic_resources)',
+  // Of a network
+  'driver', 'internal', 'attachable', 'ingress', 'enable_ipv6', 'ipam.driver',
+  // Of a node, a backup target and the cluster
+  'name', 'version', 'engine_version', 'region', 'managers_schedule', 'managers_keep.*',
+  'task_history_limit', 'dispatcher_heartbeat', 'alert_delay', 'cert_expiry', 'autolock', 'on_loss', 'feature_level',
+];
+
+/** The two ways in which `keyOf` writes a name. */
+const NAME = String.raw`(\.[\w-]+|\[[^\]]*\])`;
+const OPEN = new RegExp(
+  `^(${OPEN_KEYS.map((key) => key.replace(/\.\*?/g, (part) => (part === '.' ? '\\.' : NAME))).join('|')})$`,
+);
+
+export const maySee = (role: Role, key: string): boolean => role === 'operate' || OPEN.test(key);
+
+/** A difference of model/words, or of an entry of the timeline. */
+interface Sides {
+  key: string;
+  old?: string | null;
+  new?: string | null;
+}
+
+/** The keys stay, and so does the fact that a side is not set. */
+export function differencesFor<Difference extends Sides>(role: Role, all: readonly Difference[]): Difference[] {
+  return all.map((one) =>
+    maySee(role, one.key)
+      ? one
+      : {
+          ...one,
+          ...(typeof one.old === 'string' && { old: HIDDEN }),
+          ...(typeof one.new === 'string' && { new: HIDDEN }),
+        },
+  );
+}
+
+/** Call it before `sentenceOf`, which quotes the command that somebody has run in a task. */
+export function entryFor(role: Role, entry: TimelineEntry): TimelineEntry {
+  if (role === 'operate') return entry;
+  const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => key !== 'command'));
+  return { ...entry, facts, event: null, differences: differencesFor(role, entry.differences) };
+}
