@@ -5,7 +5,8 @@ import type { RuleAccess } from '../../model/warnings/proposal.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import type { Task } from '../../proto/types.js';
-import type { Outlook, ServiceOutlook } from '../plan/format.js';
+import type { ServiceOutlook } from '../plan/effects.js';
+import type { Outlook } from '../plan/format.js';
 import { planWarnings } from '../plan/warnings.js';
 import type { Planned } from './make-plan.js';
 
@@ -24,11 +25,16 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const forecast = await forecastOf({ specs, remove_services: removed, networks, skips_jobs }, access);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
   const warnings = await warningsAbout({ services, removed, networks, forecast }, access);
-  const places = new Map(forecast.restarted.map((task) => [task.id, placeOf(task, forecast)]));
   return {
-    services: new Map(forecast.previews.map((one) => [one.name, serviceOutlook(one, places)])),
+    services: serviceOutlooks(forecast),
     warnings: [...planWarnings(plan, stored), ...warnings.map(({ text }) => text)],
   };
+}
+
+/** Returns them by the names of the services. */
+export function serviceOutlooks(forecast: Forecast): Map<string, ServiceOutlook> {
+  const places = new Map(forecast.restarted.map((task) => [task.id, placeOf(task, forecast)]));
+  return new Map(forecast.previews.map((one) => [one.name, serviceOutlook(one, places)]));
 }
 
 function serviceOutlook(preview: ServicePreview, places: ReadonlyMap<string, string>): ServiceOutlook {

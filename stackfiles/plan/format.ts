@@ -2,26 +2,15 @@
  * Plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not show
  * them.
  */
-import { isOneOffJob } from '../../model/service/mode.js';
 import type { ServiceDiff } from './compare.js';
 import { describeDifference, type Difference } from '../../model/words/differences.js';
+import { effectsOfOperation, type ServiceOutlook } from './effects.js';
 import { stepOf, type Action, type Operation, type Plan, type Step } from './operations.js';
 
 /** The managers' prediction of a plan's effects, with warnings. */
 export interface Outlook {
   services: ReadonlyMap<string, ServiceOutlook>;
   warnings: readonly string[];
-}
-export interface ServiceOutlook {
-  /** Tasks that would be replaced, for people: "shop_web.1 on host-1". */
-  restarts: string[];
-  /** Numbers of tasks: new ones, those that stop without a successor, and those that find no node. */
-  created: number;
-  stopped: number;
-  /** Restarted tasks that must stop first, because their successors need their place. */
-  stoppedFirst: number;
-  unplaced: number;
-  unplacedReason: string;
 }
 
 const SIGNS: Record<Action, string> = { create: '+', update: '~', unchanged: '=', remove: '-' };
@@ -44,9 +33,11 @@ export function renderPlan(plan: Plan, { services, warnings }: Outlook, detail: 
     const count = operations.filter((operation) => operation.action === action).length;
     return count > 0 ? [`${count} ${words}`] : [];
   });
+  const effectLines = (operation: Operation): string[] =>
+    effectsOfOperation(operation, plan, services).map(({ text }) => text);
   return asLines([
     `Stack ${stack}${restores === undefined ? '' : `, back to revision ${restores}`}: ${counts.join(', ') || 'nothing to do'}`,
-    ...operations.flatMap((operation) => describe(operation, detail, effectLines(operation, plan, services))),
+    ...operations.flatMap((operation) => describe(operation, detail, effectLines(operation))),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ]);
 }
@@ -61,17 +52,6 @@ function describe(entry: Entry, detail: Detail, effects: readonly string[] = [])
   const { action, kind, name, why } = entry;
   const lines = [...settingLines(entry, detail), ...effects];
   return [`${SIGNS[action]} ${kind} ${name}${why ? ` (${why})` : ''}`, ...lines.map((line) => `    ${line}`)];
-}
-
-function effectLines(operation: Operation, { restores }: Plan, outlooks: Outlook['services']): string[] {
-  if (operation.kind !== 'service') return [];
-  const { action, name, spec, changes } = operation;
-  const outlook = outlooks.get(name);
-  const effects = outlook ? effectsOf(outlook) : [];
-  if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
-    return [...effects, 'the job is not run again'];
-  const isOfPolicies = action === 'update' && changes.every(({ field }) => field.startsWith('Volumes'));
-  return isOfPolicies && effects.length === 0 ? ['restarts no task'] : effects;
 }
 
 function settingLines({ action, kind, differences }: Entry, { verbose }: Detail): string[] {
@@ -91,21 +71,6 @@ function summary(all: readonly Difference[]): string {
   );
   const others = sections.length > 0 ? [`also ${[...new Set(sections)].join(', ')}`] : [];
   return [...main.map(setting), ...others].join('; ');
-}
-
-const tasks = (count: number): string => (count === 1 ? '1 task' : `${count} tasks`);
-
-function effectsOf(outlook: ServiceOutlook): string[] {
-  const { restarts, created, stopped, stoppedFirst, unplaced, unplacedReason } = outlook;
-  // `created` also counts the successors of restarted tasks.
-  const added = created - restarts.length;
-  return [
-    ...(added > 0 ? [`starts ${tasks(added)}`] : []),
-    ...(restarts.length > 0 ? [`restarts ${tasks(restarts.length)}: ${restarts.join(', ')}`] : []),
-    ...(stoppedFirst > 0 ? [`stops ${tasks(stoppedFirst)} before the successor starts, which needs their place`] : []),
-    ...(stopped > 0 ? [`stops ${tasks(stopped)}`] : []),
-    ...(unplaced > 0 ? [`${tasks(unplaced)} would not fit: ${unplacedReason}`] : []),
-  ];
 }
 
 /** Returns the same as JSON, for programs. */

@@ -1,5 +1,6 @@
 /** All that the page can change. An action is data: the server first makes its plan, and runs it only on a second call. */
 import type { Difference } from '../../model/words/differences.js';
+import type { Effect } from '../../stackfiles/plan/effects.js';
 import type { Call } from './messages.js';
 
 /** Services, stacks, nodes, volumes and channels are given by name. */
@@ -26,8 +27,8 @@ export interface Plan {
   /** The `swarm` command that does the same. */
   command: string;
   changes: Change[];
-  /** Sentences about what will happen: which tasks start, stop or move, and what does not fit. */
-  effects: string[];
+  /** Sentences about the action as a whole. */
+  notes: string[];
   warnings: string[];
   /** Whether the cluster is already as the action asks. */
   isNothing: boolean;
@@ -37,9 +38,14 @@ export interface Plan {
 
 export interface Change {
   verb: 'create' | 'update' | 'remove';
-  /** "service shop_web". */
-  subject: string;
+  /** "service", "secret", "node". */
+  kind: string;
+  name: string;
+  /** "": there is nothing to say. */
+  why: string;
   differences: Difference[];
+  /** Which tasks start, stop or move, and what does not fit. */
+  effects: Effect[];
 }
 
 export interface ActionCalls {

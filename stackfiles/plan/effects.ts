@@ -1,0 +1,56 @@
+/** What a change would do to tasks, in words. */
+import { someOf } from '../../lib/some-of.js';
+import { isOneOffJob } from '../../model/service/mode.js';
+import type { Operation, Plan } from './operations.js';
+
+export interface ServiceOutlook {
+  /** Tasks that would be replaced, for people: "shop_web.1 on host-1". */
+  restarts: string[];
+  /** Numbers of tasks: new ones, those that stop without a successor, and those that find no node. */
+  created: number;
+  stopped: number;
+  /** Restarted tasks that must stop first, because their successors need their place. */
+  stoppedFirst: number;
+  unplaced: number;
+  unplacedReason: string;
+}
+
+export interface Effect {
+  /** `stuck`: tasks would find no place. `note`: no task starts or stops. */
+  kind: 'start' | 'replace' | 'move' | 'stop' | 'stuck' | 'note';
+  /** Such as "starts 2 tasks". */
+  text: string;
+}
+
+export const tasksText = (count: number): string => (count === 1 ? '1 task' : `${count} tasks`);
+
+/** `most`: how many tasks are named. */
+export function effectsOf(outlook: ServiceOutlook, most = Infinity): Effect[] {
+  const { restarts, created, stopped, stoppedFirst, unplaced, unplacedReason } = outlook;
+  const effect = (kind: Effect['kind'], count: number, words: (tasks: string) => string): Effect[] =>
+    count > 0 ? [{ kind, text: words(tasksText(count)) }] : [];
+  return [
+    // `created` also counts the successors of restarted tasks.
+    ...effect('start', created - restarts.length, (tasks) => `starts ${tasks}`),
+    ...effect('replace', restarts.length, (tasks) => `restarts ${tasks}: ${someOf(restarts, most)}`),
+    ...effect('stop', stoppedFirst, (tasks) => `stops ${tasks} before the successor starts, which needs their place`),
+    ...effect('stop', stopped, (tasks) => `stops ${tasks}`),
+    ...effect('stuck', unplaced, (tasks) => `${tasks} would not fit: ${unplacedReason}`),
+  ];
+}
+
+export function effectsOfOperation(
+  operation: Operation,
+  { restores }: Plan,
+  outlooks: ReadonlyMap<string, ServiceOutlook>,
+  most = Infinity,
+): Effect[] {
+  if (operation.kind !== 'service') return [];
+  const { action, name, spec, changes } = operation;
+  const outlook = outlooks.get(name);
+  const effects = outlook ? effectsOf(outlook, most) : [];
+  if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
+    return [...effects, { kind: 'note', text: 'the job is not run again' }];
+  const isOfPolicies = action === 'update' && changes.every(({ field }) => field.startsWith('Volumes'));
+  return isOfPolicies && effects.length === 0 ? [{ kind: 'note', text: 'restarts no task' }] : effects;
+}

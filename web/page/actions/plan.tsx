@@ -1,0 +1,88 @@
+/** What an action or a deploy would change, what that does to tasks, and the command that does the same. */
+import './plan.css';
+import { ArrowRightLeft, Info, Play, RefreshCw, Square, TriangleAlert } from 'lucide-preact';
+import type { Change, Plan } from '../../protocol/actions.js';
+import { Notice, Tag } from '../ui/status.js';
+import { Command, Differences, Sentence } from '../ui/text.js';
+import { countText } from '../ui/words.js';
+
+const VERBS = {
+  create: { tone: 'good', word: 'Create' },
+  update: { tone: 'busy', word: 'Change' },
+  remove: { tone: 'warn', word: 'Remove' },
+} as const;
+
+const ICONS = { start: Play, replace: RefreshCw, move: ArrowRightLeft, stop: Square, stuck: TriangleAlert, note: Info };
+
+/** A new object with more settings shows them on request. */
+const SETTINGS_MAX = 4;
+
+export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: Plan }) => (
+  <div class="plan">
+    {isNothing && notes.length === 0 && <Notice tone="good">Nothing would change.</Notice>}
+    {changes.length > 0 && (
+      <ul class="plan-changes" aria-label="Changes">
+        {changes.map((change) => (
+          <ChangeView key={`${change.verb} ${change.kind} ${change.name}`} change={change} />
+        ))}
+      </ul>
+    )}
+    {notes.map((text, index) =>
+      isNothing ? (
+        <Notice key={index} tone="good">
+          <Sentence text={text} />
+        </Notice>
+      ) : (
+        <p key={index} class="soft">
+          <Sentence text={text} />
+        </p>
+      ),
+    )}
+    {warnings.map((text, index) => (
+      <Notice key={index} tone="warn">
+        <span class="unseen">Warning: </span>
+        <Sentence text={text} />
+      </Notice>
+    ))}
+    <div class="plan-command">
+      <span class="soft small">The same in a shell</span>
+      <Command text={command} />
+    </div>
+  </div>
+);
+
+function ChangeView({ change: { verb, kind, name, why, differences, effects } }: { change: Change }) {
+  const { tone, word } = VERBS[verb];
+  return (
+    <li>
+      <div class="plan-subject">
+        <Tag tone={tone}>{word}</Tag>
+        <span>
+          <span class="soft">{kind}</span> <span class="name">{name}</span>
+        </span>
+        {why && <span class="soft small">{why}</span>}
+      </div>
+      {verb === 'create' && differences.length > SETTINGS_MAX ? (
+        <details>
+          <summary class="soft small">{countText(differences.length, 'setting')}</summary>
+          <Differences differences={differences} />
+        </details>
+      ) : (
+        differences.length > 0 && <Differences differences={differences} />
+      )}
+      {effects.length > 0 && (
+        <ul class="plan-effects" aria-label="Effects">
+          {effects.map(({ kind: effect, text }, index) => {
+            const Icon = ICONS[effect];
+            return (
+              <li key={index} data-effect={effect}>
+                <Icon />
+                <span>{text}</span>
+              </li>
+            );
+          })}
+        </ul>
+      )}
+    </li>
+  );
+}

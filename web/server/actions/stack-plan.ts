@@ -1,0 +1,36 @@
+/** The plan of a deploy or a rollback, as the page shows it. */
+import { lastRequested } from '../../../model/revision/stack-history.js';
+import type { RuleAccess } from '../../../model/warnings/proposal.js';
+import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
+import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
+import { effectsOfOperation } from '../../../stackfiles/plan/effects.js';
+import type { Change, Plan } from '../../protocol/actions.js';
+import { basisOf } from './basis.js';
+
+export const TASKS_NAMED_MAX = 6;
+
+/** Asks the scheduler for its forecast. Throws the error with which the managers would refuse the plan. */
+export async function stackPlanOf(access: RuleAccess, planned: Planned, command: string): Promise<Plan> {
+  const { plan, history } = planned;
+  const { services, warnings } = await outlookOf(access, planned);
+  const changes = plan.operations.flatMap((operation): Change[] => {
+    const { action: verb, kind, name, differences } = operation;
+    if (verb === 'unchanged') return [];
+    const why = kind === 'network' ? '' : (operation.why ?? '');
+    const effects = effectsOfOperation(operation, plan, services, TASKS_NAMED_MAX);
+    return [{ verb, kind, name, why, differences, effects }];
+  });
+  const same = plan.operations.filter(({ kind, action }) => kind === 'service' && action === 'unchanged').length;
+  const steps = plan.operations.map(({ action, kind, name, changes: fields }) => [action, kind, name, fields]);
+  return {
+    command,
+    changes,
+    notes:
+      same === 0 || changes.length === 0
+        ? []
+        : [same === 1 ? '1 other service stays as it is' : `${same} other services stay as they are`],
+    warnings: [...warnings],
+    isNothing: changes.length === 0,
+    basis: basisOf([plan.stack, plan.restores, lastRequested(history.revisions)?.request_id, steps]),
+  };
+}
