@@ -1,0 +1,42 @@
+/** For tests: the page's calls against whole daemons in this process, whose engines are in memory. */
+import type { TestContext } from 'node:test';
+import { connectLocal } from '../../../cli/clients.js';
+import { clusterClient } from '../../../cli/cluster-client.js';
+import { SystemClock } from '../../../lib/clock.js';
+import { silentLog } from '../../../lib/log.js';
+import { SystemRandom } from '../../../lib/random.js';
+import { Host } from '../../../node/testing/hosts.js';
+import type { ControlClient } from '../../../proto/gen/swarm/v1/Control.js';
+import type { Role } from '../../protocol/messages.js';
+import type { Backend } from '../backend.js';
+import { Tabs } from '../tabs.js';
+import { socketPair, TestTab } from './tab.js';
+
+/** Reaches the host's manager as `swarm ui` does. */
+export function backendOn(t: TestContext, host: Host): Backend {
+  const surroundings = { clock: new SystemClock(), random: new SystemRandom() };
+  const io = { ...surroundings, env: { SWARM_AUTHOR: 'ana' }, err: () => undefined };
+  const control = connectLocal<ControlClient>('Control', `unix://${host.socket}`, io);
+  t.after(() => control.close());
+  return { ...surroundings, cluster: clusterClient(control), log: silentLog };
+}
+
+/** Returns a function that opens a tab of the user "ana". */
+export function tabsOn(t: TestContext, backend: Backend): (role?: Role) => Promise<TestTab> {
+  const tabs = new Tabs(backend, { host: 'h1', version: 'test', build: 'test' });
+  t.after(() => tabs.close());
+  return async (role = 'operate') => {
+    const { client, server } = await socketPair();
+    const tab = new TestTab(client);
+    tabs.serve(server, { name: 'ana', role });
+    return tab;
+  };
+}
+
+/** Starts a cluster of one manager. More hosts can join it with `Host.joinAs`. */
+export async function testPage(t: TestContext) {
+  const host = await (await Host.make(t)).start();
+  await host.init();
+  const backend = backendOn(t, host);
+  return { host, backend, openTab: tabsOn(t, backend) };
+}
