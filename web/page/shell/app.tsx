@@ -11,7 +11,7 @@ import { Button, LinkButton } from '../ui/button.js';
 import { View } from '../ui/layout.js';
 import { Empty, Loading } from '../ui/states.js';
 import { Banner, isOld } from './banner.js';
-import { FinderHost } from './finder-host.js';
+import { FinderHost } from '../finder/finder.js';
 import { Gate } from './gate.js';
 import { Navigation } from './navigation.js';
 import { placeAt } from './places.js';

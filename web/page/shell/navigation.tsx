@@ -10,7 +10,7 @@ import { Button } from '../ui/button.js';
 import { toneOfTrouble } from '../ui/standing.js';
 import { Notice } from '../ui/status.js';
 import { countText } from '../ui/words.js';
-import { isFinding } from './finder-host.js';
+import { isFinding } from '../finder/host.js';
 import { Logo } from './logo.js';
 import { placeAt, PLACES, type Place } from './places.js';
 

@@ -2,6 +2,7 @@
 import type { TestContext } from 'node:test';
 import { connectLocal } from '../../../cli/clients.js';
 import { clusterClient } from '../../../cli/cluster-client.js';
+import { EngineClient } from '../../../engine/client.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
@@ -18,7 +19,8 @@ export function backendOn(t: TestContext, host: Host): Backend {
   const io = { ...surroundings, env: { SWARM_AUTHOR: 'ana' }, err: () => undefined };
   const control = connectLocal<ControlClient>('Control', `unix://${host.socket}`, io);
   t.after(() => control.close());
-  return { ...surroundings, cluster: clusterClient(control), log: silentLog };
+  const docker = new EngineClient(`unix://${host.dockerSocket}`, { keepAlive: false });
+  return { ...surroundings, cluster: clusterClient(control), docker, log: silentLog };
 }
 
 /** Returns a function that opens a tab of the user "ana". */

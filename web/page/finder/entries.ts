@@ -1,0 +1,70 @@
+/** All that can be found. */
+import { Boxes, Layers, ScrollText, Server, Zap, type LucideIcon } from 'lucide-preact';
+import { naturalOrder } from '../../../lib/human.js';
+import type { Action } from '../../protocol/actions.js';
+import type { NodeSummary, ServiceSummary } from '../../protocol/picture.js';
+import { proposed } from '../actions/act.js';
+import { go, to } from '../address.js';
+import { nodes, services } from '../link/cluster.js';
+import { mayOperate } from '../link/connection.js';
+import { PLACES } from '../shell/places.js';
+
+export interface Entry {
+  text: string;
+  kind: string;
+  icon: LucideIcon;
+  choose(): void;
+}
+
+export const link = (text: string, kind: string, icon: LucideIcon, address: string): Entry => ({
+  text,
+  kind,
+  icon,
+  choose: () => go(address),
+});
+const action = (text: string, what: Action): Entry => ({
+  text: `${text}…`,
+  kind: 'Action',
+  icon: Zap,
+  choose: () => (proposed.value = what),
+});
+
+const byName = (a: { name: string }, b: { name: string }): number => naturalOrder(a.name, b.name);
+
+/** Views and objects come before actions, so that a name and Enter only ever opens a view. */
+export function entriesWith(others: readonly Entry[]): Entry[] {
+  const [allServices, allNodes] = [services.all().sort(byName), nodes.all().sort(byName)];
+  const stacks = [...new Set(allServices.map(({ stack }) => stack))].filter(Boolean);
+  const places = PLACES.filter(({ needsOperate }) => !needsOperate || mayOperate.value);
+  return [
+    ...places.map(({ title, icon, path }) => link(title, 'View', icon, path)),
+    ...stacks.map((stack) => link(stack, 'Stack', Layers, to.stack(stack))),
+    ...allServices.map(({ name }) => link(name, 'Service', Boxes, to.service(name))),
+    ...allNodes.map(({ name }) => link(name, 'Node', Server, to.node(name))),
+    ...others,
+    ...stacks.map((stack) => link(`Logs of stack ${stack}`, 'View', ScrollText, to.logs({ stack }))),
+    ...allServices.map(({ name }) => link(`Logs of ${name}`, 'View', ScrollText, to.logs({ service: name }))),
+    ...(mayOperate.value
+      ? [
+          ...allServices.flatMap(actionsOnService),
+          ...stacks.map((stack) => action(`Roll back stack ${stack}`, { kind: 'roll-back-stack', stack })),
+          ...allNodes.map(actionOnNode),
+        ]
+      : []),
+  ];
+}
+
+function actionsOnService({ name: service, mode, wanted, image, activity }: ServiceSummary): Entry[] {
+  return [
+    ...(mode === 'replicated' ? [action(`Scale ${service}`, { kind: 'scale', service, replicas: wanted })] : []),
+    ...(activity === 'canary' ? [action(`Promote ${service}`, { kind: 'promote', service })] : []),
+    action(`Change the image of ${service}`, { kind: 'set-image', service, image }),
+    action(`Restart ${service}`, { kind: 'restart', service }),
+    action(`Roll back ${service}`, { kind: 'roll-back', service }),
+  ];
+}
+
+const actionOnNode = ({ name: node, availability }: NodeSummary): Entry =>
+  availability === 'active'
+    ? action(`Drain ${node}`, { kind: 'set-availability', node, availability: 'drain' })
+    : action(`Activate ${node}`, { kind: 'set-availability', node, availability: 'active' });
