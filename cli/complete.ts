@@ -10,7 +10,7 @@ import type { App } from './app.js';
 import { unary } from './call.js';
 import { nodeName } from '../model/node/name.js';
 import { STACK_LABEL } from '../model/labels.js';
-import { copiesOf, copyRef } from './render/volume-records.js';
+import { copiesOf, copyRef } from '../model/volume/refs.js';
 import type { Noun, Verb } from './verb.js';
 
 const KINDS = ['service', 'task', 'node', 'stack', 'network', 'secret', 'config', 'volume', 'copy'] as const;

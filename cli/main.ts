@@ -14,7 +14,7 @@ import type { Io } from './app.js';
 import { exitCodes } from './exit-codes.js';
 import { run } from './program.js';
 import type { Size } from './terminal.js';
-import { decodeText } from './text.js';
+import { decodeText } from '../lib/decode-text.js';
 
 /** Throws FILE_UNREADABLE. */
 function reading<T>(path: string, read: () => T): T {

@@ -4,7 +4,7 @@
  */
 import type { DockerNetwork } from '../../model/json/network-spec.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
-import { decodeText } from '../text.js';
+import { decodeText } from '../../lib/decode-text.js';
 import { base64, flag, listOf, mapOf, name, objectWith, optional, text } from './shape.js';
 
 type Labels = Record<string, string> | null;

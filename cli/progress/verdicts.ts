@@ -2,12 +2,11 @@
 import { slotErrors } from '../../model/convergence/converge.js';
 import { hasSucceeded } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
-import type { Obstacle } from '../../stackfiles/deploy/obstacle.js';
+import { WAITING_FOR, type Obstacle } from '../../stackfiles/deploy/obstacle.js';
 import type { Io } from '../app.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import type { Display } from './display.js';
 import { ending, plainLines, serviceLines, summaries, withoutRepetition } from './view.js';
-import { WAITING_FOR } from './waiting.js';
 
 /** Verdicts, and the names of their services in the same order. */
 export interface Named {

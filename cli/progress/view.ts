@@ -1,6 +1,6 @@
 import { dashed, ellipsis } from '../../lib/human.js';
-import { slotErrors } from '../../model/convergence/converge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
+import { hindrances, overall } from '../../model/convergence/words.js';
 
 const BARS_MAX = 20; // as in Docker: more slots are summed up
 const ERROR_WIDTH = 75; // fits a narrow terminal
@@ -54,20 +54,7 @@ export function plainLines(name: string, verdict: Verdict): string[] {
 
 const pauseLines = ({ pause }: Verdict): string[] => (pause === undefined ? [] : [pause]);
 
-function overall({ running, wanted, rollingBack, active, outlook, isSkipped, ofCanaries, stopped }: Verdict): string {
-  if (stopped) return running === 0 ? 'stopped' : `stopping, ${running} left`;
-  if (isSkipped) return 'does not run again';
-  if (outlook !== undefined) return 'waits for its schedule';
-  if (ofCanaries) return `${running} out of ${wanted} canaries`;
-  if (active) return `${running} out of ${wanted} complete`;
-  return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} tasks`;
-}
-
-function errors(verdict: Verdict, width = ERROR_WIDTH): string[] {
-  if (verdict.noNode && verdict.phase === 'waiting')
-    return ['waiting for new tasks, one for each node that meets its constraints'];
-  return slotErrors(verdict).map((err) => shown(err, width));
-}
+const errors = (verdict: Verdict, width = ERROR_WIDTH): string[] => hindrances(verdict).map((err) => shown(err, width));
 
 /** Leaves out the errors that the final message of a failed service repeats. */
 export function withoutRepetition(verdict: Verdict): Verdict {

@@ -1,12 +1,5 @@
 /** What a command waits for while its requests fail. */
-import { obstacleOf, type Obstacle } from '../../stackfiles/deploy/obstacle.js';
-
-export const WAITING_FOR: Readonly<Record<Obstacle, string>> = {
-  'daemon-absent': 'waiting for swarmd on this host, which is not running',
-  'daemon-silent': 'waiting for swarmd on this host to answer',
-  'no-leader': 'waiting for the managers to agree on a leader',
-  'manager-silent': 'waiting for a manager to answer',
-};
+import { obstacleOf, WAITING_FOR } from '../../stackfiles/deploy/obstacle.js';
 
 /** Returns undefined if a retry does not help. */
 export function waitingFor(error: unknown): string | undefined {

@@ -2,7 +2,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import type { StackRevision } from '../../proto/types.js';
-import { compareStacks } from '../../stackfiles/plan/compare.js';
+import { changesOfRevision } from '../../stackfiles/plan/compare.js';
 import { ellipsis, humanDuration } from '../../lib/human.js';
 import type { Column } from './list.js';
 
@@ -18,9 +18,8 @@ const MESSAGE_WIDTH = 50;
 
 export function stackRevisionRows(revisions: readonly StackRevision[]): Row[] {
   return revisions.map((revision) => {
-    const { number, stack, services } = revision;
-    const before = number === 1 ? [] : revisions.find((other) => other.number === number - 1)?.services;
-    const diffs = before ? compareStacks(before, services, []) : [];
+    const { stack } = revision;
+    const diffs = changesOfRevision(revision, revisions) ?? [];
     const key = (name: string): string => (name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name);
     return { revision, changes: diffs.map(({ action, name }) => MARKS[action] + key(name)) };
   });

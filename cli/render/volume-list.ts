@@ -8,7 +8,8 @@ import { taskName } from '../../model/task/name.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { bytesSize, naturalOrder } from '../../lib/human.js';
 import type { Column } from './list.js';
-import { ago, copiesOf, type KnownCopy } from './volume-records.js';
+import { copiesOf, type KnownCopy } from '../../model/volume/refs.js';
+import { ago } from './volume-records.js';
 
 /** What a node has answered. */
 export interface NodeVolumes {

@@ -1,5 +1,6 @@
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatDuration } from '../../lib/units.js';
+import { retentionText } from '../../model/volume/policy.js';
 import type { BackupPolicy, VolumePolicy } from '../../proto/types.js';
 
 /** Returns the lines of `service inspect --pretty` about `x-on-loss` and `x-backup`. */
@@ -16,13 +17,12 @@ export const settingLines = ({ on_loss, backup }: VolumePolicy): string[] => [
 
 function backupLines(backup: BackupPolicy): string[] {
   const { target, method, schedule, keep, service, max_pause, timeout } = backup;
-  const counts = Object.entries(keep ?? {}).flatMap(([period, count]) => (count ? [`${period} ${count}`] : []));
   const line = (words: readonly string[]): string => words.map(shellQuote).join(' ');
   const fields = {
     'Backup To': target,
     Method: method,
     Times: schedule || 'on request',
-    Keep: counts.join(', '),
+    Keep: retentionText(keep),
     Service: service,
     Dump: line(backup.dump),
     Load: line(backup.load),

@@ -59,3 +59,9 @@ export const METHODS =
  * What the setting of the cluster may be. A restore loses what was written since the backup, so it is never a default.
  */
 export const CLUSTER_ON_LOSS = 'wait or empty. Only a volume with x-backup can choose restore';
+
+/** Returns "daily 7, weekly 4", or "" for the default. */
+export const retentionText = (keep: BackupPolicy['keep']): string =>
+  Object.entries(keep ?? {})
+    .flatMap(([period, count]) => (count ? [`${period} ${count}`] : []))
+    .join(', ');

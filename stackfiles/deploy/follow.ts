@@ -25,16 +25,16 @@ export type FollowProgress = ({ type: 'standing' } & Standing) | { type: 'reconn
 
 interface Following {
   revision: StackRevision;
-  /** `stored`: only until all services have their specifications. */
-  until: 'stored' | 'ended';
+  /**
+   * `stored`: only until all services have their specifications. `ended`: until it has ended, or canaries wait for a
+   * promotion. `over`: also through that wait.
+   */
+  until: 'stored' | 'ended' | 'over';
   /** As in `Case`. */
   deployed?: readonly ServiceSpec[];
 }
 
-/**
- * Waits for the revision. The leader decides how it ends; the verdicts show why. The wait also ends when canaries wait
- * for a promotion, while the revision stays under way.
- */
+/** Waits for the revision. The leader decides how it ends; the verdicts show why. */
 export async function followRevision(
   context: Context<'watch'>,
   { revision: started, until, deployed = [] }: Following,
@@ -63,7 +63,7 @@ export async function followRevision(
     if (isUndone && !next) return undefined; // it comes with the same commit
     if (!revision || !isUnderWay(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
     const phases = new Set(verdicts.map(({ phase }) => phase));
-    return phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
+    return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
   };
   const onBreak = (obstacle: Obstacle): void => report({ type: 'reconnecting', obstacle });
   // Without a leader, nobody enforces the revision's time limit.

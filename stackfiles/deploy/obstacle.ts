@@ -3,6 +3,13 @@ import { SwarmError } from '../../lib/errors.js';
 /** Why requests fail for a while. */
 export type Obstacle = 'daemon-absent' | 'daemon-silent' | 'no-leader' | 'manager-silent';
 
+export const WAITING_FOR: Readonly<Record<Obstacle, string>> = {
+  'daemon-absent': 'waiting for swarmd on this host, which is not running',
+  'daemon-silent': 'waiting for swarmd on this host to answer',
+  'no-leader': 'waiting for the managers to agree on a leader',
+  'manager-silent': 'waiting for a manager to answer',
+};
+
 /** Returns undefined if a retry does not help. */
 export function obstacleOf(error: unknown): Obstacle | undefined {
   if (!(error instanceof SwarmError)) return undefined;

@@ -1,6 +1,6 @@
 /** Compares two states of a stack, such as two revisions. Pure. */
 import { meaningOf } from '../../model/task/meaning.js';
-import type { Network, ServiceSpec } from '../../proto/types.js';
+import type { Network, ServiceSpec, StackRevision } from '../../proto/types.js';
 import { compareText } from '../schema/read.js';
 import { serviceDifferences } from '../../model/words/differences.js';
 import { changesBetween } from '../../model/words/field-changes.js';
@@ -27,4 +27,14 @@ export function compareStacks(
       ? [{ action: was ? 'update' : 'create', kind: 'service', name, changes, differences }]
       : [];
   });
+}
+
+/** Compares a revision with the one before. Undefined: that one is not kept. */
+export function changesOfRevision(
+  { number, services }: StackRevision,
+  history: readonly StackRevision[],
+  networks: readonly Network[] = [],
+): ServiceDiff[] | undefined {
+  const before = number === 1 ? [] : history.find((other) => other.number === number - 1)?.services;
+  return before && compareStacks(before, services, networks);
 }

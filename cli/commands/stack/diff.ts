@@ -4,7 +4,8 @@ import { diffJson, renderDiff } from '../../../stackfiles/plan/format.js';
 import { contextOf } from '../../cluster-client.js';
 import { exact } from '../../render/visible.js';
 import { listNetworks, type AddCommand } from '../shared.js';
-import { checkStackName, stackServices } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { stackServices } from './load.js';
 import { addPlanFormat, type PlanFormat } from './options.js';
 import { ofExistingStack, parseRevision } from './revisions.js';
 

@@ -1,12 +1,10 @@
 /** Finds the stack files if the command line names none: those that `docker compose` would use. */
 import { dirname, join } from 'node:path';
+import { ORDINARY, OVERRIDES } from '../../../lib/compose-names.js';
 import { swarmError } from '../../../lib/errors.js';
 import { addEnvFiles } from '../../../stackfiles/variables/env-files.js';
 import { variable } from '../../../stackfiles/origin.js';
 import type { Io } from '../../app.js';
-
-const ORDINARY = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'] as const;
-const OVERRIDES = ORDINARY.map((name) => name.replace('.', '.override.'));
 
 export interface Found {
   files: string[];

@@ -4,7 +4,7 @@ import { renderList } from '../../render/list.js';
 import { stackRevisionColumns, stackRevisionRows } from '../../render/stack-history.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
-import { checkStackName } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
 import { ofExistingStack } from './revisions.js';
 
 export const addCommand: AddCommand = (command, app) => {

@@ -4,6 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { suggestion } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
+import { checkStackName } from '../../../model/stack/name.js';
 import type { Service } from '../../../proto/types.js';
 import { convert } from '../../../stackfiles/convert/convert.js';
 import { loadStack, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
@@ -140,18 +141,6 @@ export async function loadSpecs(
   }
   const stack = checkStackName(name);
   return { stack, wanted: convert(project, stack) };
-}
-
-/** Throws for a bad name of a stack, which becomes part of the names of services and of DNS names. */
-export function checkStackName(name: string): string {
-  if (!/^[a-zA-Z0-9][a-zA-Z0-9_-]*$/.test(name)) {
-    throw swarmError('INVALID_FIELD', {
-      field: 'stack name',
-      value: name,
-      expected: 'letters, digits, "-" and "_", a letter or digit first',
-    });
-  }
-  return name;
 }
 
 /** Returns a suggestion of a stack with a similar name, for the end of a message that a stack is empty. */

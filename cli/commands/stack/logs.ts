@@ -5,7 +5,8 @@ import type { App } from '../../app.js';
 import { shortName, stackMarker } from '../../render/log-line.js';
 import { addLogOptions, LOGS_HELP, printLogs, type LogFlags, type LogSource } from '../print-logs.js';
 import { listRequest, listTasks, type AddCommand } from '../shared.js';
-import { checkStackName, existingStack, stackServices } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { existingStack, stackServices } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack>').argument('[service...]', 'only these, named as in the stack file or in full');

@@ -10,7 +10,8 @@ import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { promote } from '../service/promote.js';
 import type { AddCommand } from '../shared.js';
 import { awaitRevision } from './await-revision.js';
-import { checkStackName, existingStack } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { existingStack } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack>');

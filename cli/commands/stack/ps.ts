@@ -1,6 +1,7 @@
 import { addPsOptions, printTasksOf, type PsOptions } from '../service/ps.js';
 import type { AddCommand } from '../shared.js';
-import { checkStackName, existingStack } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { existingStack } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack>');

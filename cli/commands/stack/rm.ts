@@ -14,7 +14,8 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { forEach, listRequest, type AddCommand } from '../shared.js';
 import { graceOf } from '../../../model/service/defaults.js';
-import { checkStackName, stackServices, stackSuggestion } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { stackServices, stackSuggestion } from './load.js';
 
 interface Removal {
   kind: 'service' | 'secret' | 'config' | 'network';

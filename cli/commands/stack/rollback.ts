@@ -6,7 +6,7 @@ import { renderPlan } from '../../../stackfiles/plan/format.js';
 import { contextOf } from '../../cluster-client.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
-import { checkStackName } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
 import { addPlanFormat, type PlanFormat } from './options.js';
 import { printPlan } from './plan.js';
 import { credentialsOf } from './request.js';

@@ -4,7 +4,8 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { exact } from '../../render/visible.js';
 import { noteServices, serviceRows } from '../service/ls.js';
 import { addListOptions, listFormat, listRequest, type AddCommand, type ListOptions } from '../shared.js';
-import { checkStackName, stackSuggestion } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { stackSuggestion } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack>');

@@ -1,7 +1,8 @@
 import { addWaitOptions, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 import { startServices, stopServices, type Switch } from '../stop-start.js';
-import { checkStackName, existingStack } from './load.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { existingStack } from './load.js';
 
 const commandFor =
   (change: Switch, help: string): AddCommand =>

@@ -3,7 +3,7 @@ import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import type { NodeVolume } from '../../containers/volume.js';
-import { copiesOf, copyRef, volumeRef } from '../../render/volume-records.js';
+import { copiesOf, copyRef, volumeRef } from '../../../model/volume/refs.js';
 import { nodeNames } from '../shared.js';
 import { listVolumes } from './records.js';
 

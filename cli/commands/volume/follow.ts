@@ -11,7 +11,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { poll, type Look } from '../../progress/poll.js';
-import { operationEnding, operationLine } from '../../progress/volume-operation.js';
+import { operationEnding, operationLine } from '../../../model/volume/operation-words.js';
 import { chooseDisplay } from '../await-services.js';
 
 export interface FollowFlags {

@@ -13,7 +13,8 @@ import { contextOf } from '../../cluster-client.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceRow } from '../../render/service.js';
 import { asLines } from '../../render/visible.js';
-import { backupLines, splitLines } from '../../render/volume-records.js';
+import { splitLines } from '../../../model/volume/refs.js';
+import { backupLines } from '../../render/volume-records.js';
 import { listRequest, listTasks, nodeNames, type ListOptions } from '../shared.js';
 import { listVolumes } from './records.js';
 

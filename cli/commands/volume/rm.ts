@@ -5,7 +5,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
-import { copiesOf, copyRef } from '../../render/volume-records.js';
+import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { forEach, nodeNames, type AddCommand } from '../shared.js';
 import { getVolume, listVolumes } from './records.js';

@@ -4,7 +4,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
-import { copiesOf, copyRef } from '../../render/volume-records.js';
+import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { confirm, nodeNames, type AddCommand } from '../shared.js';
 import { getVolume, VOLUME_REF } from './records.js';

@@ -1,8 +1,8 @@
 /** Decodes text files in the encodings that people and programs use. */
-import { isUtf8 } from 'node:buffer';
 
 const LF = 0x0a;
 const CR = 0x0d;
+const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
 
 /**
  * Returns the text of a file in UTF-8 or UTF-16, without its byte-order mark, and with a line feed at the end of each
@@ -33,6 +33,16 @@ function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   if (first === undefined || second === undefined) return undefined;
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : undefined;
+}
+
+/** Browsers use this file too, and lack the function of Node.js. */
+function isUtf8(bytes: Uint8Array): boolean {
+  try {
+    strictUtf8.decode(bytes);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Returns the first line that is not valid UTF-8. In UTF-8, no line end is part of a longer character. */

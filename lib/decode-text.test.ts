@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { decodeText } from './text.js';
+import { decodeText } from './decode-text.js';
 
 const decoded: [title: string, bytes: Uint8Array, text: string][] = [
   ['UTF-8', Buffer.from('ä: ß\n'), 'ä: ß\n'],
