@@ -1,0 +1,91 @@
+/** Services as rows. The view of a stack shows them too. */
+import './table.css';
+import type { ServiceSummary } from '../../protocol/picture.js';
+import { to } from '../address.js';
+import { tasksOfService } from '../link/cluster.js';
+import { Cells } from '../ui/cells.js';
+import { isJob, standingOfService } from '../ui/standing.js';
+import { Status, Tag } from '../ui/status.js';
+import { Table, type Column } from '../ui/table.js';
+
+interface Of {
+  service: ServiceSummary;
+}
+
+const CELLS_MAX = 10;
+const PORTS_MAX = 2;
+
+const MODES: Record<ServiceSummary['mode'], string> = {
+  replicated: '',
+  global: 'global',
+  replicated_job: 'job',
+  global_job: 'global job',
+};
+
+const Name = ({ service: { name, mode } }: Of) => (
+  <span class="services-name">
+    <a class="name clip" href={to.service(name)} title={name}>
+      {name}
+    </a>
+    {MODES[mode] && <Tag>{MODES[mode]}</Tag>}
+  </span>
+);
+
+const Standing = ({ service }: Of) => <Status {...standingOfService(service)} />;
+
+const Tasks = ({ service }: Of) => (
+  <span class="services-tasks">
+    <span>
+      {service.up}/{service.wanted}
+      {isJob(service) && <span class="soft wide-only"> done</span>}
+    </span>
+    <span class="wide-only">
+      <Cells tasks={tasksOfService(service.id)} most={CELLS_MAX} />
+    </span>
+  </span>
+);
+
+const Image = ({ service: { image } }: Of) => (
+  <div class="code soft clip" title={image}>
+    {image}
+  </div>
+);
+
+function Ports({ service: { ports } }: Of) {
+  const shown = ports.slice(0, PORTS_MAX).map((port) => port.replace(/\/tcp$/, ''));
+  return (
+    <div class="code soft clip" title={ports.join(', ')}>
+      {shown.join(', ')}
+      {ports.length > PORTS_MAX && ` +${ports.length - PORTS_MAX}`}
+    </div>
+  );
+}
+
+const Stack = ({ service: { stack } }: Of) => (
+  <div class="soft clip">{stack && <a href={to.stack(stack)}>{stack}</a>}</div>
+);
+
+/** Each cell is a component, so that a change of one service draws only its own row again. */
+const COLUMNS: readonly Column<ServiceSummary>[] = [
+  { header: 'Service', cell: (service) => <Name service={service} /> },
+  { header: 'State', class: 'services-state', cell: (service) => <Standing service={service} /> },
+  { header: 'Tasks', class: 'services-count', cell: (service) => <Tasks service={service} /> },
+  { header: 'Image', class: 'services-more', cell: (service) => <Image service={service} /> },
+  { header: 'Ports', class: 'services-more services-short', cell: (service) => <Ports service={service} /> },
+];
+const WITH_STACK: readonly Column<ServiceSummary>[] = [
+  ...COLUMNS,
+  { header: 'Stack', class: 'services-more services-short', cell: (service) => <Stack service={service} /> },
+];
+
+/** Keeps the order of `services`. Put it into a flush card. */
+export const ServiceTable = (props: { services: readonly ServiceSummary[]; showsStack?: boolean }) => (
+  <div class="services-table">
+    <Table
+      label="Services"
+      columns={props.showsStack ? WITH_STACK : COLUMNS}
+      rows={props.services}
+      keyOf={({ id }) => id}
+    />
+  </div>
+);
