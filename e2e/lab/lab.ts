@@ -191,7 +191,7 @@ export class Lab {
   async startSwarmd(host: string, args: readonly string[] = []): Promise<void> {
     if (this.isRunning(host, 'swarmd')) throw new Error(`swarmd of ${host} is running already`);
     await hosts.startDaemon(this.#on(host), 'swarmd', ['swarmd', ...args]);
-    const socket = `/proc/${this.#init(host).pid}/root/run/swarm/swarm.sock`;
+    const socket = this.controlSocket(host);
     await until(`swarmd of ${host} answers`, () => {
       if (!this.isRunning(host, 'swarmd')) throw new Error(`swarmd of ${host} has ended:\n${this.log(host, 'swarmd')}`);
       return hosts.accepts(socket);
@@ -233,6 +233,11 @@ export class Lab {
   /** Returns the path by which processes outside reach the host's Docker Engine. */
   engineSocket(host: string): string {
     return hosts.engineSocket(this.#init(host));
+  }
+
+  /** Returns the path by which processes outside reach the host's swarmd. It changes when the host boots. */
+  controlSocket(host: string): string {
+    return `/proc/${this.#init(host).pid}/root/run/swarm/swarm.sock`;
   }
 
   /** Removes the lab with everything in it. */

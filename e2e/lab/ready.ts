@@ -19,12 +19,17 @@ export const COMMANDS = [
   'curl',
 ];
 
+/** Returns the file of a command, or undefined if this machine lacks it. */
+export const pathOf = (command: string): string | undefined =>
+  PATH.split(delimiter)
+    .map((folder) => join(folder, command))
+    .find((path) => existsSync(path));
+
 /** Returns why this machine cannot run a lab, or undefined if it can. */
 export function labProblem(): string | undefined {
   if (process.platform !== 'linux') return 'the lab needs Linux';
   if (process.getuid?.() !== 0) return 'the lab needs root';
-  const folders = PATH.split(delimiter);
-  const missing = COMMANDS.filter((command) => !folders.some((folder) => existsSync(join(folder, command))));
+  const missing = COMMANDS.filter((command) => pathOf(command) === undefined);
   if (missing.length > 0) return `the lab needs ${missing.join(', ')} (scripts/setup.sh installs them on Debian)`;
   if (!/ cgroup2? /.test(readFileSync('/proc/self/mounts', 'utf8'))) return 'no cgroup hierarchy is mounted';
   return undefined;

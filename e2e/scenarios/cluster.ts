@@ -59,6 +59,7 @@ export class Cluster {
   /** Whether a stream currently reports all changes. */
   #isLive = false;
   #client: ControlClient | undefined;
+  #watch: ClientReadableStream<WatchEvent> | undefined;
   #closed = false;
   /** Index of the host that currently provides events. */
   #vantage = 0;
@@ -89,6 +90,15 @@ export class Cluster {
     t.after(hide);
     t.after(() => cluster.#down());
     await cluster.form(joined, managers, settings);
+    return cluster;
+  }
+
+  /** Follows the cluster of a lab that is up, and has a manager on h1. The lab stays after the test. */
+  static async open(t: Pick<TestContext, 'after'>, name: string): Promise<Cluster> {
+    const cluster = new Cluster(Lab.open(name));
+    t.after(() => cluster.#close());
+    cluster.#follow();
+    await cluster.caughtUp();
     return cluster;
   }
 
@@ -318,7 +328,8 @@ export class Cluster {
     this.#client = connect(Control, { unix: socket });
     const seen = emptyObserved();
     let index = 0;
-    const call: ClientReadableStream<WatchEvent> = this.#client.Watch({ service_ids: [], nodes: true });
+    const call = this.#client.Watch({ service_ids: [], nodes: true });
+    this.#watch = call;
     call.on('data', (event: WatchEvent) => {
       observe(seen, event);
       index = Math.max(index, indexOf(event));
@@ -363,9 +374,14 @@ export class Cluster {
     return [...this.#facts(), `last error of the watch: ${this.#streamError}`, ...logs].join('\n');
   }
 
-  async #down(): Promise<void> {
+  #close(): void {
     this.#closed = true;
+    this.#watch?.cancel();
     this.#client?.close();
+  }
+
+  async #down(): Promise<void> {
+    this.#close();
     await this.lab.down();
   }
 }

@@ -1,0 +1,22 @@
+import { chromium, type Browser } from 'playwright-core';
+import { pathOf } from '../lab/ready.js';
+
+const NO_BROWSER = 'the page needs chromium for its tests (scripts/setup.sh --lenient installs it on Debian)';
+
+/** Returns why this machine cannot show the page, or undefined if it can. */
+export const browserProblem = (): string | undefined => (pathOf('chromium') === undefined ? NO_BROWSER : undefined);
+
+/** Starts the machine's Chromium without a window. It resolves no name, so it reaches only 127.0.0.1. */
+export function launchBrowser(): Promise<Browser> {
+  const executablePath = pathOf('chromium');
+  if (executablePath === undefined) throw new Error(NO_BROWSER);
+  return chromium.launch({
+    executablePath,
+    args: ['--disable-gpu', '--disable-quic', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
+    timeout: 0,
+    // The caller removes its lab first.
+    handleSIGINT: false,
+    handleSIGTERM: false,
+    handleSIGHUP: false,
+  });
+}
