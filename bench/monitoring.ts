@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
-import { Lab } from '../e2e/lab/lab.js';
+import { countOf } from '../e2e/lab/flags.js';
 import { releaseOf } from '../e2e/lab/release.js';
-import { stopSignal } from '../e2e/lab/signals.js';
+import { withLab } from '../e2e/lab/with-lab.js';
 import { messageOf } from '../lib/errors.js';
 import { HOSTS, leaderCost, type Cost, type Size } from './monitoring/leader-cost.js';
 
@@ -16,18 +16,8 @@ import { HOSTS, leaderCost, type Cost, type Size } from './monitoring/leader-cos
 
 const LIMITS = { processor: 3, memory: 50 };
 
-const stopped = stopSignal();
-
-async function measure(release: string | undefined, size: Size): Promise<Cost> {
-  const lab = await Lab.up({ name: `monitoring-${process.pid}`, hosts: HOSTS, owned: true });
-  try {
-    const cost = await Promise.race([leaderCost(lab, release, size), stopped]);
-    if (typeof cost === 'string') throw new Error(`ended by ${cost}`);
-    return cost;
-  } finally {
-    await lab.down();
-  }
-}
+const measure = (release: string | undefined, size: Size): Promise<Cost> =>
+  withLab({ name: `monitoring-${process.pid}`, hosts: HOSTS }, (lab) => leaderCost(lab, release, size));
 
 function print(title: string, { processor, memory }: Omit<Cost, 'metricsBytes'>, note = ''): void {
   console.log(
@@ -49,10 +39,7 @@ async function main(): Promise<void> {
       seconds: text('180'),
     },
   });
-  const count = (flag: keyof Size): number => {
-    if (!/^[1-9]\d*$/.test(values[flag])) throw new Error(`--${flag} takes a whole number above 0`);
-    return Number(values[flag]);
-  };
+  const count = (flag: keyof Size): number => countOf(values, flag);
   const size = { nodes: count('nodes'), tasks: count('tasks'), settling: count('settling'), seconds: count('seconds') };
   const earlier = await releaseOf(values.against);
   console.log(`${size.nodes} nodes, ${size.tasks} tasks, ${size.seconds} s\nthe leader      of a core   memory`);

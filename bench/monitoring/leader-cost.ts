@@ -1,8 +1,8 @@
 /** Measures a real leader, with two more managers, in a cluster of simulated workers. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startFleet, untilRunning } from '../../e2e/fleet/fleet.js';
+import { nodeNames } from '../../e2e/fleet/workload.js';
 import { processesOf } from '../../e2e/lab/cgroups.js';
 import type { Lab } from '../../e2e/lab/lab.js';
 import { processTimes } from '../../e2e/lab/processes.js';
@@ -12,7 +12,6 @@ import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { Control } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
-import type { FleetOrder, FleetState } from './fleet.js';
 
 const MANAGERS = ['h1', 'h2', 'h3'];
 const LEADER = 'h1';
@@ -39,19 +38,16 @@ export interface Cost {
   metricsBytes: number;
 }
 
-type Fleet = (order: FleetOrder) => Promise<FleetState>;
-
 /** `release`: the programs of another commit; undefined: those of this checkout. */
 export async function leaderCost(lab: Lab, release: string | undefined, size: Size): Promise<Cost> {
   await formManagers(lab, release);
   const swarmd = `/proc/${pidOfLeader(lab)}`;
   const control = connect(Control, { unix: `${swarmd}/root/run/swarm/swarm.sock` });
   try {
-    const fleet = await startFleet(lab, size.nodes);
-    await fleet('count');
+    const fleet = await startFleet(lab, FLEET, nodeNames(size.nodes));
     const services = Math.ceil(size.tasks / REPLICAS);
     for (let i = 0; i < services; i++) await unary(control, 'CreateService', { spec: specOf(i, 0) });
-    while ((await fleet('count')).running < services * REPLICAS) await sleep(1000);
+    await untilRunning(fleet, services * REPLICAS);
     await fleet('sample');
 
     let second = 0;
@@ -95,20 +91,6 @@ async function formManagers(lab: Lab, release: string | undefined): Promise<void
   const token = (await lab.swarm(LEADER, ['join-token', '-q', 'manager'])).trim();
   for (const host of MANAGERS.filter((other) => other !== LEADER))
     await lab.swarm(host, ['join', '--availability', 'drain', '--token', token, `${lab.address(LEADER)}:2377`]);
-}
-
-async function startFleet(lab: Lab, nodes: number): Promise<Fleet> {
-  const token = (await lab.swarm(LEADER, ['join-token', '-q', 'worker'])).trim();
-  const program = [process.execPath, join(import.meta.dirname, 'fleet.js')];
-  const child = lab.start(FLEET, [...program, lab.address(LEADER), token, String(nodes)]);
-  child.stderr?.pipe(process.stderr);
-  const answers = createInterface({ input: must(child.stdout, 'its output') })[Symbol.asyncIterator]();
-  return async (order) => {
-    child.stdin?.write(`${order}\n`);
-    const answer = await answers.next();
-    if (answer.done) throw new Error('the simulated nodes have ended');
-    return JSON.parse(answer.value) as FleetState;
-  };
 }
 
 const specOf = (service: number, version: number): ServiceSpecInput => ({

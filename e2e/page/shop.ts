@@ -1,4 +1,5 @@
 /** The stack that all tours look at. None of them changes it. */
+import { deployData } from '../lab/deploy.js';
 import type { Cluster } from '../scenarios/cluster.js';
 
 /** Text of users that must stay text, and must not break the layout. */
@@ -59,7 +60,6 @@ export const deployShop = (cluster: Cluster): Promise<void> => deploy(cluster, S
 
 /** Deploys a stack file, given as data, and waits until its services run. */
 export async function deploy(cluster: Cluster, stack: string, file: object, ...flags: string[]): Promise<void> {
-  const args = ['stack', 'deploy', '--resolve-image', 'never', ...flags, '-c', '-', stack];
-  await cluster.lab.swarm('h1', args, { input: JSON.stringify(file) });
+  await deployData(cluster.lab, stack, file, ...flags);
   await cluster.caughtUp();
 }

@@ -1,6 +1,7 @@
 import test from 'node:test';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../lib/errors.js';
+import { countOf } from '../lab/flags.js';
 import { Cluster } from '../scenarios/cluster.js';
 import { OUTAGE, runTours, tourNames } from './tours.js';
 
@@ -14,8 +15,8 @@ try {
     allowPositionals: true,
     options: { lab: { type: 'string' }, patience: { type: 'string', default: '30' } },
   });
-  const { lab, patience } = values;
-  if (!/^[1-9]\d*$/.test(patience)) throw new Error('--patience takes a number of seconds');
+  const { lab } = values;
+  const patience = countOf(values, 'patience') * 1000;
   const possible = tourNames().filter((name) => lab === undefined || name !== OUTAGE);
   const unknown = positionals.find((name) => !possible.includes(name));
   if (unknown !== undefined)
@@ -23,7 +24,7 @@ try {
   const names = possible.filter((name) => positionals.length === 0 || positionals.includes(name));
   await test('page', async (t) => {
     const cluster = await (lab === undefined ? Cluster.up(t, 3, 3, 3) : Cluster.open(t, lab));
-    await runTours(t, cluster, names, Number(patience) * 1000);
+    await runTours(t, cluster, names, patience);
   });
 } catch (error) {
   console.error(messageOf(error));

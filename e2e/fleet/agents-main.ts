@@ -1,6 +1,6 @@
 /**
- * Runs on a lab host: simulated workers, and a scraper of the leader's metrics. Arguments: the leader's IP address, a
- * join token, and the number of nodes. It answers each line of its input, a `FleetOrder`, with a `FleetState`.
+ * Runs on a lab host: simulated workers. Arguments: a manager's IP address, a join token, and the nodes' names. It
+ * answers each line of its input, a `FleetOrder`, with a `FleetState`.
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,7 +10,11 @@ import { join } from '../../node/identity/join.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
 import { SimulatedNode } from './simulated-node.js';
 
-export type FleetOrder = 'count' | 'sample' | 'fail' | 'scrape';
+/**
+ * `sample`: all nodes begin to send samples. `fail`: one task fails. `power-off`: one more node falls silent. `scrape`:
+ * reads the manager's metrics, as Prometheus would.
+ */
+export type FleetOrder = 'count' | 'sample' | 'fail' | 'power-off' | 'scrape';
 export interface FleetState {
   running: number;
   sessionsBegun: number;
@@ -18,15 +22,19 @@ export interface FleetState {
   metricsBytes: number;
 }
 
-const [leader = '', token = '', count] = process.argv.slice(2);
-const remoteAddr = `${leader}:2377`;
+/** The nodes that are powered off lie this far apart. */
+const STRIDE = 37;
+
+const [manager = '', token = '', ...names] = process.argv.slice(2);
+const remoteAddr = `${manager}:2377`;
 const nodes: SimulatedNode[] = [];
-while (nodes.length < Number(count)) {
+for (const name of names) {
   const identity = await join({ remoteAddr, token, availability: 'active', clock: new SystemClock() });
-  nodes.push(new SimulatedNode(`node${nodes.length}`, new LiveIdentity(identity), remoteAddr));
+  nodes.push(new SimulatedNode(name, new LiveIdentity(identity), remoteAddr));
 }
 
 let failures = 0;
+let outages = 0;
 let metricsBytes = 0;
 const ORDERS: Record<FleetOrder, () => unknown> = {
   count: () => undefined,
@@ -37,7 +45,8 @@ const ORDERS: Record<FleetOrder, () => unknown> = {
     }
   },
   fail: () => nodes[failures++ % nodes.length]?.failOneTask(),
-  scrape: async () => (metricsBytes = (await (await fetch(`http://${leader}:9323/metrics`)).text()).length),
+  'power-off': () => nodes.splice((++outages * STRIDE) % nodes.length, 1)[0]?.powerOff(),
+  scrape: async () => (metricsBytes = (await (await fetch(`http://${manager}:9323/metrics`)).text()).length),
 };
 for await (const order of createInterface({ input: process.stdin })) {
   await ORDERS[order as FleetOrder]();
