@@ -4,6 +4,7 @@ import type { NodeVerdict } from '../../proto/gen/swarm/v1/NodeVerdict.js';
 import type { Task } from '../../proto/types.js';
 import { toApiJson } from '../../proto/api-json.js';
 import { taskName } from '../../model/task/name.js';
+import { verdictsOf } from '../../model/task/verdicts.js';
 import { capital, dashed, naturalOrder, shortId } from '../../lib/human.js';
 import { renderTable } from './table.js';
 import { asLines } from './visible.js';
@@ -13,9 +14,6 @@ interface Explanation {
   summary: string;
   nodes: readonly NodeVerdict[];
 }
-
-const FITS = 'could run it';
-const IS_THERE = 'the task is here';
 
 /** `names`: names of nodes by id. A node with several reasons against it has a line for each. */
 export function renderWhy(explanation: Explanation, names: ReadonlyMap<string, string>, format: string): string {
@@ -32,13 +30,13 @@ export function renderWhy(explanation: Explanation, names: ReadonlyMap<string, s
   ];
   const rows = [...nodes]
     .sort((a, b) => naturalOrder(a.hostname, b.hostname))
-    .flatMap((node) => nodeRows(node, node.node_id === task.node_id, names));
+    .flatMap((node) => nodeRows(node, task, names));
   return `${asLines(head)}\n${renderTable(['NODE', 'ID', 'VERDICT'], rows)}`;
 }
 
-function nodeRows(node: NodeVerdict, isThere: boolean, names: ReadonlyMap<string, string>): string[][] {
+function nodeRows(node: NodeVerdict, task: Task, names: ReadonlyMap<string, string>): string[][] {
   const name = names.get(node.node_id) ?? (node.hostname || node.node_id);
-  const says = [...(isThere ? [IS_THERE] : []), ...node.refusals];
-  if (says.length === 0) says.push(FITS);
-  return says.map((verdict, i) => (i === 0 ? [name, shortId(node.node_id), verdict] : ['', '', verdict]));
+  return verdictsOf(node, task).map((verdict, i) =>
+    i === 0 ? [name, shortId(node.node_id), verdict] : ['', '', verdict],
+  );
 }

@@ -1,10 +1,10 @@
 import { must } from '../../lib/assert.js';
 import { groupBy } from '../../lib/group-by.js';
-import { isWanted } from '../../model/task/state.js';
+import { isWanted, occupies } from '../../model/task/state.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isDirty } from '../orchestrator/task.js';
-import { NodeInfo, occupies } from '../scheduler/node-info.js';
+import { NodeInfo } from '../scheduler/node-info.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
 

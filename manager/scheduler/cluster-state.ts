@@ -1,11 +1,11 @@
 import { must } from '../../lib/assert.js';
 import type { Clock } from '../../lib/clock.js';
-import { isWanted } from '../../model/task/state.js';
+import { isWanted, occupies } from '../../model/task/state.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Task } from '../../proto/types.js';
 import type { StoreEvent, StoreView } from '../store/types.js';
 import type { Networks } from './filters/filter.js';
-import { NodeInfo, occupies } from './node-info.js';
+import { NodeInfo } from './node-info.js';
 import { Demands } from './demands.js';
 import { Tally } from './tally.js';
 

@@ -1,3 +1,4 @@
+import { occupies } from '../../model/task/state.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
@@ -9,7 +10,6 @@ import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
 import { ClusterState } from './cluster-state.js';
 import { asksOf, kindsOf } from './generic-resources.js';
-import { occupies } from './node-info.js';
 import { schedule } from './schedule.js';
 
 const NODES = ['n1', 'n2', 'n3'];

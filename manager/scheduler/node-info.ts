@@ -1,13 +1,8 @@
 import { isEveryAddress } from '../../lib/ip.js';
-import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
+import { isWanted } from '../../model/task/state.js';
 import type { GenericResource, Node, PortConfig, Task } from '../../proto/types.js';
 import { GenericLedger } from './generic-resources.js';
 import { Tally } from './tally.js';
-
-/** Whether the task takes up room on its node. It does until its container has ended, whatever its desired state is. */
-export function occupies(task: Task): boolean {
-  return task.node_id !== '' && isAtLeast(task.status.state, 'assigned') && !isAfter(task.status.state, 'running');
-}
 
 /**
  * One node, and the room that its tasks take. It does not know which tasks these are: the caller adds and removes them

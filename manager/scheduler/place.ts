@@ -1,7 +1,8 @@
 /** Checks one task on one node. It iterates over the node's tasks each time, so use it for a few checks only. */
+import { occupies } from '../../model/task/state.js';
 import type { Node, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
-import { NodeInfo, occupies } from './node-info.js';
+import { NodeInfo } from './node-info.js';
 import { Demands } from './demands.js';
 
 /** Returns the node with its tasks, except those with these ids. */

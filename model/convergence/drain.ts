@@ -9,21 +9,32 @@ export function leftOn(nodeId: string, tasks: readonly Task[]): Task[] {
   return tasks.filter((task) => task.node_id === nodeId && task.service_id !== '' && !isTerminal(task.status.state));
 }
 
+export interface Remainder {
+  service: string;
+  /** By slot. `reason`: what keeps it on the node. Undefined: its turn has not come yet. */
+  left: { task: Task; reason: string | undefined }[];
+}
+
+/** Returns the services with remaining tasks, by name. `tasks` must include the replacements. */
+export function remainders(node: Node, tasks: readonly Task[], nameOf: (nodeId: string) => string): Remainder[] {
+  const byService = groupBy(leftOn(node.id, tasks), (task) => task.service_name);
+  return [...byService].sort().map(([service, left]) => ({
+    service,
+    left: left
+      .sort((a, b) => a.slot - b.slot)
+      .map((task) => ({ task, reason: reasonOf(task, tasks, nameOf, node.spec.drain_deadline) })),
+  }));
+}
+
 /**
  * Returns one line for each service with remaining tasks, and a line below it for each task that has its own reason to
  * wait.
  */
 export function drainLines(node: Node, tasks: readonly Task[], nameOf: (nodeId: string) => string): string[] {
-  const byService = groupBy(leftOn(node.id, tasks), (task) => task.service_name);
-  return [...byService].sort().flatMap(([name, left]) => {
-    const reasons = left
-      .sort((a, b) => a.slot - b.slot)
-      .flatMap((task) => {
-        const reason = reasonOf(task, tasks, nameOf, node.spec.drain_deadline);
-        return reason === undefined ? [] : [`  ${taskName(task)}: ${reason}`];
-      });
-    return [`${name}: ${left.length === 1 ? '1 task' : `${left.length} tasks`} left`, ...reasons];
-  });
+  return remainders(node, tasks, nameOf).flatMap(({ service, left }) => [
+    `${service}: ${left.length === 1 ? '1 task' : `${left.length} tasks`} left`,
+    ...left.flatMap(({ task, reason }) => (reason === undefined ? [] : [`  ${taskName(task)}: ${reason}`])),
+  ]);
 }
 
 /** Returns what keeps one task on the node, or undefined if its turn has not come yet. */

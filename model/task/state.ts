@@ -35,6 +35,11 @@ export const isTerminal = (state: TaskState): boolean => isAfter(state, 'running
 /** Whether the orchestrator still wants the task, as `ready` or `running`. Any other task has ended, or must end. */
 export const isWanted = ({ desired_state }: Pick<Task, 'desired_state'>): boolean => !isAfter(desired_state, 'running');
 
+/** Whether the task takes up room on its node. It does until its container has ended, whatever its desired state is. */
+export function occupies(task: Task): boolean {
+  return task.node_id !== '' && isAtLeast(task.status.state, 'assigned') && !isAfter(task.status.state, 'running');
+}
+
 /** Whether a task reaches this state by itself, without an order to stop. */
 export const isOwnEnd = (state: TaskState): boolean =>
   state === 'complete' || state === 'failed' || state === 'rejected';

@@ -1,8 +1,12 @@
 /** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
+import type { NodeCalls } from './nodes.js';
+import type { TaskCalls } from './tasks.js';
 import type { PictureCalls } from './picture.js';
 
 // prettier-ignore
 export type Calls =
+  & NodeCalls
+  & TaskCalls
   & PictureCalls;
 
 export type CallName = keyof Calls;

@@ -10,6 +10,8 @@ export interface NodeSummary {
   isUp: boolean;
   availability: 'active' | 'pause' | 'drain';
   labels: Record<string, string>;
+  /** Of its swarmd. "": it does not say. */
+  version: string;
   cpus: number;
   memory: number;
 }
@@ -40,7 +42,7 @@ export interface TaskSummary {
   phase: Phase;
   /** `old`: it runs an earlier version than its service asks for. */
   version: 'current' | 'old' | 'canary';
-  /** What it has reserved. */
+  /** What is reserved for it on its node now. */
   cpus: number;
   memory: number;
   /** Why it waits, or has failed. "": there is nothing to say. */

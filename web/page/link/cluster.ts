@@ -4,13 +4,17 @@ import type { NodeSummary, Outage, PictureChange, ServiceSummary, TaskSummary } 
 import { follow } from './calls.js';
 import { Table } from './table.js';
 
-export const nodes = new Table<NodeSummary>();
+export const nodes = new Table<NodeSummary>(({ name }) => [name]);
 export const services = new Table<ServiceSummary>(({ name }) => [name]);
 export const tasks = new Table<TaskSummary>(({ serviceId, nodeId }) => [`service/${serviceId}`, `node/${nodeId}`]);
 export const health = signal<PictureChange['health']>(undefined);
 export const outage = signal<Outage | null>(null);
 export const isLoaded = signal(false);
 
+/** A host that has joined again has the name of the node that it was before. */
+export const nodesNamed = (name: string): NodeSummary[] => nodes.group(name);
+/** Returns what means this node alone, in an address or an action: its name, or its id if others have that name. */
+export const refOfNode = ({ id, name }: NodeSummary): string => (nodesNamed(name).length > 1 ? id : name);
 export const serviceNamed = (name: string): ServiceSummary | undefined => services.group(name)[0];
 export const tasksOfService = (id: string): TaskSummary[] => tasks.group(`service/${id}`);
 /** "": the tasks without a node. */
@@ -36,6 +40,14 @@ const troublesBySubject = computed(() => {
 /** Returns what the cluster's rules find wrong with it, the worst first. The page has no verdict of its own. */
 export const troublesOf = (kind: Subject, name: string): readonly Trouble[] =>
   troublesBySubject.value.get(`${kind}/${name}`) ?? [];
+
+/** Problems give only the name of their node. Of two nodes with one name, only the one that is down has that problem. */
+export function troublesOfNode({ name, isUp }: NodeSummary): readonly Trouble[] {
+  const isDown = ({ problems }: Trouble): boolean =>
+    problems.some(({ rule, labels }) => rule === 'node_down' && labels.node === name);
+  const all = troublesOf('node', name);
+  return nodesNamed(name).length > 1 ? all.filter((trouble) => isDown(trouble) !== isUp) : all;
+}
 
 export function followPicture(): void {
   follow('picture', () => ({}), { onItem: (change) => batch(() => apply(change)), onEnd: () => undefined });

@@ -1,6 +1,6 @@
 /** The tone and the word for a service, a node and a task. What is wrong comes from the rules of model/health. */
 import type { NodeSummary, Phase, ServiceSummary } from '../../protocol/picture.js';
-import { troublesOf, type Subject, type Trouble } from '../link/cluster.js';
+import { tasksOnNode, troublesOf, troublesOfNode, type Subject, type Trouble } from '../link/cluster.js';
 import type { Standing, Tone } from './status.js';
 
 export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
@@ -29,8 +29,8 @@ const WORDS_OF_RULES: Record<string, string> = {
 };
 
 /** Undefined: the rules find nothing. */
-export function troubleWith(kind: Subject, name: string): Standing | undefined {
-  const [trouble] = troublesOf(kind, name);
+export function troubleWith(kind: Subject, name: string, troubles = troublesOf(kind, name)): Standing | undefined {
+  const [trouble] = troubles;
   const rule = trouble?.problems.find(({ labels }) => labels[kind] === name)?.rule ?? '';
   return trouble && { tone: toneOfTrouble(trouble), word: WORDS_OF_RULES[rule] ?? 'Needs a look' };
 }
@@ -55,11 +55,16 @@ export function standingOfService(service: ServiceSummary): Standing {
   return wanted === 0 ? { tone: 'idle', word: 'No tasks' } : PHASES.running;
 }
 
-export function standingOfNode({ name, isUp, availability }: NodeSummary): Standing {
+export function standingOfNode(node: NodeSummary): Standing {
+  const { id, name, isUp, availability } = node;
+  const trouble = troubleWith('node', name, troublesOfNode(node));
+  if (trouble) return trouble;
   // A node that is down without a problem has left, or was drained before.
-  if (!isUp) return troubleWith('node', name) ?? { tone: 'idle', word: 'Down' };
-  const planned = { active: 'Ready', pause: 'Paused', drain: 'Drained' }[availability];
-  return troubleWith('node', name) ?? { tone: availability === 'active' ? 'good' : 'idle', word: planned };
+  if (!isUp) return { tone: 'idle', word: 'Down' };
+  if (availability === 'active') return { tone: 'good', word: 'Ready' };
+  if (availability === 'pause') return { tone: 'idle', word: 'Paused' };
+  const isLeft = tasksOnNode(id).some(({ phase }) => phase !== 'done' && phase !== 'failed');
+  return isLeft ? { tone: 'busy', word: 'Draining' } : { tone: 'idle', word: 'Drained' };
 }
 
 export const PHASES: Record<Phase, Standing> = {

@@ -9,8 +9,8 @@ import { awaitsPromotion, isUp } from '../../../model/service/canary.js';
 import { isJob, jobSize, modeOf } from '../../../model/service/mode.js';
 import { taskCounts } from '../../../model/service/task-counts.js';
 import { isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
-import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
-import type { Node, Service, Task } from '../../../proto/types.js';
+import { isAtLeast, isTerminal, isWanted, occupies } from '../../../model/task/state.js';
+import type { Node, PortConfig, Service, Task } from '../../../proto/types.js';
 import type { NodeSummary, Phase, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
 import type { State } from '../mirror.js';
 
@@ -26,6 +26,7 @@ export function nodeSummary(node: Node): NodeSummary {
     isUp: status.state === 'ready',
     availability: spec.availability,
     labels: spec.labels,
+    version: description?.swarm_version ?? '',
     cpus: (description?.resources?.nano_cpus ?? 0) / 1e9,
     memory: description?.resources?.memory_bytes ?? 0,
   };
@@ -45,9 +46,11 @@ export function serviceSummary(service: Service, state: State): ServiceSummary {
     up: isJob(spec) ? completed : running,
     wanted: isJob(spec) ? completions : desired,
     activity: activityOf(service),
-    ports: (endpoint?.ports ?? []).map((port) => `${port.published_port}:${port.target_port}/${port.protocol}`),
+    ports: (endpoint?.ports ?? []).map(portText),
   };
 }
+
+export const portText = (port: PortConfig): string => `${port.published_port}:${port.target_port}/${port.protocol}`;
 
 function activityOf(service: Service): ServiceSummary['activity'] {
   if (service.stopped) return 'stopped';
@@ -65,6 +68,7 @@ export function isPresent(task: Task, state: State): boolean {
 export function taskSummary(task: Task, state: State): TaskSummary {
   const { id, service_id, node_id, slot, spec, status } = task;
   const service = state.services.get(service_id);
+  const reserved = occupies(task) ? spec.resources?.reservations : undefined;
   return {
     id,
     serviceId: service_id,
@@ -72,8 +76,8 @@ export function taskSummary(task: Task, state: State): TaskSummary {
     slot,
     phase: phaseOf(task, state),
     version: task.canary ? 'canary' : service && isCurrent(service, task) ? 'current' : 'old',
-    cpus: (spec.resources?.reservations?.nano_cpus ?? 0) / 1e9,
-    memory: spec.resources?.reservations?.memory_bytes ?? 0,
+    cpus: (reserved?.nano_cpus ?? 0) / 1e9,
+    memory: reserved?.memory_bytes ?? 0,
     why: cut(status.err || waitsFor(task), WHY_BYTES_MAX),
   };
 }

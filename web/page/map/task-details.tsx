@@ -1,0 +1,174 @@
+/** The details of the task that the parameter `task` of the address names. Any view can show them. */
+import './task-details.css';
+import { ScrollText } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { shortId } from '../../../lib/human.js';
+import type { Amounts, TaskDetails as Details } from '../../protocol/tasks.js';
+import { addressWith, param, setParams, to } from '../address.js';
+import { useAnswer } from '../link/calls.js';
+import { nameOfTask, tasks } from '../link/cluster.js';
+import { NodeLink } from '../nodes/node-link.js';
+import { TerminalButton } from '../terminal/terminals.js';
+import { Button, LinkButton } from '../ui/button.js';
+import { Cell } from '../ui/cells.js';
+import { Dialog } from '../ui/dialog.js';
+import { Facts } from '../ui/layout.js';
+import { PHASES } from '../ui/standing.js';
+import { Answered, Empty } from '../ui/states.js';
+import { Notice, Status, Tag } from '../ui/status.js';
+import { Ago, Sentence } from '../ui/text.js';
+import { bytesText, cpusText } from '../ui/words.js';
+import { Why } from './why.js';
+
+/** Returns the address that opens them above the present view, which must contain `<TaskDetails />`. */
+export const addressOfTask = (id: string): string => addressWith({ task: id });
+
+export function TaskDetails() {
+  const id = param('task');
+  return id === '' ? null : <TaskDialog id={id} />;
+}
+
+function TaskDialog({ id }: { id: string }) {
+  const answer = useAnswer('task.details', { id });
+  const { data, failure } = answer;
+  const known = tasks.get(id);
+  return (
+    <Dialog
+      title={data?.name ?? (known ? nameOfTask(known) : 'Task')}
+      onClose={() => setParams({ task: '' })}
+      footer={data && data.service !== '' && <Links task={data} />}
+    >
+      {failure?.code === 'NOT_FOUND' ? (
+        <Empty title="The managers do not have this task">
+          They keep the last few tasks of each slot, and none of a slot or a service that was removed.
+        </Empty>
+      ) : (
+        <Answered answer={answer} lines={8}>
+          {(task) => <Body key={id} task={task} />}
+        </Answered>
+      )}
+    </Dialog>
+  );
+}
+
+/** A task that has not run has no output, but those before it may have. */
+const Links = ({ task: { summary, service, hasRun } }: { task: Details }) => (
+  <>
+    <LinkButton icon={ScrollText} href={to.logs(hasRun ? { service, task: summary.id } : { service })}>
+      {hasRun ? 'Logs' : 'Logs of the service'}
+    </LinkButton>
+    <TerminalButton task={summary}>Terminal</TerminalButton>
+  </>
+);
+
+function Body({ task }: { task: Details }) {
+  const { summary, service, state, why, warning, exitCode } = task;
+  const { id, phase, nodeId, version } = summary;
+  const { tone, word } = PHASES[phase];
+  const [isAsked, setAsked] = useState(false);
+  const isExplained = isAsked || nodeId === '' || phase === 'waiting' || phase === 'lost';
+  return (
+    <>
+      <div class="row">
+        <Status tone={tone} word={word} />
+        {version !== 'current' && <Tag>{version === 'old' ? 'Earlier version' : 'Canary'}</Tag>}
+      </div>
+      {why && !isExplained && (
+        <Notice tone={tone}>
+          <Sentence text={why} />
+        </Notice>
+      )}
+      {isExplained && <Why id={id} known={why} tone={tone} />}
+      {warning && (
+        <Notice tone="warn">
+          <Sentence text={warning} />
+        </Notice>
+      )}
+      <Facts
+        facts={[
+          [
+            'Service',
+            service && (
+              <a class="link name" href={to.service(service)}>
+                {service}
+              </a>
+            ),
+          ],
+          [
+            'Node',
+            nodeId && (
+              <span class="row task-node">
+                <NodeLink id={nodeId} />
+                {!isExplained && (
+                  <Button look="quiet" onClick={() => setAsked(true)}>
+                    Why there?
+                  </Button>
+                )}
+              </span>
+            ),
+          ],
+          [
+            'State',
+            <>
+              {state}
+              {exitCode !== null && ` with exit code ${exitCode}`}, <Ago time={task.since} />
+            </>,
+          ],
+          ['Created', <Ago time={task.createdAt} />],
+          ['Image', <code>{task.image}</code>],
+          ['Addresses', task.addresses.length > 0 && <Addresses of={task.addresses} />],
+          ['Ports on the node', task.ports.join(', ')],
+          ['Reserves', amountsText(task.reservations) || <span class="soft">nothing</span>],
+          ['Limits', amountsText(task.limits) || <span class="soft">none</span>],
+          ['Task', <code>{id}</code>],
+          ['Container', task.containerId && <code>{shortId(task.containerId)}</code>],
+        ]}
+      />
+      {task.others.length > 0 && <Others others={task.others} />}
+    </>
+  );
+}
+
+const amountsText = ({ cpus, memory }: Amounts): string =>
+  [cpus && cpusText(cpus), memory && bytesText(memory)].filter(Boolean).join(' and ');
+
+function Addresses({ of }: { of: Details['addresses'] }) {
+  const { data: networks } = useAnswer('task.networks', { ids: of.map(({ networkId }) => networkId) });
+  return (
+    <ul>
+      {of.map(({ networkId, addresses }) => {
+        const name = networks?.find(({ id }) => id === networkId)?.name;
+        return (
+          <li key={networkId} class="row task-address">
+            <code>{addresses.join(', ')}</code>
+            {name && (
+              <a class="link" href={to.network(name)}>
+                {name}
+              </a>
+            )}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+const Others = ({ others }: { others: Details['others'] }) => (
+  <section class="column tight">
+    <h3>Other tasks of its slot</h3>
+    <ul class="task-others">
+      {others.map(({ summary: { id, phase, version, why }, createdAt }) => (
+        <li key={id}>
+          <a href={addressOfTask(id)}>
+            <Cell phase={phase} version={version} />
+            <span>{PHASES[phase].word}</span>
+            <span class="clip soft">{why}</span>
+            <span class="soft">
+              <Ago time={createdAt} />
+            </span>
+          </a>
+        </li>
+      ))}
+    </ul>
+  </section>
+);

@@ -1,0 +1,48 @@
+import { naturalOrder } from '../../../lib/human.js';
+import { leftOn, remainders } from '../../../model/convergence/drain.js';
+import type { Node, Volume } from '../../../proto/types.js';
+import type { Drain, NodeDetails, NodeVolume } from '../../protocol/nodes.js';
+import type { State } from '../mirror.js';
+
+export function nodeDetails(node: Node, state: State): NodeDetails {
+  const { description, status } = node;
+  const { shortcomings = [], network_problem: network = '', encryption_problem: encryption = '' } = description ?? {};
+  return {
+    hostname: description?.hostname ?? '',
+    platform: description ? `${description.platform.os}/${description.platform.architecture}` : '',
+    joinedAt: node.created_at,
+    downSince: status.down_since,
+    message: status.message,
+    managerAddress: node.manager_status?.addr ?? '',
+    engineVersion: description?.engine.engine_version ?? '',
+    engineLabels: description?.engine.labels ?? {},
+    certificateEnd: node.certificate?.not_after ?? '',
+    allowed: description?.allowed ?? [],
+    shortcomings: [
+      ...shortcomings,
+      network && `tasks in overlay networks cannot start here: ${network}`,
+      encryption && `tasks in encrypted networks cannot start here: ${encryption}`,
+    ].filter((text) => text !== ''),
+    drain: node.spec.availability === 'drain' ? drainOf(node, state) : null,
+  };
+}
+
+function drainOf(node: Node, state: State): Drain {
+  const services = new Set(leftOn(node.id, [...state.tasks.byNode(node.id)]).map(({ service_id }) => service_id));
+  const tasks = [...services].flatMap((id) => [...state.tasks.byService(id)]);
+  return {
+    deadline: node.spec.drain_deadline,
+    left: remainders(node, tasks, (id) => state.nameOfNode(id))
+      .flatMap(({ left }) => left)
+      .map(({ task, reason = '' }) => ({ taskId: task.id, reason })),
+  };
+}
+
+export function volumesOn(nodeId: string, volumes: readonly Volume[]): NodeVolume[] {
+  return volumes
+    .flatMap(({ id, node_id, copies, services }): NodeVolume[] => {
+      const copy = node_id === nodeId ? 'true' : copies.find((each) => each.node_id === nodeId)?.state;
+      return copy ? [{ id, copy, services }] : [];
+    })
+    .sort((a, b) => naturalOrder(a.id, b.id));
+}
