@@ -31,7 +31,7 @@ export const to = {
   network: named('/networks'),
   volume: named('/volumes'),
   /** `task`: the id of a task whose details are open. */
-  map: (params: { service?: string; task?: string } = {}) => at('/map', params),
+  map: (params: { service?: string; stack?: string; task?: string } = {}) => at('/map', params),
   deploy: (params: { stack?: string } = {}) => at('/deploy', params),
   /** `subject`: the name of a service, stack or node. */
   timeline: (params: { subject?: string | undefined } & Range = {}) => at('/timeline', params),

@@ -52,9 +52,19 @@ export interface NodeVolume {
   services: string[];
 }
 
+/** What a task uses now, as its engine says. */
+export interface TaskUse {
+  id: string;
+  /** In processors. */
+  cpu: number;
+  memory: number;
+}
+
 export interface NodeCalls {
   /** Of the nodes that are up. */
   'nodes.use': Call<Nothing, NodeUse[]>;
   'node.details': Call<{ id: string }, NodeDetails>;
+  /** Tasks that could not be measured are left out. */
+  'node.tasks.use': Call<{ id: string }, TaskUse[]>;
   'node.volumes': Call<{ id: string }, NodeVolume[]>;
 }

@@ -32,9 +32,9 @@ export interface Backend {
   cluster: Pick<ClusterApi, PageMethod>;
   /**
    * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. It allows everything, so it gets only the
-   * terminal's own fixed requests, and never one that a tab has written.
+   * server's own fixed requests, and never one that a tab has written.
    */
-  docker: Pick<EngineClient, 'get' | 'post' | 'upgrade'>;
+  docker: Pick<EngineClient, 'get' | 'post' | 'stream' | 'upgrade'>;
   clock: Clock;
   random: Random;
   log: Log;

@@ -6,7 +6,7 @@ import type { App } from '../../app.js';
 import { NodeEngine, type Place } from '../../containers/engine.js';
 import { findPlaces } from '../../containers/place.js';
 import type { StatsAnswer } from '../../../engine/stats.js';
-import { usageOf, type Usage } from '../../containers/usage.js';
+import { usageOf, type Usage } from '../../../engine/usage.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { TerminalDisplay } from '../../progress/display.js';
 import { bytesSize, shortId } from '../../../lib/human.js';

@@ -20,6 +20,8 @@ import { Ago, Sentence } from '../ui/text.js';
 import { bytesText, cpusText } from '../ui/words.js';
 import { Why } from './why.js';
 
+export const VERSIONS = { old: 'Earlier version', canary: 'Canary' };
+
 /** Returns the address that opens them above the present view, which must contain `<TaskDetails />`. */
 export const addressOfTask = (id: string): string => addressWith({ task: id });
 
@@ -71,7 +73,7 @@ function Body({ task }: { task: Details }) {
     <>
       <div class="row">
         <Status tone={tone} word={word} />
-        {version !== 'current' && <Tag>{version === 'old' ? 'Earlier version' : 'Canary'}</Tag>}
+        {version !== 'current' && <Tag>{VERSIONS[version]}</Tag>}
       </div>
       {why && !isExplained && (
         <Notice tone={tone}>

@@ -1,5 +1,5 @@
 /** Computes what a container uses from two readings of its engine, as `docker stats` does. */
-import { totalsOf, type StatsAnswer } from '../../engine/stats.js';
+import { totalsOf, type StatsAnswer } from './stats.js';
 
 export interface Usage {
   cpuPercent: number;

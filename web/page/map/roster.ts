@@ -1,0 +1,32 @@
+/** The services in the order of the map. Unlike their table, this does not change with each task that starts. */
+import { computed, untracked } from '@preact/signals';
+import { naturalOrder } from '../../../lib/human.js';
+import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
+import { services } from '../link/cluster.js';
+
+const COLOURS = 6;
+
+const everybody = computed(() =>
+  services
+    .all()
+    .map(({ id, stack, name }) => `${id} ${stack} ${name}`)
+    .sort()
+    .join('\n'),
+);
+
+export const roster = computed((): Pick<ServiceSummary, 'id' | 'stack' | 'name'>[] => {
+  void everybody.value;
+  return untracked(() => services.all()).sort((a, b) => naturalOrder(a.stack, b.stack) || naturalOrder(a.name, b.name));
+});
+
+const ranks = computed(() => new Map(roster.value.map(({ id }, rank) => [id, rank])));
+
+export const colourOf = (serviceId: string): string =>
+  `var(--series-${((ranks.value.get(serviceId) ?? 0) % COLOURS) + 1})`;
+
+/** A task keeps its place among the others while its state changes. */
+export function inOrder(tasks: readonly TaskSummary[]): TaskSummary[] {
+  const known = ranks.value;
+  const rankOf = ({ serviceId }: TaskSummary): number => known.get(serviceId) ?? known.size;
+  return tasks.toSorted((a, b) => rankOf(a) - rankOf(b) || a.slot - b.slot || (a.id < b.id ? -1 : 1));
+}

@@ -1,0 +1,51 @@
+/** What it means that a node is paused or drained, and how far its drain is. */
+import type { Drain } from '../../protocol/nodes.js';
+import type { NodeSummary } from '../../protocol/picture.js';
+import { nameOfTask, tasks } from '../link/cluster.js';
+import { addressOfTask } from '../map/task-details.js';
+import { Notice } from '../ui/status.js';
+import { Ago } from '../ui/text.js';
+import { countText } from '../ui/words.js';
+
+const TASKS_MAX = 8;
+
+export function Availability({ node, drain }: { node: NodeSummary; drain: Drain | null | undefined }) {
+  if (node.availability === 'pause')
+    return <Notice tone="idle">It is paused: its tasks stay, and it gets no new ones.</Notice>;
+  if (!drain) return null;
+  const { left, deadline } = drain;
+  if (left.length === 0)
+    return <Notice tone="idle">It is drained: no task is left, and it gets none until it is activated.</Notice>;
+  // Its last report still lists them, but they do not wait for it.
+  if (!node.isUp) return <Notice tone="idle">It is drained, and down.</Notice>;
+  // Those whose turn has come are first.
+  const shown = left.toSorted((a, b) => Number(a.reason === '') - Number(b.reason === '')).slice(0, TASKS_MAX);
+  return (
+    <Notice tone="busy">
+      <p role="status">
+        <strong>It is being drained: {countText(left.length, 'task')} left.</strong>
+      </p>
+      {deadline && (
+        <p>
+          Deadline for tasks that cannot run elsewhere: <Ago time={deadline} />.
+        </p>
+      )}
+      <ul class="node-drain">
+        {shown.map(({ taskId, reason }) => {
+          const task = tasks.get(taskId);
+          return (
+            task && (
+              <li key={taskId}>
+                <a class="name" href={addressOfTask(taskId)}>
+                  {nameOfTask(task)}
+                </a>
+                <span>{reason || 'waits for its turn'}</span>
+              </li>
+            )
+          );
+        })}
+      </ul>
+      {left.length > shown.length && <p>and {left.length - shown.length} more</p>}
+    </Notice>
+  );
+}

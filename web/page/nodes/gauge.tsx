@@ -1,0 +1,46 @@
+import './gauge.css';
+import { Meter } from '../ui/status.js';
+import type { Load } from './load.js';
+
+const NOT_MEASURED = 'not measured';
+
+const percentOf = ({ used, total }: Load): string | undefined =>
+  used === undefined || total === 0 ? undefined : `${Math.min(100, Math.round((100 * used) / total))}%`;
+
+const usedText = ({ used, total, text }: Load): string =>
+  used === undefined ? NOT_MEASURED : `${text(used)} of ${text(total)} used`;
+
+const reservedText = ({ reserved, text }: Load): string => (reserved ? `${text(reserved)} reserved` : 'none reserved');
+
+function Bar({ load }: { load: Load }) {
+  const { name, total, used = 0, reserved } = load;
+  const label = `${name}: ${usedText(load)}${reserved === undefined ? '' : `, ${reservedText(load)}`}`;
+  return <Meter label={label} share={used / total} mark={(reserved ?? 0) / total} />;
+}
+
+/** A bar for what is used, with a mark for what is reserved. `isShort`: there is no room for words. */
+export function Gauge({ load, isShort = false }: { load: Load; isShort?: boolean }) {
+  return (
+    <span class="node-gauge">
+      <Bar load={load} />
+      <span aria-hidden>{percentOf(load) ?? (isShort ? '–' : NOT_MEASURED)}</span>
+    </span>
+  );
+}
+
+/** The same, with all figures. `note` stands in the place of the reservations. */
+export const LargeGauge = ({ load, note }: { load: Load; note?: string }) => (
+  <div class="card node-large-gauge">
+    <div class="row">
+      <h2>{load.name}</h2>
+      <strong class="push">{percentOf(load) ?? '–'}</strong>
+    </div>
+    <Bar load={load} />
+    <div class="row soft small">
+      <span>
+        {load.used === undefined && load.total > 0 ? `${load.text(load.total)}, ${NOT_MEASURED}` : usedText(load)}
+      </span>
+      <span>{note ?? reservedText(load)}</span>
+    </div>
+  </div>
+);
