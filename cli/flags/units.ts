@@ -1,6 +1,6 @@
-import { parseTime, rfc3339, type Clock, type Nanos } from '../../lib/clock.js';
+import { rfc3339, type Clock, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { DAY } from '../../lib/time-zone.js';
+import { MOMENT_FORMS, momentOf } from '../../lib/moment.js';
 import * as units from '../../lib/units.js';
 
 /**
@@ -82,16 +82,7 @@ export function parseWord<W extends string>(flag: string, text: string, words: r
 
 /** Parses a point in time, or a duration before now. */
 export function parseMoment(flag: string, text: string, clock: Clock): string {
-  const at = new Date(momentOf(text, clock) ?? NaN).getTime(); // NaN beyond the calendar, too
-  if (!Number.isNaN(at)) return rfc3339(at);
-  const expected = 'a time such as 2026-01-02T15:04:05Z, or a duration such as 10m or 1h30m before now';
-  throw swarmError('INVALID_FIELD', { field: flag, value: text, expected });
-}
-
-function momentOf(text: string, clock: Clock): number | undefined {
-  if (/^\d{4}-/.test(text)) return parseTime(text);
-  if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000; // Unix seconds, as in Docker
-  const [, days, rest = text] = /^(\d+)d(.*)$/.exec(text) ?? []; // Go's durations have no days
-  const before = days !== undefined && rest === '' ? 0 : units.parseDuration(rest);
-  return before !== undefined && before >= 0 ? clock.now() - Number(days ?? 0) * DAY - before / 1e6 : undefined;
+  const at = momentOf(text, clock.now());
+  if (at !== undefined) return rfc3339(at);
+  throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: MOMENT_FORMS });
 }

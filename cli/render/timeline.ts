@@ -1,11 +1,12 @@
 /** The timeline as text: a heading for each day, and a line for each item with its details below. */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import type { Zone } from '../../lib/time-zone.js';
+import { briefly } from '../../model/timeline/briefly.js';
 import { sentenceOf, toneOf, type Tone } from '../../model/timeline/sentences.js';
 import type { Item } from '../../model/timeline/story.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import { describeDifference } from '../../model/words/differences.js';
-import { ellipsis, familiarImage } from '../../lib/human.js';
+import { ellipsis } from '../../lib/human.js';
 import { onOneLine } from './visible.js';
 
 export interface TimelineStyle {
@@ -16,7 +17,6 @@ export interface TimelineStyle {
 
 const DIFFERENCES_MAX = 6;
 const LOG_LINES_MAX = 5;
-const VALUE_WIDTH = 60;
 const LINE_WIDTH = 160;
 
 /** The marks say the same as the colours, for files and for those who see no colours. */
@@ -99,9 +99,8 @@ export class TimelineText {
     const shown = details ? differences : differences.slice(0, DIFFERENCES_MAX);
     const lines = shown.map(({ key, old = null, new: next = null }) => {
       if (isNew) return `${key}: ${next ?? ''}`;
-      const [was, is] = details ? [old, next] : [brief(key, old), brief(key, next)];
-      // The short forms must not hide the difference.
-      return describeDifference(was === is ? { key, old, new: next } : { key, old: was, new: is });
+      const difference = { key, old, new: next };
+      return describeDifference(details ? difference : briefly(difference));
     });
     const more = differences.length - shown.length + Number(facts['more_differences'] ?? 0);
     return more > 0 ? [...lines, `and ${more} more${details ? ', which were not kept' : ' (--details)'}`] : lines;
@@ -119,9 +118,6 @@ export class TimelineText {
     return colour === undefined ? onOneLine(text) : `\x1b[${colour}m${onOneLine(text)}\x1b[0m`;
   }
 }
-
-const brief = (key: string, value: string | null): string | null =>
-  value && ellipsis(key === 'image' ? familiarImage(value) : value, VALUE_WIDTH);
 
 /** Returns an entry as `--format` shows it. */
 export const timelineRow = (entry: TimelineEntry): object => ({

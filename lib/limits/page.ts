@@ -8,4 +8,7 @@ export const page = {
   page_message_bytes_max: 8 * 1024 * 1024,
   /** How long the link for a sign-in works. */
   page_link_ms: 600_000,
+  /** Items of the timeline that one view holds, and the entries that one reading takes to make them. */
+  page_happenings_max: 1_000,
+  page_entries_max: 5_000,
 } as const;

@@ -41,7 +41,7 @@ export function matches(query: Query, entry: TimelineEntry): boolean {
   if (events ? !entry.event : type === 'touched') return false;
   if (types.length > 0 && !types.some((wanted) => type === wanted || type.startsWith(`${wanted}.`))) return false;
   if (subjects.length === 0 || type === 'gap') return true;
-  return [entry.stack, entry.service, entry.node, subject?.name, subject?.id].some(
+  return [entry.stack, entry.service, entry.node, subject?.name, subject?.id, ...entry.affected].some(
     (name) => name && subjects.includes(name),
   );
 }

@@ -126,6 +126,8 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   gap,
 };
 
+export const ENTRY_TYPES = Object.keys(SENTENCES) as readonly EntryType[];
+
 const AVAILABILITIES: Readonly<Record<string, string>> = { active: 'activated', pause: 'paused', drain: 'drained' };
 const ROTATED: Readonly<Record<string, string>> = {
   worker_token: 'the join token for workers',

@@ -146,7 +146,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ListSilencesRequest": () => ({  }),
   "ListSilencesResponse": () => ({ silences: [] }),
   "EndSilenceRequest": () => ({ target: "" }),
-  "TimelineEntry": () => ({ differences: [], log_lines: [], facts: {}, key: "", time: "", type: "", subject: null, stack: "", service: "", node: "", author: "", loop: "", deploy: 0, revision: 0, repeats: 0, last_time: "", event: null }),
+  "TimelineEntry": () => ({ differences: [], log_lines: [], affected: [], facts: {}, key: "", time: "", type: "", subject: null, stack: "", service: "", node: "", author: "", loop: "", deploy: 0, revision: 0, repeats: 0, last_time: "", event: null }),
   "TimelineEntry.Subject": () => ({ kind: "", id: "", name: "" }),
   "TimelineEntry.Difference": () => ({ key: "" }),
   "TimelineEntry.Event": () => ({ attributes: {}, type: "", action: "", id: "" }),

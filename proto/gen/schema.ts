@@ -4135,6 +4135,11 @@ export const schema: object = {
         "event": {
          "type": "Event",
          "id": 17
+        },
+        "affected": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 18
         }
        },
        "nested": {

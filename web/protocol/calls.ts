@@ -2,11 +2,13 @@
 import type { NodeCalls } from './nodes.js';
 import type { TaskCalls } from './tasks.js';
 import type { PictureCalls } from './picture.js';
+import type { TimelineCalls } from './timeline.js';
 
 // prettier-ignore
 export type Calls =
   & NodeCalls
   & TaskCalls
+  & TimelineCalls
   & PictureCalls;
 
 export type CallName = keyof Calls;

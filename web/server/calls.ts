@@ -4,9 +4,11 @@ import { nodeRows } from './nodes/rows.js';
 import { pictureRows } from './picture/rows.js';
 import type { Rows } from './row.js';
 import { taskRows } from './tasks/rows.js';
+import { timelineRows } from './timeline/rows.js';
 
 export const rows: Rows<Calls> = {
   ...nodeRows,
   ...pictureRows,
   ...taskRows,
+  ...timelineRows,
 };

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
+import { parseWrittenTime } from '../../../lib/moment.js';
 import type { Network } from '../../../proto/types.js';
 import { parseDuration } from '../../../lib/units.js';
 import { unary } from '../../call.js';
@@ -65,7 +66,7 @@ function parseUntil(text: string, now: Millis): Millis {
   const ago = parseDuration(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;
   if (ago !== undefined) return now - ago / 1e6;
-  const time = parseTime(text);
+  const time = parseWrittenTime(text);
   if (!Number.isNaN(time)) return time;
   const expected = 'a time such as 2026-01-31T10:00:00Z, or how long ago, such as 24h';
   throw swarmError('INVALID_FIELD', { field: '--filter until', value: text, expected });

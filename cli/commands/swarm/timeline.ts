@@ -4,6 +4,7 @@ import { nameSuggestion } from '../../../lib/suggestion.js';
 import { DAY, zoneNamed, type Zone } from '../../../lib/time-zone.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { KINDS, typesOf } from '../../../model/timeline/kinds.js';
 import { Story } from '../../../model/timeline/story.js';
 import type { EntryType, TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
@@ -12,7 +13,7 @@ import type { App, Io } from '../../app.js';
 import { unary } from '../../call.js';
 import { streamError } from '../../clients.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { parseMoment } from '../../flags/units.js';
+import { parseMoment, parseWord } from '../../flags/units.js';
 import { parseTemplate } from '../../render/template.js';
 import { localTime, timelineRow, TimelineText } from '../../render/timeline.js';
 import { asLines, exact } from '../../render/visible.js';
@@ -21,6 +22,7 @@ import { listRequest, nodeNames, type AddCommand } from '../shared.js';
 interface Options {
   since?: string;
   until?: string;
+  kind?: string;
   follow?: boolean;
   details?: boolean;
   format?: string;
@@ -33,6 +35,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[name...]')
     .option('--since <time>', 'Begin at a time (e.g. "2026-01-31T22:00:00Z") or a while ago (e.g. "12h", "7d")')
     .option('--until <time>', 'End at a time, or a while ago')
+    .option('--kind <kind>', `Only one kind of entries: ${KINDS.join(', ')}`)
     .option('-f, --follow', 'Go on with new entries as they happen')
     .option('--details', 'Show all settings, differences and log lines in full')
     .option('--format <string>', "Format each entry: 'json' or a Go template such as '{{.Time}} {{.Text}}'")
@@ -51,7 +54,8 @@ Examples:
 
 async function tell(app: App, subjects: string[], options: Options): Promise<ExitCode> {
   const { io } = app;
-  const request = { ...periodOf(io, options), subjects, follow: options.follow === true };
+  const types = options.kind === undefined ? [] : typesOf(parseWord('--kind', options.kind, KINDS));
+  const request = { ...periodOf(io, options), subjects, types, follow: options.follow === true };
   const printer = options.format ? forPrograms(io, options.format) : forPeople(io, options.details === true);
   const interrupted = new AbortController();
   const forget = io.onInterrupt(() => interrupted.abort());
@@ -128,11 +132,12 @@ const zoneOf = ({ env }: Io): Zone =>
   (env['TZ'] ? zoneNamed(env['TZ']) : undefined) ?? ((at) => -new Date(at).getTimezoneOffset() * 60_000);
 
 /** A gap has none. */
-const namesIn = ({ stack, service, node, subject }: TimelineEntry): string[] =>
-  [stack, service, node, subject?.name ?? '', subject?.id ?? ''].filter((name) => name !== '');
+const namesIn = ({ stack, service, node, subject, affected }: TimelineEntry): string[] =>
+  [stack, service, node, subject?.name ?? '', subject?.id ?? '', ...affected].filter((name) => name !== '');
 
 interface Shown {
   subjects: readonly string[];
+  types: string[];
   since: string;
   until: string;
   /** The names in the entries that were shown. */
@@ -141,7 +146,7 @@ interface Shown {
 }
 
 /** Says why entries may be missing, or why there are none. Throws NOT_FOUND. */
-async function remark(app: App, { subjects, since, until, seen, hasMajority }: Shown): Promise<void> {
+async function remark(app: App, { subjects, types, since, until, seen, hasMajority }: Shown): Promise<void> {
   const say = (line: string): void => app.io.err(asLines([line]));
   const local = (time: string): string => localTime(parseTime(time), zoneOf(app.io));
   if (!hasMajority) {
@@ -154,18 +159,19 @@ async function remark(app: App, { subjects, since, until, seen, hasMajority }: S
       );
   }
   const period = until === '' ? `since ${local(since)}` : `from ${local(since)} to ${local(until)}`;
-  if (subjects.length === 0 && seen.size === 0) say(`The timeline has no entries ${period}.`);
+  const none = `no entries${types.length > 0 ? ' of this kind' : ''} ${period}`;
+  if (subjects.length === 0 && seen.size === 0) say(`The timeline has ${none}.`);
   for (const name of subjects.filter((each) => !seen.has(each))) {
-    const last = await lastEntry(app, name);
+    const last = await lastEntry(app, name, types);
     if (!last) await checkExists(app, name, hasMajority);
-    say(`${name} has no entries ${period}.${last ? ` Its latest is from ${local(last.time)}.` : ''}`);
+    say(`${name} has ${none}.${last ? ` Its latest is from ${local(last.time)}.` : ''}`);
   }
 }
 
-async function lastEntry(app: App, name: string): Promise<TimelineEntry | undefined> {
+async function lastEntry(app: App, name: string, types: string[]): Promise<TimelineEntry | undefined> {
   let last: TimelineEntry | undefined;
   // Gaps match every name, so the very last entry may be none of this one.
-  for await (const { entries } of read(app, { subjects: [name], limit: 20 }))
+  for await (const { entries } of read(app, { subjects: [name], types, limit: 20 }))
     last = entries.findLast(({ type }) => type !== 'gap') ?? last;
   return last;
 }

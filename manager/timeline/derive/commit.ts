@@ -49,7 +49,7 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
     case 'stack_revision':
       return ofDeploy(event);
     case 'node':
-      return ofNode(event);
+      return ofNode(event, context);
     case 'secret':
     case 'config':
       return ofPayload(event);

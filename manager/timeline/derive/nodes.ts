@@ -1,14 +1,32 @@
+import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeReason } from '../../../model/reasons.js';
+import { isTerminal } from '../../../model/task/state.js';
 import { differences } from '../../../model/words/differences.js';
 import { at, mapping, message } from '../../../model/words/rows.js';
 import type { Node } from '../../../proto/types.js';
 import { nameOf } from '../../features/levels.js';
-import type { EventOf, Told } from './told.js';
+import type { StoreView } from '../../store/types.js';
+import type { Context, EventOf, Told } from './told.js';
 
-export function ofNode(event: EventOf<'node'>): Told[] {
+export function ofNode(event: EventOf<'node'>, { view }: Context): Told[] {
   const { id } = event.object;
   const name = nameOf(event.object);
-  return storyOf(event).map((told) => ({ ...told, subject: { kind: 'node', id, name }, node: name }));
+  return storyOf(event).map((told) => ({
+    ...told,
+    subject: { kind: 'node', id, name },
+    node: name,
+    ...(touchesTasks(told) && { affected: namesOn(view, id) }),
+  }));
+}
+
+const touchesTasks = ({ type, facts }: Told): boolean =>
+  type === 'node.down' || type === 'node.back' || (type === 'node.availability' && facts?.['to'] === 'drain');
+
+/** The tasks of a node that is down may have ended without its word. They count, so its return is told to their services. */
+function namesOn(view: StoreView, id: string): string[] {
+  const tasks = [...view.tasks.byNode(id)].filter(({ status }) => status.unheard || !isTerminal(status.state));
+  const names = tasks.flatMap(({ service_name, service_labels }) => [service_name, service_labels[STACK_LABEL] ?? []]);
+  return [...new Set(names.flat())].sort();
 }
 
 function storyOf(event: EventOf<'node'>): Told[] {

@@ -1,2 +1,39 @@
+import { History } from 'lucide-preact';
+import { to } from '../address.js';
+import { Card } from '../ui/layout.js';
+import { Answered, Empty } from '../ui/states.js';
+import { Ago } from '../ui/text.js';
+import { Row } from './row.js';
+import { useStory } from './use-story.js';
+
 /** A card with the latest items of the timeline, live. Without `subject`: those of the whole cluster. It loads no charts. */
-export const RecentCard = (_: { title: string; subject?: string; most?: number }) => null;
+export function RecentCard({ title, subject = '', most = 6 }: { title: string; subject?: string; most?: number }) {
+  const story = useStory({ subject, kind: '', since: '', until: '', most });
+  return (
+    <Card
+      title={title}
+      isFlush
+      aside={
+        <a class="link" href={to.timeline({ subject })}>
+          Timeline
+        </a>
+      }
+    >
+      <Answered answer={story.isStale ? {} : story} lines={most}>
+        {({ happenings }) =>
+          happenings.length === 0 ? (
+            <Empty icon={History} title="Nothing has happened">
+              Changes and failures appear here as they happen, and changes stay for 90 days.
+            </Empty>
+          ) : (
+            <ul class="story">
+              {happenings.map((happening) => (
+                <Row key={happening.id} happening={happening} time={<Ago time={happening.until} />} />
+              ))}
+            </ul>
+          )
+        }
+      </Answered>
+    </Card>
+  );
+}

@@ -60,6 +60,7 @@ export interface TimelineEntryInput {
   'repeats'?: (number | string | Long);
   'last_time'?: (string);
   'event'?: (_swarm_v1_TimelineEntry_EventInput | null);
+  'affected'?: (string)[];
 }
 
 export interface TimelineEntry {
@@ -80,4 +81,5 @@ export interface TimelineEntry {
   'repeats': (number);
   'last_time': (string);
   'event': (_swarm_v1_TimelineEntry_Event | null);
+  'affected': (string)[];
 }

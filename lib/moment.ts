@@ -1,0 +1,27 @@
+/** Points in time as users write them, in flags and in the page's address. */
+import { parseTime, type Millis } from './clock.js';
+import { DAY } from './time-zone.js';
+import { parseDuration } from './units.js';
+
+export const MOMENT_FORMS = 'a time such as 2026-01-02T15:04:05Z, or a duration such as 10m or 1h30m before now';
+
+/** Parses a time, seconds since 1970 as in Docker, or a duration before now. Returns undefined for invalid text. */
+export function momentOf(text: string, now: Millis): Millis | undefined {
+  const at = new Date(unchecked(text, now)).getTime(); // NaN beyond the calendar, too
+  return Number.isNaN(at) ? undefined : at;
+}
+
+function unchecked(text: string, now: Millis): Millis {
+  if (/^\d{4}-/.test(text)) return parseWrittenTime(text);
+  if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;
+  const [, days, rest = text] = /^(\d+)d(.*)$/.exec(text) ?? []; // Go's durations have no days
+  const before = days !== undefined && rest === '' ? 0 : parseDuration(rest);
+  return before !== undefined && before >= 0 ? now - Number(days ?? 0) * DAY - before / 1e6 : NaN;
+}
+
+/** Like `parseTime`, but NaN for a day that its month does not have. `Date` takes February 31 for a day in March. */
+export function parseWrittenTime(text: string): Millis {
+  const [, year, month, day] = (/^(\d{4})-(\d\d?)-(\d\d?)/.exec(text) ?? []).map(Number);
+  const isReal = !year || !month || new Date(Date.UTC(year, month - 1, day)).getUTCDate() === day;
+  return isReal ? parseTime(text) : NaN;
+}

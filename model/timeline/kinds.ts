@@ -1,0 +1,25 @@
+/** The four kinds of entries, which users filter by. */
+import { ENTRY_TYPES } from './sentences.js';
+import type { EntryType } from './types.js';
+
+export const KINDS = ['changes', 'nodes', 'tasks', 'alerts'] as const;
+export type Kind = (typeof KINDS)[number];
+
+/** By the part of a type before its dot. All others are changes. */
+const OTHERS: ReadonlyMap<string, Kind> = new Map([
+  ['node', 'nodes'],
+  ['manager', 'nodes'],
+  ['leader', 'nodes'],
+  ['task', 'tasks'],
+  ['job', 'tasks'],
+  ['incident', 'alerts'],
+  ['silence', 'alerts'],
+  ['alert', 'alerts'],
+  ['alert_channel', 'alerts'],
+]);
+
+export const kindOf = (type: string): Kind => OTHERS.get(type.split('.')[0] ?? '') ?? 'changes';
+
+/** A gap may hide entries of any kind, so it belongs to all. */
+export const typesOf = (kind: Kind): EntryType[] =>
+  ENTRY_TYPES.filter((type) => type === 'gap' || kindOf(type) === kind);

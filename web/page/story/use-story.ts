@@ -1,0 +1,30 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { Failure } from '../../protocol/messages.js';
+import type { Happening, StoryChange, StoryRequest } from '../../protocol/timeline.js';
+import { follow, type Answer } from '../link/calls.js';
+
+export interface Story extends Pick<StoryChange, 'cutAt' | 'command'> {
+  /** The newest first. */
+  happenings: Happening[];
+}
+
+/** Follows the timeline. The answer to the last request stays until the new one is there, and is `isStale` meanwhile. */
+export function useStory(request: StoryRequest): Answer<Story> & { isStale: boolean } {
+  const key = JSON.stringify(request);
+  const [state, setState] = useState<{ key: string; data?: Story; failure?: Failure }>({ key });
+  useEffect(() => {
+    const byId = new Map<string, Happening>();
+    let last: Answer<Story> = {};
+    return follow('timeline.story', () => request, {
+      onItem: ({ isWhole, put, remove, cutAt, command }) => {
+        if (isWhole) byId.clear();
+        for (const id of remove) byId.delete(id);
+        for (const happening of put) byId.set(happening.id, happening);
+        last = { data: { happenings: [...byId.values()].reverse(), cutAt, command } };
+        setState({ key, ...last });
+      },
+      onEnd: (failure) => failure && setState({ key, ...(failure.isPassing && last), failure }),
+    });
+  }, [key]);
+  return { ...state, isStale: state.key !== key };
+}

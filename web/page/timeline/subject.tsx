@@ -1,0 +1,44 @@
+import { Search } from 'lucide-preact';
+import { useEffect, useId, useState } from 'preact/hooks';
+import { naturalOrder } from '../../../lib/human.js';
+import { setParams } from '../address.js';
+import { nodes, services } from '../link/cluster.js';
+
+const namesInCluster = (): string[] =>
+  [...new Set([...services.all().flatMap(({ name, stack }) => [name, stack]), ...nodes.all().map(({ name }) => name)])]
+    .filter((name) => name !== '')
+    .sort(naturalOrder);
+
+/** The name of something that exists counts at once. Any other, such as that of a removed service, counts after Enter. */
+export function SubjectField({ subject }: { subject: string }) {
+  const id = useId();
+  const [draft, setDraft] = useState(subject);
+  const [names, setNames] = useState<string[]>([]);
+  useEffect(() => setDraft(subject), [subject]);
+  return (
+    <label class="filter">
+      <Search />
+      <input
+        type="search"
+        list={id}
+        aria-label="Service, stack or node"
+        placeholder="Service, stack or node"
+        autocomplete="off"
+        spellcheck={false}
+        maxLength={512}
+        value={draft}
+        onFocus={() => setNames(namesInCluster())}
+        onInput={({ currentTarget: { value } }) => {
+          setDraft(value);
+          if (value === '' || names.includes(value)) setParams({ subject: value });
+        }}
+        onChange={({ currentTarget: { value } }) => setParams({ subject: value.trim() })}
+      />
+      <datalist id={id}>
+        {names.map((name) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
+    </label>
+  );
+}

@@ -1,0 +1,39 @@
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { CAUSES, changesBefore, surroundingsOf } from '../../../model/timeline/before.js';
+import type { Suspect, TimelineCalls } from '../../protocol/timeline.js';
+import type { Context } from '../context.js';
+import { happeningOf } from './happening.js';
+import { readPast } from './reading.js';
+
+/** The last change of the service itself counts at any age. Those around it count if they are this recent. */
+const RECENT: Millis = 6 * 3_600_000;
+/** Times come from the clocks of several managers, so a change may seem later than what followed it. */
+const CLOCKS_DIFFER: Millis = 60_000;
+const ENTRIES_MAX = 500;
+
+export async function suspectsOf(
+  failure: TimelineCalls['timeline.before']['request'],
+  context: Context,
+): Promise<Suspect[]> {
+  const { mirror, call } = context;
+  await mirror.loaded(call.signal);
+  const service = [...mirror.state.services.values()].find(({ spec }) => spec.name === failure.service);
+  const around = surroundingsOf(failure, service?.spec);
+  const near = Object.values({ ...around })
+    .flat()
+    .filter((name) => name !== '');
+  const until = rfc3339(failure.time + CLOCKS_DIFFER);
+  const since = rfc3339(failure.time - RECENT);
+  const ask = (subjects: string[], since: string) =>
+    readPast(context, { types: [...CAUSES], subjects, since, until, limit: ENTRIES_MAX });
+  // In a busy cluster, the last entries of all subjects may include none that is near.
+  const [all, nearby, own] = await Promise.all([
+    ask([], since),
+    ask(near, since),
+    failure.service === '' ? undefined : ask([failure.service], ''),
+  ]);
+  const last = own?.entries.findLast(({ key, subject }) => key < failure.id && subject?.kind === 'service');
+  return changesBefore(failure.id, around, [...all.entries, ...nearby.entries, ...(last ? [last] : [])]).map(
+    ({ relation, entry }) => ({ relation, change: happeningOf({ entry, parts: [] }) }),
+  );
+}

@@ -1,0 +1,53 @@
+/** What the calls of this folder share. */
+import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { MOMENT_FORMS, momentOf } from '../../../lib/moment.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
+import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
+import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
+import type { Context } from '../context.js';
+import { entryFor } from '../hiding.js';
+
+export type Query = Partial<TimelineRequest>;
+
+/** Returns "" for "". Throws INVALID_FIELD. */
+export function timeOf(field: string, value: string, clock: Clock): string {
+  if (value === '') return '';
+  const at = momentOf(value, clock.now());
+  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
+  return rfc3339(at);
+}
+
+/** Passes on the entries as the user may see them. Resolves at the end of the stream, or when the call is cancelled. */
+export async function read(
+  { cluster, call, user }: Context,
+  query: Query,
+  take: (entries: TimelineEntry[], position: string) => void,
+): Promise<void> {
+  const write = ({ entries, position }: TimelineResponse): boolean => {
+    take(
+      entries.map((entry) => entryFor(user.role, entry)),
+      position,
+    );
+    return true;
+  };
+  await cluster.timeline(query, call, { write, onDrain: (listener) => listener() }).catch((cause: unknown) => {
+    throw hasCode(cause, 'UNIMPLEMENTED') ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
+  });
+}
+
+export interface Past {
+  entries: TimelineEntry[];
+  /** Where a stream can continue. */
+  position: string;
+}
+
+export async function readPast(context: Context, query: Query & { limit: number }): Promise<Past> {
+  const past: Past = { entries: [], position: '' };
+  await read(context, query, (entries, position) => {
+    past.entries.push(...entries);
+    past.position = position;
+  });
+  context.call.signal.throwIfAborted();
+  return past;
+}
