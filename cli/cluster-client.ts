@@ -1,6 +1,7 @@
 /** `ClusterApi` over the control socket, as far as the code in model/, stackfiles/deploy/ and web/ needs it. */
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import { shellQuote } from '../lib/shell-quote.js';
+import type { ClusterAccess } from '../model/cluster-access.js';
 import type { Call, ClusterApi, Sink } from '../model/cluster-api.js';
 import { makeSilence } from '../proto/alert-objects.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
@@ -21,12 +22,13 @@ import type { PageMethod } from '../web/server/backend.js';
 import type { App } from './app.js';
 import { unary } from './call.js';
 import { streamError } from './clients.js';
+import { WITH_TEST } from './commands/alert/channels.js';
 
 /** A registry or a backup target may be far away, and the engine may first try other addresses of it. */
 const FAR_TIMEOUT_MS = 60_000;
 
 /** Returns what a command gives to these libraries. Ctrl-C interrupts their waits. */
-export function contextOf({ control, io }: App): Context {
+export function contextOf({ control, io }: App): Context & ClusterAccess<PageMethod> {
   return {
     cluster: clusterClient(control),
     call: { caller: { kind: 'local' }, signal: new AbortController().signal },
@@ -92,25 +94,30 @@ export function clusterClient(control: ControlClient): Pick<ClusterApi, PageMeth
 
     getNode: (request) => unary(control, 'GetNode', request).then(storedNode),
     updateNode: (request) => unary(control, 'UpdateNode', request).then(storedNode),
+    previewDrain: (request) => unary(control, 'PreviewDrain', request),
     getTask: (request) => unary(control, 'GetTask', request).then(storedTask),
     explainTask: (request) => unary(control, 'ExplainTask', request),
-    promote: (request) => unary(control, 'Promote', request),
+    promote: (request) => unary(control, 'Promote', request, { shownBy: 'swarm service ls' }),
     listServiceRevisions: async (request) => ({
       revisions: (await unary(control, 'ListServiceRevisions', request)).revisions.map(makeServiceRevision),
     }),
 
     getVolume: (request) => unary(control, 'GetVolume', request).then(makeVolume),
-    moveVolume: (request) => unary(control, 'MoveVolume', request).then(makeVolume),
+    previewMove: (request) => unary(control, 'PreviewMove', request),
+    moveVolume: (request) => unary(control, 'MoveVolume', request, { shownBy: 'swarm volume ls' }).then(makeVolume),
+    cancelVolumeOperation: (request) => unary(control, 'CancelVolumeOperation', request).then(makeVolume),
     listBackups: (request) => unary(control, 'ListBackups', request, { timeoutMs: FAR_TIMEOUT_MS }),
 
     getHealth: (request) => unary(control, 'GetHealth', request),
     getUsage: (request) => unary(control, 'GetUsage', request),
     listAlertChannels: (request) => unary(control, 'ListAlertChannels', request),
-    addAlertChannel: (request) => unary(control, 'AddAlertChannel', request),
-    testAlertChannel: (request) => unary(control, 'TestAlertChannel', request),
-    removeAlertChannel: (request) => unary(control, 'RemoveAlertChannel', request),
-    setSilence: (request) => unary(control, 'SetSilence', request).then(makeSilence),
-    endSilence: (request) => unary(control, 'EndSilence', request).then(makeSilence),
+    addAlertChannel: (request) => unary(control, 'AddAlertChannel', request, WITH_TEST),
+    testAlertChannel: (request) => unary(control, 'TestAlertChannel', request, WITH_TEST),
+    removeAlertChannel: (request) => unary(control, 'RemoveAlertChannel', request, { shownBy: 'swarm alert ls' }),
+    setSilence: (request) =>
+      unary(control, 'SetSilence', request, { shownBy: 'swarm alert silences' }).then(makeSilence),
+    endSilence: (request) =>
+      unary(control, 'EndSilence', request, { shownBy: 'swarm alert silences' }).then(makeSilence),
 
     watch: async (request, call, sink) => {
       await pipe(control, 'Watch', control.Watch(request), call, sink);

@@ -20,6 +20,7 @@ import type { CreateNetworkRequest } from '../proto/gen/swarm/v1/CreateNetworkRe
 import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequest } from '../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { DrainPreview } from '../proto/gen/swarm/v1/DrainPreview.js';
 import type { EndSilenceRequest } from '../proto/gen/swarm/v1/EndSilenceRequest.js';
 import type { Health } from '../proto/gen/swarm/v1/Health.js';
 import type { SetSilenceRequest } from '../proto/gen/swarm/v1/SetSilenceRequest.js';
@@ -63,6 +64,7 @@ import type { UpdateServiceRequest } from '../proto/gen/swarm/v1/UpdateServiceRe
 import type { VerifyNetworksResponseInput } from '../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import type { Visit } from '../proto/gen/swarm/v1/Visit.js';
 import type { MeasureVolumesResponse } from '../proto/gen/swarm/v1/MeasureVolumesResponse.js';
+import type { MovePreview } from '../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { RemoveVolumeCopyRequest } from '../proto/gen/swarm/v1/RemoveVolumeCopyRequest.js';
 import type { UseVolumeRequest } from '../proto/gen/swarm/v1/UseVolumeRequest.js';
@@ -191,6 +193,8 @@ export interface ClusterApi {
   getTask: Method<GetRequest, Task>;
   explainTask: Method<GetRequest, ExplainTaskResponse>;
   preview: Method<PreviewRequest, PreviewResponse>;
+  previewDrain: Method<GetRequest, DrainPreview>;
+  previewMove: Method<MoveVolumeRequest, MovePreview>;
   rebalance: Method<RebalanceRequest, RebalanceResponse>;
   resolveImage: Method<ResolveImageRequest, ResolveImageResponse>;
 

@@ -1,6 +1,6 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
-import { hasNoAnswer } from '../../engine/images/registry-silence.js';
+import { hasNoAnswer } from '../../lib/registry-silence.js';
 import { registryOf } from '../../model/image/reference.js';
 import { RegistrySilence } from '../engine/docker-errors.js';
 import type { Engine } from '../engine/engine.js';

@@ -3,10 +3,9 @@
  * cli/command/service/opts.go).
  */
 import { swarmError } from '../../lib/errors.js';
-import type { ReplicatedJob } from '../../proto/gen/swarm/v1/ReplicatedJob.js';
 import type { ServiceMode } from '../../proto/gen/swarm/v1/ServiceMode.js';
-import { beyondLimits } from '../../model/service/replica-limits.js';
 import { jobSize } from '../../model/service/mode.js';
+import { checkedJob, setTasks } from '../../model/service/scaling.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { parseCount } from './units.js';
 
@@ -59,31 +58,4 @@ export function setConcurrency(spec: ServiceSpec, flag: string, value: string): 
   if (!spec.mode.replicated_job) throw refuse(CONCURRENT);
   const max_concurrent = parseCount(flag, value);
   spec.mode = { replicated_job: checkedJob({ max_concurrent, total_completions: jobSize(spec).completions }) };
-}
-
-/** Applies `service scale`. */
-export function scaleTo(spec: ServiceSpec, count: number): void {
-  const { replicated, replicated_job: job } = spec.mode;
-  if (!replicated && !job) throw refuse('scale can only be used with replicated or replicated-job mode');
-  setTasks(spec, count);
-}
-
-/** Refuses a number of replicas from the user that the managers would replace at once, because of autoscaling. */
-export function checkAutoscaled(spec: ServiceSpec): void {
-  const why = beyondLimits(spec);
-  if (why !== undefined) throw refuse(why);
-}
-
-function setTasks(spec: ServiceSpec, count: number): void {
-  spec.mode = spec.mode.replicated_job
-    ? { replicated_job: checkedJob({ max_concurrent: jobSize(spec).concurrent, total_completions: count }) }
-    : { replicated: { replicas: count } };
-}
-
-/** Refuses zero, which would mean the default. */
-function checkedJob(job: ReplicatedJob): ReplicatedJob {
-  if (job.max_concurrent === 0 || job.total_completions === 0) {
-    throw refuse('a replicated job needs at least one task: --replicas and --max-concurrent must be 1 or more');
-  }
-  return job;
 }

@@ -1,7 +1,7 @@
 import type { Report } from '../../stackfiles/deploy/context.js';
 import { progressLine } from '../../stackfiles/plan/format.js';
 import type { Io } from '../app.js';
-import { imageWarnings } from '../commands/image-warnings.js';
+import { imageWarnings } from '../../stackfiles/deploy/image-warnings.js';
 
 /** Prints the progress of a deploy: its changes on stdout, and the rest on stderr. */
 export function printProgress(io: Io): Report {

@@ -1,5 +1,6 @@
 /** The screen of `swarm status`. */
 import { parseTime } from '../../lib/clock.js';
+import { silencedText } from '../../model/health/muting.js';
 import { counted, spanText } from '../../model/health/times.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Silence } from '../../proto/gen/swarm/v1/Silence.js';
@@ -57,9 +58,6 @@ function countsText(counts: NonNullable<Health['counts']>): string {
   const work = `${counted(services, 'service')} with ${part(tasks_up, tasks, 'task')}`;
   return `${part(nodes_up, nodes, 'node')}, ${part(managers_up, managers, 'manager')}, ${work}${jobs > 0 ? `, ${counted(jobs, 'job')}` : ''}.`;
 }
-
-export const silencedText = ({ scope, name }: Silence): string =>
-  scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
 function silenceLine(silence: Silence, now: number): string {
   const { until, author, comment } = silence;

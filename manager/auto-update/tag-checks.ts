@@ -7,7 +7,7 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { isRateLimited, wantsLogin } from '../../engine/images/registry-refusal.js';
+import { isRateLimited, wantsLogin } from '../../lib/registry-refusal.js';
 import { digestOf, registryOf, withDigest } from '../../model/image/reference.js';
 import type { Platform } from '../../proto/types.js';
 import type { Registry } from '../options.js';

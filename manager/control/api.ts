@@ -11,6 +11,8 @@ import type { GroupMember } from '../members/group.js';
 import { notLeader } from '../not-leader.js';
 import type { Registry } from '../options.js';
 import { rebalance } from '../rebalance/rebalance.js';
+import { resolveNode } from '../resolve.js';
+import { previewDrain } from '../scheduler/drain-preview.js';
 import { explainTask } from '../scheduler/explain.js';
 import { signed } from '../store/origin.js';
 import type { Store } from '../store/types.js';
@@ -37,7 +39,7 @@ import { revisionNeeds } from '../revisions/needs.js';
 import { nodeQuestions, updateNode, type LeaderOptions } from './through-leader.js';
 import { findContainer, findNode, listContainers, whyVolumeClosed } from '../tunnels/containers.js';
 import type { CallNode } from '../volumes/node-calls.js';
-import { moveVolume } from './volume-moves.js';
+import { moveVolume, previewMove } from './volume-moves.js';
 import { VolumeApi } from './volumes.js';
 import { serveWatch } from './watch.js';
 
@@ -166,6 +168,10 @@ function methodsOn(options: Options): ClusterApi {
       return explained(explainTask(store.view, tasks.toExplain(ref, now), now));
     }),
     preview: method('Preview', (request) => previewOf(store.view, request, clock.now())),
+    previewDrain: method('PreviewDrain', ({ ref }) =>
+      previewDrain(store.view, resolveNode(store.view, ref), clock.now()),
+    ),
+    previewMove: method('PreviewMove', (request) => previewMove(store.view, request)),
     rebalance: method('Rebalance', (request) => rebalance(options, request)),
     resolveImage: method('ResolveImage', (request) => resolveImage(options, store.view, request)),
 

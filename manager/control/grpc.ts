@@ -34,6 +34,8 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     GetTask: unary(api.getTask),
     ExplainTask: unary(api.explainTask),
     Preview: unary(api.preview),
+    PreviewDrain: unary(api.previewDrain),
+    PreviewMove: unary(api.previewMove),
     Rebalance: unary(api.rebalance),
     ResolveImage: unary(api.resolveImage),
     CreateSecret: unary(api.createSecret),

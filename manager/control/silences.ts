@@ -3,8 +3,7 @@ import { nanosToMillis, rfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
-import { formatDuration } from '../../lib/units.js';
-import { activeSilences } from '../../model/health/muting.js';
+import { activeSilences, checkSilence } from '../../model/health/muting.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { nodeName } from '../../model/node/name.js';
 import { makeSilence } from '../../proto/alert-objects.js';
@@ -31,12 +30,7 @@ export class SilenceApi {
   }
 
   async set({ target: ref, duration, comment }: SetSilenceRequest, author = ''): Promise<Silence> {
-    if (duration < 1e9 || nanosToMillis(duration) > limits.silence_ms_max) {
-      const expected = `1s to ${limits.silence_ms_max / 3_600_000}h`;
-      throw swarmError('INVALID_FIELD', { field: '--for', value: formatDuration(duration), expected });
-    }
-    if (Buffer.byteLength(comment) > limits.silence_comment_bytes_max)
-      throw swarmError('LIMIT_REACHED', { what: 'the size of a comment', limit: limits.silence_comment_bytes_max });
+    checkSilence(duration, comment);
     const target = ref === '' ? CLUSTER : find('service, stack or node', ref, targetsIn(this.#store.view));
     const until = rfc3339(this.#clock.now() + nanosToMillis(duration));
     const silence = makeSilence({ id: idOf(target), ...target, until, comment, author });

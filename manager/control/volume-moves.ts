@@ -2,11 +2,13 @@ import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
+import { taskName } from '../../model/task/name.js';
+import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../proto/types.js';
 import { resolveNode } from '../resolve.js';
-import type { Store } from '../store/types.js';
-import { resolveVolume } from '../volumes/find.js';
+import type { Store, StoreView } from '../store/types.js';
+import { resolveVolume, shownNode } from '../volumes/find.js';
 import { planMove } from '../volumes/move-plan.js';
 import { checkIdle, updated, withOperation } from '../volumes/operation.js';
 
@@ -21,8 +23,7 @@ export async function moveVolume(
   await store.update((view) => {
     answer = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
-    const { operation } = answer;
-    if (operation?.kind === 'move' && [operation.node_id, ''].includes(nodeId)) return [];
+    if (isMovingTo(answer, nodeId)) return [];
     checkIdle(answer);
     const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
     const wish = { id: newId(random), kind: 'move' as const, node_id, max_pause, volumes: volumes.map(({ id }) => id) };
@@ -32,3 +33,21 @@ export async function moveVolume(
   });
   return answer;
 }
+
+/** Returns what `moveVolume` would move, and to where. */
+export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): MovePreview {
+  const volume = resolveVolume(view, ref);
+  const asked = node === '' ? '' : resolveNode(view, node).id;
+  const isUnderWay = isMovingTo(volume, asked);
+  if (!isUnderWay) checkIdle(volume);
+  const { nodeId, volumes, followers } = planMove(view, volume, (isUnderWay && volume.operation?.node_id) || asked);
+  return {
+    to_node: shownNode(view, nodeId),
+    volumes: volumes.map(({ name }) => name),
+    tasks: followers.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
+  };
+}
+
+/** `nodeId` "": to any node. */
+const isMovingTo = ({ operation }: Volume, nodeId: string): boolean =>
+  operation?.kind === 'move' && [operation.node_id, ''].includes(nodeId);

@@ -4,7 +4,7 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
-import { isRateLimited } from '../../engine/images/registry-refusal.js';
+import { isRateLimited } from '../../lib/registry-refusal.js';
 import { isSameTask } from '../../model/revision/version.js';
 import { jobSize } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';

@@ -82,7 +82,7 @@ interface Change {
  * Gives the draft the records that the tracker would make. Holds and surveys count as over. No node is asked, so a
  * volume that no record knows counts as new.
  */
-function draftVolumes(draft: Draft, changes: readonly Change[]): void {
+export function draftVolumes(draft: Draft, changes: readonly Change[]): void {
   if (!tracksVolumes(draft.cluster())) return;
   const names = new Set<string>();
   for (const { service, succession } of changes) {

@@ -110,12 +110,12 @@ function ofReplicatedJob(service: Service, view: StoreView, now: Millis): Succes
 }
 
 const iterationOf = (service: Service): number | undefined => service.job_status?.job_iteration?.index;
-const isLive = (task: Task): boolean => isWanted(task) && !hasEnded(task);
+export const isLive = (task: Task): boolean => isWanted(task) && !hasEnded(task);
 const runs = (tasks: readonly Task[], view: StoreView): boolean =>
   tasks.some((task) => task.status.state === 'running' && !isLost(task, view));
 
 /** Creates a task as the orchestrator would, ready for placement. */
-function arriving(
+export function arriving(
   service: Service,
   view: StoreView,
   now: Millis,

@@ -1,6 +1,5 @@
 /** Tells users what they can do about a paused update. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { updateReason } from '../reasons.js';
@@ -17,7 +16,8 @@ export function wayBack(service: Service): string | undefined {
 }
 
 /** Returns what to roll back to undo the service's present version: its stack, if a deploy has brought that version. */
-export function rollbackScope({ spec, previous_spec: before, stack_revision: deploy }: Service): WayBack | undefined {
+export function rollbackScope(service: Service): { stack: string; service: string } | undefined {
+  const { spec, previous_spec: before, stack_revision: deploy } = service;
   const stack = spec.labels[STACK_LABEL];
   if (stack !== undefined && deploy > 1) return { stack, service: '' };
   // The job may be a migration. Its rollback would run the old one on newer data.

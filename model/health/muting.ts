@@ -1,5 +1,8 @@
 /** Which problems users do not want to be told. */
-import { parseTime } from '../../lib/clock.js';
+import { nanosToMillis, parseTime, type Nanos } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { formatDuration } from '../../lib/units.js';
 import type { Service, Silence } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import type { Traced } from './causes.js';
@@ -9,6 +12,19 @@ import { labelsOf } from './story.js';
 
 export const activeSilences = ({ view, now }: Pick<Facts, 'view' | 'now'>): Silence[] =>
   [...view.silences.values()].filter(({ until }) => parseTime(until) > now);
+
+/** Throws INVALID_FIELD and LIMIT_REACHED. */
+export function checkSilence(duration: Nanos, comment: string): void {
+  if (duration < 1e9 || nanosToMillis(duration) > limits.silence_ms_max) {
+    const expected = `1s to ${limits.silence_ms_max / 3_600_000}h`;
+    throw swarmError('INVALID_FIELD', { field: '--for', value: formatDuration(duration), expected });
+  }
+  if (Buffer.byteLength(comment) > limits.silence_comment_bytes_max)
+    throw swarmError('LIMIT_REACHED', { what: 'the size of a comment', limit: limits.silence_comment_bytes_max });
+}
+
+export const silencedText = ({ scope, name }: Pick<Silence, 'scope' | 'name'>): string =>
+  scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
 /** A silence also covers all that its subject hurts. */
 export function isSilenced(problem: Traced, silences: readonly Silence[], facts: Facts): boolean {

@@ -9,7 +9,7 @@ import type { Facts, Finding } from './problem.js';
 import { wasLostWith } from './slots.js';
 import { spanText } from './times.js';
 
-const FULL = 0.9;
+export const FULL = 0.9;
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
 
@@ -104,4 +104,4 @@ function datesOf(pem: Buffer): { due: Millis; end: Millis } {
   return dates;
 }
 
-const percent = (part: number): string => `${Math.floor(100 * part)}%`;
+export const percent = (part: number): string => `${Math.floor(100 * part)}%`;

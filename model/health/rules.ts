@@ -1,6 +1,6 @@
 /**
- * All rules. A new one is a function, and a row here. Within a table, and from table to table, the rule that tells most
- * comes first: it leads the message.
+ * All rules. A new one is a function, a row here, and its words in catalog.ts. Within a table, and from table to table,
+ * the rule that tells most comes first: it leads the message.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { Node } from '../../proto/types.js';
@@ -14,16 +14,16 @@ import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type St
 import { stateOf, type ServiceState } from './slots.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
 
-const NODE_RULES: readonly Rule<Node>[] = [
+const NODE_RULES = [
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
   { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: diskFull },
   { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: nodeNotice },
   { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: memoryFull },
   { code: 'certificate_overdue', topic: 'certificate', severity: 'warning', waits: 20, find: certificateOverdue },
-];
+] as const satisfies readonly Rule<Node>[];
 
-const SERVICE_RULES: readonly Rule<ServiceState>[] = [
+const SERVICE_RULES = [
   { code: 'out_of_memory', topic: 'failures', severity: 'critical', waits: 1, find: outOfMemory },
   { code: 'crash_loop', topic: 'failures', severity: 'critical', waits: 1, find: crashLoop },
   { code: 'job_failed', topic: 'failures', severity: 'warning', waits: 1, find: jobFailed },
@@ -33,19 +33,21 @@ const SERVICE_RULES: readonly Rule<ServiceState>[] = [
   { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: taskPending },
   { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: updatePaused },
   { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: updateRolledBack },
-];
+] as const satisfies readonly Rule<ServiceState>[];
 
-const STACK_RULES: readonly Rule<StackState>[] = [
+const STACK_RULES = [
   { code: 'deploy_failed', topic: 'deploy', severity: 'critical', waits: 1, find: deployFailed },
   { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: deployRolledBack },
-];
+] as const satisfies readonly Rule<StackState>[];
 
-const BACKUP_RULES: readonly Rule<BackupState>[] = [
+const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: backupRule('not restored') },
   { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: backupRule('damaged') },
   { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('failed') },
   { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
-];
+] as const satisfies readonly Rule<BackupState>[];
+
+export const RULES = { nodes: NODE_RULES, services: SERVICE_RULES, stacks: STACK_RULES, backups: BACKUP_RULES };
 
 export interface Survey {
   /** In the order of the rules. */

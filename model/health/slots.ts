@@ -11,7 +11,7 @@ import { isOwnEnd, isTerminal, isWanted } from '../task/state.js';
 import type { Facts } from './problem.js';
 
 /** Time for a task to get its image and to become ready. It is no waiting time of alerts, and does not change with them. */
-const START_MAX: Millis = 15 * 60_000;
+export const START_MAX: Millis = 15 * 60_000;
 /** With such a restart delay, a task that ends well is meant to run from time to time. */
 const REST_MIN: Nanos = 30e9;
 

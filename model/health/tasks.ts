@@ -15,8 +15,8 @@ import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, typ
 import { counted } from './times.js';
 
 /** So many short lives in a row are a loop. */
-const LOOP_MIN = 3;
-const SHORT_LIFE: Millis = 5 * 60_000;
+export const LOOP_MIN = 3;
+export const SHORT_LIFE: Millis = 5 * 60_000;
 /** A task that ends well so soon was not meant to. */
 const MOMENT: Millis = 10_000;
 const REASON_BYTES_MAX = 250;

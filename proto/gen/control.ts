@@ -53,6 +53,8 @@ import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceI
 import type { DiskFillInput as _swarm_v1_DiskFillInput, DiskFill as _swarm_v1_DiskFill } from './swarm/v1/DiskFill.js';
 import type { DispatcherClient as _swarm_v1_DispatcherClient, DispatcherDefinition as _swarm_v1_DispatcherDefinition } from './swarm/v1/Dispatcher.js';
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
+import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as _swarm_v1_DrainPreview } from './swarm/v1/DrainPreview.js';
+import type { DrainedTaskInput as _swarm_v1_DrainedTaskInput, DrainedTask as _swarm_v1_DrainedTask } from './swarm/v1/DrainedTask.js';
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from './swarm/v1/Driver.js';
 import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1_Emulation } from './swarm/v1/Emulation.js';
 import type { EncryptionConfigInput as _swarm_v1_EncryptionConfigInput, EncryptionConfig as _swarm_v1_EncryptionConfig } from './swarm/v1/EncryptionConfig.js';
@@ -128,6 +130,7 @@ import type { MatchSecretRequestInput as _swarm_v1_MatchSecretRequestInput, Matc
 import type { MatchSecretResponseInput as _swarm_v1_MatchSecretResponseInput, MatchSecretResponse as _swarm_v1_MatchSecretResponse } from './swarm/v1/MatchSecretResponse.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
+import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from './swarm/v1/MovePreview.js';
 import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from './swarm/v1/MoveVolumeRequest.js';
 import type { NamedGenericResourceInput as _swarm_v1_NamedGenericResourceInput, NamedGenericResource as _swarm_v1_NamedGenericResource } from './swarm/v1/NamedGenericResource.js';
 import type { NeededPayloadInput as _swarm_v1_NeededPayloadInput, NeededPayload as _swarm_v1_NeededPayload } from './swarm/v1/NeededPayload.js';
@@ -352,6 +355,8 @@ export interface ProtoGrpcType {
       DiskFill: MessageTypeDefinition<_swarm_v1_DiskFillInput, _swarm_v1_DiskFill>
       Dispatcher: SubtypeConstructor<typeof grpc.Client, _swarm_v1_DispatcherClient> & { service: _swarm_v1_DispatcherDefinition }
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>
+      DrainPreview: MessageTypeDefinition<_swarm_v1_DrainPreviewInput, _swarm_v1_DrainPreview>
+      DrainedTask: MessageTypeDefinition<_swarm_v1_DrainedTaskInput, _swarm_v1_DrainedTask>
       Driver: MessageTypeDefinition<_swarm_v1_DriverInput, _swarm_v1_Driver>
       Emulation: MessageTypeDefinition<_swarm_v1_EmulationInput, _swarm_v1_Emulation>
       EncryptionConfig: MessageTypeDefinition<_swarm_v1_EncryptionConfigInput, _swarm_v1_EncryptionConfig>
@@ -427,6 +432,7 @@ export interface ProtoGrpcType {
       MatchSecretResponse: MessageTypeDefinition<_swarm_v1_MatchSecretResponseInput, _swarm_v1_MatchSecretResponse>
       MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
+      MovePreview: MessageTypeDefinition<_swarm_v1_MovePreviewInput, _swarm_v1_MovePreview>
       MoveVolumeRequest: MessageTypeDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MoveVolumeRequest>
       NamedGenericResource: MessageTypeDefinition<_swarm_v1_NamedGenericResourceInput, _swarm_v1_NamedGenericResource>
       NeededPayload: MessageTypeDefinition<_swarm_v1_NeededPayloadInput, _swarm_v1_NeededPayload>

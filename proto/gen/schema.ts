@@ -4003,6 +4003,10 @@ export const schema: object = {
         "stack": {
          "type": "string",
          "id": 2
+        },
+        "revision": {
+         "type": "uint64",
+         "id": 3
         }
        }
       },
@@ -4843,6 +4847,14 @@ export const schema: object = {
          "requestType": "PreviewRequest",
          "responseType": "PreviewResponse"
         },
+        "PreviewDrain": {
+         "requestType": "GetRequest",
+         "responseType": "DrainPreview"
+        },
+        "PreviewMove": {
+         "requestType": "MoveVolumeRequest",
+         "responseType": "MovePreview"
+        },
         "Rebalance": {
          "requestType": "RebalanceRequest",
          "responseType": "RebalanceResponse"
@@ -5481,6 +5493,64 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 8
+        }
+       }
+      },
+      "DrainPreview": {
+       "fields": {
+        "tasks": {
+         "rule": "repeated",
+         "type": "DrainedTask",
+         "id": 1
+        }
+       }
+      },
+      "DrainedTask": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "fate": {
+         "type": "Fate",
+         "id": 2
+        },
+        "to_node": {
+         "type": "string",
+         "id": 3
+        },
+        "reason": {
+         "type": "string",
+         "id": 4
+        }
+       },
+       "nested": {
+        "Fate": {
+         "values": {
+          "moves": 0,
+          "stops": 1,
+          "no_place": 2,
+          "awaits_volume": 3,
+          "follows_volume": 4
+         }
+        }
+       }
+      },
+      "MovePreview": {
+       "fields": {
+        "to_node": {
+         "type": "string",
+         "id": 1
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "tasks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
         }
        }
       },

@@ -67,6 +67,8 @@ const table: Record<string, Record<string, Row>> = {
     GetTask: reads(READERS),
     ExplainTask: reads(USERS),
     Preview: reads(USERS),
+    PreviewDrain: reads(USERS),
+    PreviewMove: reads(USERS),
     Rebalance: acts(USERS),
     ResolveImage: reads(USERS),
     CreateSecret: creates(USERS),

@@ -1,6 +1,7 @@
 /** All that the page can change. An action is data: the server first makes its plan, and runs it only on a second call. */
 import type { Difference } from '../../model/words/differences.js';
 import type { Effect } from '../../stackfiles/plan/effects.js';
+import type { ChannelKind } from './alerts.js';
 import type { Call } from './messages.js';
 
 /** Services, stacks, nodes, volumes and channels are given by name. */
@@ -13,15 +14,18 @@ export type Action =
   | { kind: 'roll-back-stack'; stack: string; revision?: number }
   | { kind: 'promote'; service: string }
   | { kind: 'promote-stack'; stack: string }
-  | { kind: 'set-availability'; node: string; availability: 'active' | 'pause' | 'drain' }
+  | { kind: 'set-availability'; node: string; availability: 'active' | 'pause' | 'drain'; moveVolumes?: boolean }
+  /** `volume` as in `swarm volume move`. `node` "": the managers choose. */
   | { kind: 'move-volume'; volume: string; node: string }
   /** `target` as in `swarm alert silence`; "": the cluster. `duration`: "2h". */
   | { kind: 'silence'; target: string; duration: string; comment: string }
   | { kind: 'end-silence'; target: string }
-  | { kind: 'add-channel'; url: string; name: string }
+  /** Without `receiver`, the URL shows what it is. No answer contains a part of the URL. */
+  | { kind: 'add-channel'; url: string; name: string; receiver?: ChannelKind | undefined }
   | { kind: 'test-channel'; channel: string }
-  | { kind: 'remove-channel'; channel: string }
-  | { kind: 'end-sign-in'; id: string };
+  | { kind: 'remove-channel'; channel: string };
+
+export type ActionOf<Kind extends Action['kind']> = Extract<Action, { kind: Kind }>;
 
 export interface Plan {
   /** The `swarm` command that does the same. */
@@ -48,8 +52,15 @@ export interface Change {
   effects: Effect[];
 }
 
+export interface Outcome {
+  /** A sentence about what was stored. */
+  text: string;
+  /** Of a new webhook, for its signatures. Nothing shows it again. */
+  secret?: string;
+}
+
 export interface ActionCalls {
   'action.plan': Call<Action, Plan>;
-  /** Items are sentences about its steps. It ends when the cluster has stored the change, and carries on by itself. */
-  'action.run': Call<{ action: Action; basis: string }, string>;
+  /** It answers when the cluster has stored the change, and carries on by itself. Cancelling it does not stop it. */
+  'action.run': Call<{ action: Action; basis: string }, Outcome>;
 }

@@ -1,6 +1,8 @@
 /** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
 import type { NodeCalls } from './nodes.js';
 import type { TaskCalls } from './tasks.js';
+import type { ActionCalls } from './actions.js';
+import type { AlertCalls } from './alerts.js';
 import type { PictureCalls } from './picture.js';
 import type { TimelineCalls } from './timeline.js';
 
@@ -9,6 +11,8 @@ export type Calls =
   & NodeCalls
   & TaskCalls
   & TimelineCalls
+  & ActionCalls
+  & AlertCalls
   & PictureCalls;
 
 export type CallName = keyof Calls;

@@ -19,6 +19,8 @@ export type PageMethod =
   | 'listServiceRevisions'
   | 'listBackups'
   | 'moveVolume'
+  | 'cancelVolumeOperation'
+  | `preview${'Drain' | 'Move'}`
   | 'promote'
   | 'serviceLogs'
   | 'timeline'

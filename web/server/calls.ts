@@ -1,6 +1,8 @@
 /** The table of all that a tab can ask for. A call without a row is refused, and each row names the role that it needs. */
 import type { Calls } from '../protocol/calls.js';
 import { nodeRows } from './nodes/rows.js';
+import { actionRows } from './actions/rows.js';
+import { alertRows } from './alerts.js';
 import { pictureRows } from './picture/rows.js';
 import type { Rows } from './row.js';
 import { taskRows } from './tasks/rows.js';
@@ -8,6 +10,8 @@ import { timelineRows } from './timeline/rows.js';
 
 export const rows: Rows<Calls> = {
   ...nodeRows,
+  ...actionRows,
+  ...alertRows,
   ...pictureRows,
   ...taskRows,
   ...timelineRows,

@@ -1,5 +1,6 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { humanDuration } from '../../../lib/human.js';
+import { channelState } from '../../../model/health/channel-state.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';
@@ -15,7 +16,7 @@ function columnsAt(now: Millis): Column<ListedChannel>[] {
     { key: 'ID', header: 'ID', value: ({ id }) => id, extra: true },
     { key: 'Name', header: 'NAME', value: ({ spec }) => spec.name },
     { key: 'Kind', header: 'KIND', value: ({ spec }) => spec.kind },
-    { key: 'State', header: 'STATE', value: stateOf },
+    { key: 'State', header: 'STATE', value: ({ status }) => channelState(status) },
     { key: 'LastDelivery', header: 'LAST DELIVERY', value: lastDelivery },
     { key: 'Waiting', header: 'WAITING', value: ({ waiting }) => String(waiting) },
     { key: 'Lost', header: 'LOST', value: ({ status }) => String(status.lost) },
@@ -25,11 +26,6 @@ function columnsAt(now: Millis): Column<ListedChannel>[] {
       value: ({ status }) => status.failure && `since ${ago(status.failing_since).toLowerCase()}: ${status.failure}`,
     },
   ];
-}
-
-function stateOf({ status }: ListedChannel): string {
-  if (status.stopped) return 'stopped';
-  return status.failure === '' ? 'ok' : 'failing';
 }
 
 export const addCommand: AddCommand = (command, app) => {

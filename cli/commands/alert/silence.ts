@@ -1,7 +1,7 @@
 import { swarmError } from '../../../lib/errors.js';
+import { silencedText } from '../../../model/health/muting.js';
 import { unary } from '../../call.js';
 import { parseDuration } from '../../flags/units.js';
-import { silencedText } from '../../render/status.js';
 import type { AddCommand } from '../shared.js';
 
 export const SHOWN_BY = { shownBy: 'swarm alert silences' };

@@ -1,5 +1,5 @@
+import { silencedText } from '../../../model/health/muting.js';
 import { unary } from '../../call.js';
-import { silencedText } from '../../render/status.js';
 import type { AddCommand } from '../shared.js';
 import { SHOWN_BY, targetOf } from './silence.js';
 

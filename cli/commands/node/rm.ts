@@ -1,7 +1,7 @@
 import { hasCode } from '../../../lib/errors.js';
 import { unary } from '../../call.js';
-import { removalWarnings } from '../../render/volumes.js';
-import { volumeRecords } from './data-left.js';
+import { removalWarnings, volumeRecords } from '../../../model/warnings/data-left.js';
+import { contextOf } from '../../cluster-client.js';
 import { forEach, getNode, type AddCommand } from '../shared.js';
 import { nodeName } from '../../../model/node/name.js';
 
@@ -14,7 +14,10 @@ export const addCommand: AddCommand = (command, app) => {
         let isUp = false;
         const code = await forEach(app, refs, async (ref) => {
           const before = await getNode(app, ref);
-          const warnings = removalWarnings({ name: nodeName(before), node: before }, await volumeRecords(app));
+          const warnings = removalWarnings(
+            { name: nodeName(before), node: before },
+            await volumeRecords(contextOf(app)),
+          );
           await unary(app.control, 'RemoveNode', { ref, force }).catch((error: unknown) => {
             isUp ||= hasCode(error, 'NODE_NOT_DOWN');
             throw error;

@@ -1,14 +1,15 @@
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { dataLeftBehind } from '../../../model/warnings/data-left.js';
 import type { Node, NodeRole, NodeSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
+import { contextOf } from '../../cluster-client.js';
 import { sameSpec } from '../../outcome.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { waitForRole } from '../../progress/wait-role.js';
 import { forEach, getNode, type AddCommand } from '../shared.js';
-import { dataLeftBehind } from './data-left.js';
 import { findNode } from './self.js';
 
 export interface RoleOptions {
@@ -35,7 +36,7 @@ export async function updateNode(
   { force = false, drainTime }: { force?: boolean; drainTime?: Nanos | undefined },
 ): Promise<void> {
   // before the update, because tasks leave as soon as it is stored
-  for (const warning of await dataLeftBehind(app, node, spec)) app.io.err(`Warning: ${warning}\n`);
+  for (const warning of await dataLeftBehind(contextOf(app), node, spec)) app.io.err(`Warning: ${warning}\n`);
   const request = { ref: node.id, version: node.version.index, spec, force };
   if (drainTime === undefined) await unary(app.control, 'UpdateNode', request);
   else

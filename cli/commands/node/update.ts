@@ -1,12 +1,14 @@
 import { swarmError } from '../../../lib/errors.js';
+import { withMoves } from '../../../model/volume/drain-moves.js';
 import type { NodeSpec } from '../../../proto/types.js';
+import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addFlags, applyFlags, list, text, type Flag } from '../../flags/define.js';
 import { parsePairs } from '../../flags/pairs.js';
 import { parseWord } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 import { addDrainOptions, applyDrain, awaitDrain, type DrainOptions } from './drain.js';
-import { followMoves, withMoves } from './move-volumes.js';
+import { followMoves } from './move-volumes.js';
 import { addForceOption, addRoleOptions, awaitRole, updateNode, type RoleOptions } from './role.js';
 import { findNode } from './self.js';
 
@@ -44,7 +46,7 @@ export const addCommand: AddCommand = (command, app) => {
       applyFlags(command, flags, spec);
       const drainTime = applyDrain(spec, options, options.availability !== undefined, app.io.clock.now());
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
-      const moves = options.moveVolumes ? await withMoves(app, node, update) : await update().then(() => []);
+      const moves = options.moveVolumes ? await withMoves(contextOf(app), node, update) : await update().then(() => []);
       app.io.out(`${ref}\n`);
       const moved = await followMoves(app, ref, moves, options);
       if (moved !== exitCodes.done) return moved;

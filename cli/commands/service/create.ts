@@ -1,5 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { nameFromImage, withTag } from '../../../model/image/reference.js';
+import { checkAutoscaled } from '../../../model/service/scaling.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import { createWithDefaultName, defaultName } from '../../../model/service/default-name.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -13,7 +14,7 @@ import { checkHealthFlags } from '../../flags/container-flags.js';
 import { addFlags, applyFlags, collect, isGiven } from '../../flags/define.js';
 import { startDraft } from '../../flags/draft.js';
 import { addLeftOut } from '../../flags/left-out.js';
-import { checkAutoscaled, readMode, type ModeFlags } from '../../flags/mode.js';
+import { readMode, type ModeFlags } from '../../flags/mode.js';
 import { readEnvFile } from '../../flags/pairs.js';
 import { createLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';

@@ -3,11 +3,10 @@ import { Option, type Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
 import type { ServiceSpec } from '../../../proto/types.js';
+import { pinImage } from '../../../stackfiles/deploy/pin-image.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
-import { makePlacement } from '../../../proto/blank.js';
 import { registryAuth } from '../../registry-auth.js';
-import { imageWarnings } from '../image-warnings.js';
 import { payloadKinds } from '../payload/kind.js';
 import { listRequest } from '../shared.js';
 
@@ -67,15 +66,5 @@ export async function prepareImage(
   const { container_spec: container } = spec.task_template;
   const auth = withRegistryAuth ? await registryAuth(app.io, container.image) : '';
   if (auth !== '') container.pull_options = { registry_auth: auth };
-  if (!resolveImage || container.never_pull) return [];
-  const request = { image: container.image, registry_auth: auth, services: [spec.name] };
-  const { cluster, call } = contextOf(app);
-  const found = await cluster.resolveImage(request, call);
-  const unresolved = { image: request.image, reason: found.reason, withAuth: auth !== '' };
-  const warnings = found.warning === '' ? [] : imageWarnings([unresolved], '--pull never');
-  container.image = found.image || container.image;
-  if (found.platforms.length > 0 || spec.task_template.placement) {
-    (spec.task_template.placement ??= makePlacement()).platforms = found.platforms;
-  }
-  return warnings;
+  return resolveImage ? pinImage(contextOf(app), spec, auth) : [];
 }

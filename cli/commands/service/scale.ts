@@ -1,13 +1,12 @@
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
+import { scaled } from '../../../model/service/scaling.js';
 import { scaledVolumeWarnings } from '../../../model/warnings/volume-settings.js';
-import { makeServiceSpec } from '../../../proto/objects.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
-import { checkAutoscaled, scaleTo } from '../../flags/mode.js';
 import { splitPair } from '../../flags/pairs.js';
 import { converge, type WaitFlags } from '../await-services.js';
 import { forEach, getService, type AddCommand } from '../shared.js';
@@ -81,9 +80,7 @@ async function scale(app: App, ref: string, replicas: string): Promise<{ id: str
     throw swarmError('USAGE', { why: `invalid replicas value ${replicas}: a whole number, zero or more` });
   }
   const service = await getService(app, ref);
-  const spec = makeServiceSpec(service.spec);
-  scaleTo(spec, count);
-  checkAutoscaled(spec);
+  const spec = scaled(service.spec, count);
   await changeService(contextOf(app), service, spec);
   for (const text of scaledVolumeWarnings(spec, service.spec)) app.io.err(`Warning: ${text}\n`);
   return { id: service.id, name: service.spec.name };

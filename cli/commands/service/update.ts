@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { withTag } from '../../../model/image/reference.js';
+import { checkAutoscaled } from '../../../model/service/scaling.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
@@ -14,7 +15,7 @@ import { checkHealthFlags } from '../../flags/container-flags.js';
 import { addFlags, applyFlags, bool, isGiven, text, withoutDefaults, type Flag } from '../../flags/define.js';
 import { container, startDraft, type Draft } from '../../flags/draft.js';
 import { addLeftOut } from '../../flags/left-out.js';
-import { checkAutoscaled, setConcurrency, setReplicas } from '../../flags/mode.js';
+import { setConcurrency, setReplicas } from '../../flags/mode.js';
 import { settleVolumePolicies } from '../../flags/on-loss.js';
 import { updateLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';

@@ -3,6 +3,8 @@ import { signal } from '@preact/signals';
 import type { Action } from '../../protocol/actions.js';
 import { mayOperate } from '../link/connection.js';
 import { Button, type Look } from '../ui/button.js';
+import { lazy } from '../ui/lazy.js';
+import { Confirmations } from './confirmation.js';
 
 /** The action whose dialog is open. Its values are those that the dialog's fields begin with. */
 export const proposed = signal<Action | undefined>(undefined);
@@ -12,4 +14,16 @@ export function ActionButton({ action, ...look }: Look & { action: Action }) {
   return mayOperate.value ? <Button {...look} onClick={() => (proposed.value = action)} /> : null;
 }
 
-export const ActionHost = () => null;
+const ActionDialog = lazy(async () => (await import('./dialog.js')).ActionDialog, { isSilent: true });
+
+export function ActionHost() {
+  const action = proposed.value;
+  return (
+    <>
+      {action && mayOperate.value && (
+        <ActionDialog key={JSON.stringify(action)} action={action} onClose={() => (proposed.value = undefined)} />
+      )}
+      <Confirmations />
+    </>
+  );
+}

@@ -120,7 +120,9 @@ function Remedies({ trouble, kind, name }: { trouble: Trouble; kind: Subject; na
           look="primary"
           icon={Undo2}
           action={
-            back.stack ? { kind: 'roll-back-stack', stack: back.stack } : { kind: 'roll-back', service: back.service }
+            back.stack
+              ? { kind: 'roll-back-stack', stack: back.stack }
+              : { kind: 'roll-back', service: back.service, revision: back.revision }
           }
         >
           {back.stack ? `Roll back stack ${back.stack}` : 'Roll back'}

@@ -17,6 +17,7 @@ import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, Cr
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from '../../swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from '../../swarm/v1/DeployStackResponse.js';
+import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as _swarm_v1_DrainPreview } from '../../swarm/v1/DrainPreview.js';
 import type { EndSilenceRequestInput as _swarm_v1_EndSilenceRequestInput, EndSilenceRequest as _swarm_v1_EndSilenceRequest } from '../../swarm/v1/EndSilenceRequest.js';
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from '../../swarm/v1/ExplainTaskResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
@@ -56,6 +57,7 @@ import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, Li
 import type { MatchSecretRequestInput as _swarm_v1_MatchSecretRequestInput, MatchSecretRequest as _swarm_v1_MatchSecretRequest } from '../../swarm/v1/MatchSecretRequest.js';
 import type { MatchSecretResponseInput as _swarm_v1_MatchSecretResponseInput, MatchSecretResponse as _swarm_v1_MatchSecretResponse } from '../../swarm/v1/MatchSecretResponse.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from '../../swarm/v1/MeasureVolumesResponse.js';
+import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from '../../swarm/v1/MovePreview.js';
 import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from '../../swarm/v1/MoveVolumeRequest.js';
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
 import type { NodeInput as _swarm_v1_NodeInput, Node as _swarm_v1_Node } from '../../swarm/v1/Node.js';
@@ -525,6 +527,24 @@ export interface ControlClient extends grpc.Client {
   preview(argument: _swarm_v1_PreviewRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   preview(argument: _swarm_v1_PreviewRequestInput, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   
+  PreviewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  
+  PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  previewMove(argument: _swarm_v1_MoveVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  previewMove(argument: _swarm_v1_MoveVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  previewMove(argument: _swarm_v1_MoveVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  previewMove(argument: _swarm_v1_MoveVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
+  
   Promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   Promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   Promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
@@ -872,6 +892,10 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   Preview: grpc.handleUnaryCall<_swarm_v1_PreviewRequest, _swarm_v1_PreviewResponseInput>;
   
+  PreviewDrain: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_DrainPreviewInput>;
+  
+  PreviewMove: grpc.handleUnaryCall<_swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreviewInput>;
+  
   Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
   
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
@@ -985,6 +1009,8 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   MoveVolume: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_Volume>
   NoteVolumeCopy: MethodDefinition<_swarm_v1_VolumeOnNodeInput, _swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponse>
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
+  PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>
+  PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
   RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>

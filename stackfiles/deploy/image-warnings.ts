@@ -2,10 +2,10 @@
  * Warnings about images whose digest is not known. There is one for each registry that does not answer, however many
  * services use it.
  */
-import { wantsLogin } from '../../engine/images/registry-refusal.js';
-import { hasNoAnswer } from '../../engine/images/registry-silence.js';
+import { wantsLogin } from '../../lib/registry-refusal.js';
+import { hasNoAnswer } from '../../lib/registry-silence.js';
 import { HUB, registryOf } from '../../model/image/reference.js';
-import type { UnresolvedImage } from '../../stackfiles/deploy/context.js';
+import type { UnresolvedImage } from './context.js';
 
 /** How the user tells nodes to use only the images that they have, in the stack file or on the command line. */
 export type NeverPull = '"pull_policy: never"' | '--pull never';

@@ -1,15 +1,18 @@
-/** Warns people about local volumes before a task must leave its node, because their data stays behind. Pure. */
+/** Warns people about local volumes before a task must leave its node, because their data stays behind. */
+import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { matches, parseConstraint } from '../../model/service/constraint.js';
-import { volumesOn } from '../../model/service/local-volumes.js';
-import { isTerminal } from '../../model/task/state.js';
-import { onLossOf } from '../../model/volume/binding.js';
-import type { Cluster, Node, Service, Task, Volume } from '../../proto/types.js';
+import type { ClusterAccess } from '../cluster-access.js';
+import { nodeName } from '../node/name.js';
+import { matches, parseConstraint } from '../service/constraint.js';
+import { volumesOn } from '../service/local-volumes.js';
+import { isTerminal } from '../task/state.js';
+import { onLossOf, tracksVolumes } from '../volume/binding.js';
+import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
 
 const COPY = '"swarm volume cp" copies volumes';
 const MOVE = '"swarm volume move VOLUME" moves a volume with its tasks';
 
-export interface NamedNode {
+interface NamedNode {
   /** The node's name for people. */
   name: string;
   node: Node;
@@ -21,10 +24,42 @@ export interface VolumeRecords {
   volumes: readonly Volume[];
 }
 
+type RecordAccess = ClusterAccess<'getCluster' | 'listVolumes'>;
+
+export async function volumeRecords({ cluster: api, call }: RecordAccess): Promise<VolumeRecords> {
+  const cluster = await api.getCluster({}, call);
+  return { cluster, volumes: tracksVolumes(cluster) ? (await api.listVolumes({}, call)).volumes : [] };
+}
+
+/**
+ * Returns warnings about tasks that would have to leave the node, and their local data, under this specification.
+ * `moving`: names of volumes whose moves will be stored first.
+ */
+export async function dataLeftBehind(
+  access: RecordAccess & ClusterAccess<'listTasks' | 'listServices'>,
+  node: Node,
+  spec: NodeSpec,
+  moving: readonly string[] = [],
+): Promise<string[]> {
+  const { cluster, call } = access;
+  const { tasks } = await cluster.listTasks({ filters: { node: { values: [node.id] } } }, call);
+  const withData = (await collect(tasks)).filter((task) =>
+    volumesOn(node, task).some((name) => !moving.includes(name)),
+  );
+  if (withData.length === 0) return [];
+  const name = nodeName(node);
+  const records = await volumeRecords(access);
+  if (spec.availability === 'drain')
+    return node.spec.availability === 'drain' ? [] : drainWarnings({ name, node }, withData, records);
+  const listed = await collect((await cluster.listServices({ filters: {} }, call)).services);
+  const services = listed.map(({ service }) => service);
+  return unfitWarnings({ name, before: node, after: { ...node, spec } }, withData, services, records);
+}
+
 /**
  * Returns the warnings for a node that is drained. `tasks`: those on the node. Tasks of global services do not move.
  */
-export function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: VolumeRecords): string[] {
+function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: VolumeRecords): string[] {
   const { waiting, empty, isMovable } = fatesOf(node, tasks, records);
   const along = `To take the data along, use "swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
   return [
@@ -36,7 +71,7 @@ export function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[],
 }
 
 /** Returns the warnings for a node whose labels or role change, about tasks that may not stay. */
-export function unfitWarnings(
+function unfitWarnings(
   { name, before, after }: { name: string; before: Node; after: Node },
   tasks: readonly Task[],
   services: readonly Service[],

@@ -1,0 +1,54 @@
+/** The rules in plain words, for those who want to know what they will be told. */
+import type { Incident } from '../../proto/types.js';
+import { FULL, percent } from './nodes.js';
+import { RULES } from './rules.js';
+import { START_MAX } from './slots.js';
+import { LOOP_MIN, SHORT_LIFE } from './tasks.js';
+import { spanText, type Times } from './times.js';
+
+type Group = keyof typeof RULES;
+
+const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
+  node_down: 'a node does not answer, unless it is a worker that is drained or has left',
+  manager_unreachable: 'the other managers cannot reach a manager',
+  disk_full: `a node uses more than ${percent(FULL)} of a disk`,
+  node_notice: 'a manager reports that its disk has too little room',
+  memory_full: `a node uses more than ${percent(FULL)} of its memory`,
+  certificate_overdue: 'a node has not renewed its certificate in time',
+  out_of_memory: 'the kernel has killed a task that ran out of memory',
+  crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${spanText(SHORT_LIFE)} of its start`,
+  job_failed: 'a job has given up, or keeps failing',
+  awaits_data: 'a task cannot run where its volume is',
+  no_task: 'no task of a service is ready',
+  too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${spanText(START_MAX)}`,
+  task_pending: 'no node fits a task',
+  update_paused: 'a new version has failed, and its update is paused',
+  update_rolled_back: 'a new version has failed, and was rolled back',
+  deploy_failed: 'a deploy has failed',
+  deploy_rolled_back: 'a deploy has failed, and was rolled back',
+  restore_failed: 'a volume could not be restored',
+  backup_damaged: 'a check has found a backup damaged',
+  backup_failed: 'a backup has failed',
+  backup_overdue: 'a backup is overdue',
+};
+
+export interface DescribedRule {
+  code: string;
+  group: Group;
+  severity: Incident['severity'];
+  /** What is wrong. */
+  text: string;
+  /** How long that must last before an alert, such as "30 seconds". */
+  waits: string;
+}
+
+export const describeRules = ({ delay }: Times): DescribedRule[] =>
+  (Object.keys(RULES) as Group[]).flatMap((group) =>
+    RULES[group].map(({ code, severity, waits }) => ({
+      code,
+      group,
+      severity,
+      text: WORDS[code],
+      waits: spanText(waits * delay),
+    })),
+  );

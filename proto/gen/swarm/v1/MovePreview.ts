@@ -1,0 +1,14 @@
+// Original file: proto/control.proto
+
+
+export interface MovePreviewInput {
+  'to_node'?: (string);
+  'volumes'?: (string)[];
+  'tasks'?: (string)[];
+}
+
+export interface MovePreview {
+  'to_node': (string);
+  'volumes': (string)[];
+  'tasks': (string)[];
+}

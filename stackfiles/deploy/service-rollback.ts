@@ -1,0 +1,61 @@
+/** Returns one service to an earlier specification. */
+import { hasCode, swarmError } from '../../lib/errors.js';
+import type { ClusterAccess } from '../../model/cluster-access.js';
+import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
+import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
+
+export interface ServiceRollback {
+  service: Service;
+  /** Of the revision. Undefined: it undoes the last change. */
+  number: number | undefined;
+  /** What the service would get. */
+  target: ServiceSpec;
+  /** Whether it has the version of this revision already. */
+  isNeedless: boolean;
+}
+
+/**
+ * Returns no revisions if the cluster keeps none. But with a `number` that is an error, since an older swarmd would
+ * ignore the number, and undo the last change.
+ */
+export async function historyForRollback(
+  { cluster, call }: ClusterAccess<'listServiceRevisions'>,
+  { id }: Service,
+  number: number | undefined,
+): Promise<ServiceRevision[]> {
+  try {
+    return (await cluster.listServiceRevisions({ ref: id }, call)).revisions;
+  } catch (error) {
+    if (number === undefined && (hasCode(error, 'FEATURE_UNAVAILABLE') || hasCode(error, 'UNIMPLEMENTED'))) return [];
+    throw error;
+  }
+}
+
+/** Throws NO_PREVIOUS_SPEC and SERVICE_REVISION_UNKNOWN. */
+export function planServiceRollback(
+  service: Service,
+  history: readonly ServiceRevision[],
+  number: number | undefined,
+): ServiceRollback {
+  const { spec, previous_spec: previous } = service;
+  if (number === undefined) {
+    if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
+    return { service, number, target: previous, isNeedless: false };
+  }
+  const revision = history.find((each) => each.number === number);
+  if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name: spec.name, number });
+  const target = restoredSpec(revision.spec, spec);
+  return { service, number, target, isNeedless: isSameVersion(target, spec) };
+}
+
+export function rollBackService(
+  { cluster, call }: ClusterAccess<'updateService'>,
+  { service, number, target }: ServiceRollback,
+): Promise<Service> {
+  // The managers ignore the specification. If their answer is lost, it tells the client what to look for.
+  const request = { ref: service.id, version: service.version.index, spec: target, rollback: true };
+  return cluster.updateService(
+    { ...request, ...(number && { to_revision: number }), registry_auth_from: 'spec', note_reapplied: false },
+    call,
+  );
+}

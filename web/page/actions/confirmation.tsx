@@ -1,0 +1,58 @@
+/** Says how the last action has ended, for eyes and screen readers. */
+import './confirmation.css';
+import { signal } from '@preact/signals';
+import { X } from 'lucide-preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Millis } from '../../../lib/clock.js';
+import { path } from '../address.js';
+import { clock } from '../link/time.js';
+import { Button, LinkButton } from '../ui/button.js';
+import { ToneIcon } from '../ui/status.js';
+import { Sentence } from '../ui/text.js';
+
+interface Confirmation {
+  /** Only `good` goes away by itself. */
+  tone: 'good' | 'warn' | 'bad';
+  text: string;
+  /** Where the result can be watched. */
+  href: string;
+}
+
+export const confirmation = signal<Confirmation | undefined>(undefined);
+
+const SHOWN_FOR: Millis = 10_000;
+
+const dismiss = (): void => (confirmation.value = undefined);
+
+export function Confirmations() {
+  const shown = confirmation.value;
+  // Screen readers announce only what appears in a region that was there before.
+  return (
+    <div class="action-confirmations" role="status">
+      {shown && <ConfirmationView shown={shown} />}
+    </div>
+  );
+}
+
+function ConfirmationView({ shown }: { shown: Confirmation }) {
+  const { tone, text, href } = shown;
+  const [isHeld, setHeld] = useState(false);
+  useEffect(() => (tone === 'good' && !isHeld ? clock.after(SHOWN_FOR, dismiss) : undefined), [shown, isHeld]);
+  const [hold, release] = [(): void => setHeld(true), (): void => setHeld(false)];
+  return (
+    <div
+      class="action-confirmation"
+      onPointerEnter={hold}
+      onPointerLeave={release}
+      onFocusIn={hold}
+      onFocusOut={release}
+    >
+      <ToneIcon tone={tone} />
+      <p>
+        <Sentence text={text} />
+      </p>
+      {href !== path.value && <LinkButton href={href}>{tone === 'good' ? 'Watch' : 'Look'}</LinkButton>}
+      <Button look="quiet" icon={X} label="Dismiss" onClick={dismiss} />
+    </div>
+  );
+}

@@ -1,0 +1,221 @@
+/** The fields of the actions that have some. */
+import { Minus, Plus } from 'lucide-preact';
+import type { InputHTMLAttributes } from 'preact';
+import { useId, useMemo, useState } from 'preact/hooks';
+import { naturalOrder } from '../../../lib/human.js';
+import type { ActionOf } from '../../protocol/actions.js';
+import type { ChannelKind } from '../../protocol/alerts.js';
+import { RECEIVERS } from '../alerts/receivers.js';
+import { nodes, services } from '../link/cluster.js';
+import { Button, Choice } from '../ui/button.js';
+import { Field } from '../ui/layout.js';
+import { standingOfNode } from '../ui/standing.js';
+
+export interface FieldsProps<Asked> {
+  action: Asked;
+  onChange: (action: Asked) => void;
+}
+
+type TextProps = { value: string; onText: (text: string) => void } & Pick<
+  InputHTMLAttributes<HTMLInputElement>,
+  'id' | 'class' | 'autofocus' | 'placeholder' | 'required' | 'inputMode' | 'onFocus' | 'onKeyDown'
+>;
+
+const Text = ({ onText, ...attributes }: TextProps) => (
+  <input
+    autocomplete="off"
+    autocapitalize="off"
+    spellcheck={false}
+    {...attributes}
+    onInput={({ currentTarget }) => onText(currentTarget.value)}
+  />
+);
+
+export function ScaleFields({ action, onChange }: FieldsProps<ActionOf<'scale'>>) {
+  const id = useId();
+  const [text, setText] = useState(String(action.replicas));
+  const type = (next: string): void => {
+    setText(next);
+    onChange({ ...action, replicas: /^\d{1,9}$/.test(next.trim()) ? Number(next) : NaN });
+  };
+  const step = (by: number): void => type(String(Math.max(0, (action.replicas || 0) + by)));
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key !== 'ArrowUp' && event.key !== 'ArrowDown') return;
+    event.preventDefault();
+    step(event.key === 'ArrowUp' ? 1 : -1);
+  };
+  return (
+    <div class="field">
+      <label for={id}>Replicas</label>
+      <div class="row">
+        <Button icon={Minus} label="One fewer" onClick={() => step(-1)} />
+        <Text
+          id={id}
+          class="action-count"
+          inputMode="numeric"
+          autofocus
+          value={text}
+          onText={type}
+          onKeyDown={onKeyDown}
+          onFocus={({ currentTarget }) => currentTarget.select()}
+        />
+        <Button icon={Plus} label="One more" onClick={() => step(1)} />
+      </div>
+    </div>
+  );
+}
+
+/** Most changes are of the tag, so typing replaces that. */
+function selectTag(input: HTMLInputElement): void {
+  const tag = /:([^:/@]+)(@.*)?$/.exec(input.value);
+  input.setSelectionRange(tag ? tag.index + 1 : input.value.length, input.value.length);
+}
+
+export const ImageFields = ({ action, onChange }: FieldsProps<ActionOf<'set-image'>>) => (
+  <Field label="Image">
+    <Text
+      class="code"
+      autofocus
+      placeholder="nginx:1.28"
+      value={action.image}
+      onText={(image) => onChange({ ...action, image })}
+      onFocus={({ currentTarget }) => selectTag(currentTarget)}
+    />
+  </Field>
+);
+
+export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionOf<'set-availability'>>) =>
+  action.availability === 'drain' ? (
+    <label class="action-check">
+      <input
+        type="checkbox"
+        autofocus
+        checked={action.moveVolumes ?? false}
+        onChange={({ currentTarget }) => onChange({ ...action, moveVolumes: currentTarget.checked })}
+      />
+      Move the local volumes of its tasks along
+    </label>
+  ) : null;
+
+export function MoveFields({ action, onChange }: FieldsProps<ActionOf<'move-volume'>>) {
+  const all = nodes.all().toSorted((a, b) => naturalOrder(a.name, b.name));
+  return (
+    <Field label="To node">
+      <select
+        autofocus
+        value={action.node}
+        onChange={({ currentTarget }) => onChange({ ...action, node: currentTarget.value })}
+      >
+        <option value="">The one with the fewest tasks that can take it</option>
+        {all.map((node) => {
+          const { id, name } = node;
+          const isOpen = node.isUp && node.availability === 'active';
+          const isAlone = all.every((other) => other === node || other.name !== name);
+          return (
+            <option key={id} value={isAlone && action.node !== id ? name : id}>
+              {isOpen ? name : `${name} (${standingOfNode(node).word.toLowerCase()})`}
+            </option>
+          );
+        })}
+      </select>
+    </Field>
+  );
+}
+
+const SPANS = ['30m', '2h', '8h', '24h'].map((span) => [span, span] as const);
+
+function targetsNow(): (readonly [label: string, scope: string, names: string[]])[] {
+  const sorted = (names: string[]): string[] => [...new Set(names)].filter(Boolean).sort(naturalOrder);
+  return [
+    ['Stacks', 'stack', sorted(services.all().map(({ stack }) => stack))],
+    ['Services', 'service', sorted(services.all().map(({ name }) => name))],
+    ['Nodes', 'node', sorted(nodes.all().map(({ name }) => name))],
+  ];
+}
+
+export function SilenceFields({ action, onChange }: FieldsProps<ActionOf<'silence'>>) {
+  const id = useId();
+  const groups = useMemo(targetsNow, []).filter(([, , names]) => names.length > 0);
+  const { target, duration, comment } = action;
+  const isListed =
+    target === '' || groups.some(([, scope, names]) => names.some((name) => target === `${scope}/${name}`));
+  return (
+    <>
+      <Field label="About">
+        <select value={target} onChange={({ currentTarget }) => onChange({ ...action, target: currentTarget.value })}>
+          <option value="">The whole cluster</option>
+          {!isListed && <option>{target}</option>}
+          {groups.map(([label, scope, names]) => (
+            <optgroup key={scope} label={label}>
+              {names.map((name) => (
+                <option key={name} value={`${scope}/${name}`}>
+                  {name}
+                </option>
+              ))}
+            </optgroup>
+          ))}
+        </select>
+      </Field>
+      <div class="field">
+        <label for={id}>Duration</label>
+        <div class="row">
+          <Text
+            id={id}
+            class="action-span"
+            value={duration}
+            onText={(text) => onChange({ ...action, duration: text })}
+          />
+          <Choice
+            label="Common times"
+            value={duration.trim()}
+            options={SPANS}
+            onChange={(span) => onChange({ ...action, duration: span })}
+          />
+        </div>
+      </div>
+      <Field label="Comment">
+        <Text
+          autofocus
+          placeholder="Why, for the others"
+          value={comment}
+          onText={(text) => onChange({ ...action, comment: text })}
+        />
+      </Field>
+    </>
+  );
+}
+
+export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-channel'>>) => (
+  <>
+    <Field label="URL">
+      <Text
+        class="code"
+        autofocus
+        required
+        placeholder={RECEIVERS[action.receiver ?? 'ntfy'].example}
+        value={action.url}
+        onText={(url) => onChange({ ...action, url })}
+      />
+    </Field>
+    <div class="action-pair">
+      <Field label="Kind">
+        <select
+          value={action.receiver ?? ''}
+          onChange={({ currentTarget }) =>
+            onChange({ ...action, receiver: (currentTarget.value || undefined) as ChannelKind | undefined })
+          }
+        >
+          <option value="">As the URL shows</option>
+          {Object.entries(RECEIVERS).map(([kind, { title }]) => (
+            <option key={kind} value={kind}>
+              {title}
+            </option>
+          ))}
+        </select>
+      </Field>
+      <Field label="Name">
+        <Text placeholder="Optional" value={action.name} onText={(name) => onChange({ ...action, name })} />
+      </Field>
+    </div>
+  </>
+);

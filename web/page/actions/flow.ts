@@ -1,0 +1,128 @@
+/** The way of one action from its first plan to its outcome. It runs only a plan that the user has seen, and only once. */
+import { signal } from '@preact/signals';
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import type { Action, Outcome, Plan } from '../../protocol/actions.js';
+import type { Failure } from '../../protocol/messages.js';
+
+interface Handlers<Item> {
+  onItem(item: Item): void;
+  onEnd(failure?: Failure): void;
+}
+
+export interface Server {
+  /** Asks again by itself after a passing failure. */
+  plan(action: Action, handlers: Handlers<Plan>): Cancel;
+  run(action: Action, basis: string, handlers: Handlers<Outcome>): void;
+}
+
+/** Why the last run has not succeeded. `changed`: the cluster has, since the plan. `unknown`: it may have succeeded. */
+export interface Setback {
+  is: 'changed' | 'unknown' | 'refused';
+  message: string;
+}
+
+export interface Flow {
+  action: Action;
+  /** `shown`: the plan is too new for anybody to have read it. `blocked`: there is nothing that could run. */
+  phase: 'planning' | 'shown' | 'ready' | 'blocked' | 'running' | 'done';
+  /** While planning: the plan of the fields before. */
+  plan?: Plan | undefined;
+  /** Why there is no plan. */
+  refusal?: string | undefined;
+  setback?: Setback | undefined;
+  outcome?: Outcome;
+}
+
+export const TYPING_PAUSE: Millis = 250;
+export const GLANCE: Millis = 200;
+
+/** The last one is the page's own, for a connection that is lost. */
+const UNKNOWN = ['OUTCOME_UNKNOWN', 'RAFT_OUTCOME_UNKNOWN', 'RAFT_STOPPED', 'RAFT_DISK_FULL', 'UNREACHABLE'];
+const CHANGED = ['PAGE_PLAN_CHANGED', 'OUT_OF_DATE', 'DEPLOY_OVERTAKEN'];
+
+/** A channel's URL is a secret, and its plan does not depend on it. So it is sent only once. */
+const forPlan = (action: Action): Action => (action.kind === 'add-channel' ? { ...action, url: '' } : action);
+
+export class ActionFlow {
+  readonly state;
+  readonly #server: Server;
+  readonly #clock: Clock;
+  readonly #onEnd: (flow: Flow, isClosed: boolean) => void;
+  #cancelPlan: Cancel | undefined;
+  #cancelTimer: Cancel | undefined;
+  #isClosed = false;
+
+  /** `onEnd` is called after each run, also if that outlasts the dialog. */
+  constructor(action: Action, server: Server, clock: Clock, onEnd: (flow: Flow, isClosed: boolean) => void) {
+    this.state = signal<Flow>({ action, phase: 'planning' });
+    this.#server = server;
+    this.#clock = clock;
+    this.#onEnd = onEnd;
+  }
+
+  start(): void {
+    this.#plan();
+  }
+
+  /** `refusal`: why the fields make no action. */
+  edit(action: Action, refusal?: string): void {
+    const { action: before, phase } = this.state.value;
+    if (phase === 'running' || phase === 'done') return;
+    this.#set({ action, setback: undefined });
+    if (JSON.stringify(forPlan(action)) === JSON.stringify(forPlan(before))) return;
+    this.#stop();
+    if (refusal !== undefined) return this.#set({ phase: 'blocked', plan: undefined, refusal });
+    this.#set({ phase: 'planning' });
+    this.#cancelTimer = this.#clock.after(TYPING_PAUSE, () => this.#plan());
+  }
+
+  submit(): void {
+    const { action, phase, plan } = this.state.value;
+    if (phase !== 'ready' || !plan) return;
+    this.#set({ phase: 'running', setback: undefined });
+    this.#server.run(action, plan.basis, {
+      onItem: (outcome) => {
+        this.#set({ phase: 'done', outcome });
+        this.#onEnd(this.state.value, this.#isClosed);
+      },
+      onEnd: (failure) => {
+        if (!failure || this.state.value.phase === 'done') return;
+        const { code, message } = failure;
+        const is = UNKNOWN.includes(code) ? 'unknown' : CHANGED.includes(code) ? 'changed' : 'refused';
+        this.#set({ phase: 'planning', setback: { is, message } });
+        this.#onEnd(this.state.value, this.#isClosed);
+        if (!this.#isClosed) this.#plan();
+      },
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stop();
+  }
+
+  #plan(): void {
+    this.#stop();
+    this.#cancelPlan = this.#server.plan(forPlan(this.state.value.action), {
+      onItem: (plan) => {
+        this.#set({ phase: plan.isNothing ? 'blocked' : 'shown', plan, refusal: undefined });
+        if (!plan.isNothing) this.#cancelTimer = this.#clock.after(GLANCE, () => this.#set({ phase: 'ready' }));
+      },
+      onEnd: (failure) => {
+        if (!failure) return;
+        this.#cancelTimer?.();
+        if (this.state.value.phase !== 'running')
+          this.#set({ phase: 'blocked', plan: undefined, refusal: failure.message });
+      },
+    });
+  }
+
+  #stop(): void {
+    this.#cancelPlan?.();
+    this.#cancelTimer?.();
+  }
+
+  #set(change: Partial<Flow>): void {
+    this.state.value = { ...this.state.value, ...change };
+  }
+}

@@ -1,0 +1,103 @@
+/** The words and fields of each kind of action. */
+import type { ComponentType } from 'preact';
+import type { Action, ActionOf } from '../../protocol/actions.js';
+import { to } from '../address.js';
+import { nodes } from '../link/cluster.js';
+import {
+  AvailabilityFields,
+  ChannelFields,
+  ImageFields,
+  MoveFields,
+  ScaleFields,
+  SilenceFields,
+  type FieldsProps,
+} from './fields.js';
+
+interface Form<Asked> {
+  title: (action: Asked) => string;
+  /** Says what happens, so that it can be read alone. */
+  button: (action: Asked) => string;
+  /** The address at which the result shows. */
+  watch: (action: Asked) => string;
+  Fields?: ComponentType<FieldsProps<Asked>>;
+  /** Why the fields make no action that could be sent. */
+  refusal?: (action: Asked) => string | undefined;
+}
+
+const service = (action: { service: string }): string => to.service(action.service);
+const stack = (action: { stack: string }): string => to.stack(action.stack);
+const alerts = (): string => '/alerts';
+/** It may be given by its id. */
+const nodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
+const subject = (target: string): string => (target === '' ? 'the whole cluster' : target.replace('/', ' '));
+const back = ({ revision }: { revision?: number }): string =>
+  revision ? `Roll back to revision ${revision}` : 'Roll back';
+
+const availability = ({ node, availability: wanted }: ActionOf<'set-availability'>): string =>
+  `${{ active: 'Activate', pause: 'Pause', drain: 'Drain' }[wanted]} ${nodeName(node)}`;
+
+const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
+  scale: {
+    title: (action) => `Scale ${action.service}`,
+    button: ({ replicas }) => (Number.isNaN(replicas) ? 'Scale' : `Scale to ${replicas}`),
+    watch: service,
+    Fields: ScaleFields,
+    refusal: ({ replicas }) =>
+      Number.isNaN(replicas) ? 'The number of replicas must be a whole number, 0 or more' : undefined,
+  },
+  'set-image': {
+    title: (action) => `Change the image of ${action.service}`,
+    button: () => 'Change the image',
+    watch: service,
+    Fields: ImageFields,
+  },
+  restart: {
+    title: (action) => `Restart ${action.service}`,
+    button: (action) => `Restart ${action.service}`,
+    watch: service,
+  },
+  'roll-back': { title: (action) => `Roll back ${action.service}`, button: back, watch: service },
+  'roll-back-stack': { title: (action) => `Roll back stack ${action.stack}`, button: back, watch: stack },
+  promote: { title: (action) => `Promote the canaries of ${action.service}`, button: () => 'Promote', watch: service },
+  'promote-stack': {
+    title: (action) => `Promote the canaries of stack ${action.stack}`,
+    button: () => 'Promote',
+    watch: stack,
+  },
+  'set-availability': {
+    title: availability,
+    button: availability,
+    watch: ({ node }) => to.node(node),
+    Fields: AvailabilityFields,
+  },
+  'move-volume': {
+    title: ({ volume }) => `Move volume ${volume}`,
+    button: ({ node }) => (node === '' ? 'Move the volume' : `Move to ${nodeName(node)}`),
+    watch: ({ volume }) => to.volume(volume),
+    Fields: MoveFields,
+  },
+  silence: {
+    title: () => 'Silence alerts',
+    button: ({ duration }) => (duration.trim() === '' ? 'Silence' : `Silence for ${duration.trim()}`),
+    watch: alerts,
+    Fields: SilenceFields,
+  },
+  'end-silence': {
+    title: ({ target }) => `End the silence of ${subject(target)}`,
+    button: () => 'End the silence',
+    watch: alerts,
+  },
+  'add-channel': { title: () => 'Add a channel', button: () => 'Test and add', watch: alerts, Fields: ChannelFields },
+  'test-channel': {
+    title: ({ channel }) => `Test channel ${channel}`,
+    button: () => 'Send a test message',
+    watch: alerts,
+  },
+  'remove-channel': {
+    title: ({ channel }) => `Remove channel ${channel}`,
+    button: ({ channel }) => `Remove ${channel}`,
+    watch: alerts,
+  },
+};
+
+export const formOf = ({ kind }: Action): Form<Action> => FORMS[kind] as Form<Action>;

@@ -1,0 +1,49 @@
+import { groupBy } from '../../../lib/group-by.js';
+import type { DescribedRule } from '../../../model/health/catalog.js';
+import { useAnswer } from '../link/calls.js';
+import { Card } from '../ui/layout.js';
+import { Answered } from '../ui/states.js';
+import { Tag } from '../ui/status.js';
+
+const GROUPS: Record<DescribedRule['group'], string> = {
+  nodes: 'Nodes',
+  services: 'Services and jobs',
+  stacks: 'Stacks',
+  backups: 'Backups',
+};
+
+export const Rules = () => (
+  <Card title="Rules" aside={<span class="soft">They need no setup</span>} isFlush>
+    <Answered answer={useAnswer('alerts.rules', {})} lines={16}>
+      {({ rules, calm }) => (
+        <>
+          {[...groupBy(rules, ({ group }) => group)].map(([group, members]) => (
+            <table key={group} class="alerts-rules" aria-label={`Rules for ${GROUPS[group].toLowerCase()}`}>
+              <thead>
+                <tr>
+                  <th scope="col">{GROUPS[group]}</th>
+                  <th scope="col">Alert after</th>
+                </tr>
+              </thead>
+              <tbody>
+                {members.map(({ code, text, severity, waits }) => (
+                  <tr key={code}>
+                    <td title={code}>
+                      {text} {severity === 'critical' && <Tag>critical</Tag>}
+                    </td>
+                    <td>{waits}</td>
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          ))}
+          <p class="alerts-foot soft small">
+            The all-clear comes when nothing has been wrong for {calm}.{' '}
+            <code class="inline">swarm update --alert-delay</code> scales all these times. The label{' '}
+            <code class="inline">swarm.alerts.after=10m</code> sets them for one service.
+          </p>
+        </>
+      )}
+    </Answered>
+  </Card>
+);

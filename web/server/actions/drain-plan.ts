@@ -1,0 +1,70 @@
+/** What a drain would do to the tasks of a node, by the scheduler's forecast. */
+import { hasCode } from '../../../lib/errors.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { naturalOrder } from '../../../lib/human.js';
+import { someOf } from '../../../lib/some-of.js';
+import { nodeName } from '../../../model/node/name.js';
+import { movableVolumes, notDrained } from '../../../model/volume/drain-moves.js';
+import { exactRef } from '../../../model/volume/names.js';
+import { boundTo } from '../../../model/warnings/data-left.js';
+import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
+import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
+import type { Node } from '../../../proto/types.js';
+import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
+import type { Context } from '../context.js';
+import { TASKS_NAMED_MAX } from './stack-plan.js';
+
+/** Returns the moves that `withMoves` would store. */
+export async function movesAlong(context: Context, node: Node): Promise<MovePreview[]> {
+  const moves: MovePreview[] = [];
+  for (const volume of boundTo(node, await movableVolumes(context))) {
+    if (moves.some(({ volumes }) => volumes.includes(volume.name))) continue;
+    const move = context.cluster.previewMove({ ref: exactRef(volume), node: '', max_pause: 0 }, context.call);
+    moves.push(await move.catch((error: unknown) => Promise.reject(notDrained(node, error))));
+  }
+  return moves;
+}
+
+/** The worst comes first. */
+const ORDER: readonly DrainedTask['fate'][] = ['awaits_volume', 'no_place', 'follows_volume', 'moves', 'stops'];
+
+export async function drainEffects(context: Context, node: Node, moves: readonly MovePreview[]): Promise<Effect[]> {
+  const preview = await context.cluster.previewDrain({ ref: node.id }, context.call).catch((error: unknown) => {
+    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+  });
+  if (!preview) return [{ kind: 'note', text: 'swarmd on this host is too old to tell where the tasks would go' }];
+  const following = new Set(moves.flatMap(({ tasks }) => tasks));
+  const tasks = preview.tasks
+    .map((task): DrainedTask => (following.has(task.name) ? { ...task, fate: 'follows_volume', reason: '' } : task))
+    .sort((a, b) => ORDER.indexOf(a.fate) - ORDER.indexOf(b.fate) || naturalOrder(a.name, b.name));
+  const groups = groupBy(tasks, ({ fate, reason }) => (fate === 'no_place' ? reason : fate));
+  const effects = [...groups.values()].flatMap((group) => (group[0] ? [effectOf(group[0], group, node)] : []));
+  const ofVolumes = moves.map(({ volumes }): Effect => ({
+    kind: 'move',
+    text: `moves the data of ${someOf(volumes)}`,
+  }));
+  const all = [...effects, ...ofVolumes];
+  return all.length > 0 ? all : [{ kind: 'note', text: 'no task runs on it' }];
+}
+
+function effectOf({ fate, reason }: DrainedTask, tasks: readonly DrainedTask[], node: Node): Effect {
+  const count = tasksText(tasks.length);
+  const list = (word: (task: DrainedTask) => string): string => someOf(tasks.map(word), TASKS_NAMED_MAX);
+  // A global service's task is named after the id of its node.
+  const names = list(({ name }) => name.replace(`.${node.id}`, ''));
+  switch (fate) {
+    case 'moves':
+      return { kind: 'move', text: `moves ${count}: ${list(({ name, to_node }) => `${name} to ${to_node}`)}` };
+    case 'follows_volume':
+      return { kind: 'move', text: `moves ${count} together with the data, after a short stop: ${names}` };
+    case 'stops':
+      return { kind: 'stop', text: `stops ${count} of global services: ${names}` };
+    case 'no_place':
+      return {
+        kind: 'stuck',
+        text: `stops ${count} that no other node can take: ${names}${reason && `. Reason: ${reason}`}`,
+      };
+    case 'awaits_volume':
+      return { kind: 'stuck', text: `stops ${count} that can run only with the data on ${nodeName(node)}: ${names}` };
+  }
+}

@@ -1,0 +1,52 @@
+/** What each kind of action provides. */
+import * as v from 'valibot';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import type { Action, ActionOf, Change, Outcome, Plan } from '../../protocol/actions.js';
+import type { Context } from '../context.js';
+import type { Shape } from '../row.js';
+import { basisOf } from './basis.js';
+
+/** `run` stores what `plan` shows, and only over the versions that were read for it. */
+export interface Prepared {
+  plan: Plan;
+  run(): Promise<Outcome>;
+}
+
+export interface Kind<Asked> {
+  shape: Shape<Asked>;
+  /** Changes nothing. Throws the error with which the action would be refused, as far as that can be known. */
+  prepare(action: Asked, context: Context): Promise<Prepared>;
+}
+
+export type Kinds<Names extends Action['kind']> = { [Name in Names]: Kind<ActionOf<Name>> };
+
+/** What a user types or pastes. It may be empty. */
+export const typed = (most: number): Shape<string> => v.pipe(v.string(), v.maxLength(most), v.trim());
+
+export const revision = v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(1)));
+
+export const swarm = (...words: readonly (string | number)[]): string =>
+  ['swarm', ...words.map((word) => shellQuote(String(word)))].join(' ');
+
+export function change(verb: Change['verb'], kind: string, name: string, more: Partial<Change> = {}): Change {
+  return { verb, kind, name, why: '', differences: [], effects: [], ...more };
+}
+
+/** `facts`: as for `basisOf`. */
+export function planOf(command: string, facts: unknown, parts: Partial<Omit<Plan, 'command' | 'basis'>>): Plan {
+  return {
+    command,
+    changes: [],
+    notes: [],
+    warnings: [],
+    isNothing: false,
+    ...parts,
+    basis: basisOf([command, facts]),
+  };
+}
+
+/** `why`: the sentence that says how the cluster is already. */
+export const needless = (command: string, why: string): Prepared => ({
+  plan: planOf(command, 'needless', { isNothing: true, notes: [why] }),
+  run: () => Promise.resolve({ text: why }),
+});

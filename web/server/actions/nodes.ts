@@ -1,0 +1,61 @@
+/** `swarm node update --availability`. */
+import * as v from 'valibot';
+import { swarmError } from '../../../lib/errors.js';
+import { nodeName } from '../../../model/node/name.js';
+import { withMoves } from '../../../model/volume/drain-moves.js';
+import { dataLeftBehind } from '../../../model/warnings/data-left.js';
+import type { NodeSpec } from '../../../proto/types.js';
+import { name } from '../row.js';
+import { drainEffects, movesAlong } from './drain-plan.js';
+import { change, needless, planOf, swarm, type Kinds } from './kind.js';
+
+const WORDS: Record<NodeSpec['availability'], { state: string; done: string; note: string }> = {
+  active: {
+    state: 'active',
+    done: 'takes tasks again',
+    note: 'the node takes new tasks, and those of global services start on it. Tasks that run elsewhere stay there, unless you use "swarm service rebalance"',
+  },
+  pause: { state: 'paused', done: 'is paused', note: 'the node keeps its tasks, and gets no new ones' },
+  drain: { state: 'drained', done: 'is being drained', note: 'the node gets no tasks until you make it active again' },
+};
+
+export const nodeKinds: Kinds<'set-availability'> = {
+  'set-availability': {
+    shape: v.object({
+      kind: v.literal('set-availability'),
+      node: name,
+      availability: v.picklist(['active', 'pause', 'drain']),
+      moveVolumes: v.exactOptional(v.boolean()),
+    }),
+    async prepare({ node: ref, availability, moveVolumes = false }, context) {
+      const { cluster, call } = context;
+      if (moveVolumes && availability !== 'drain')
+        throw swarmError('USAGE', { why: 'volumes move along only with a drain' });
+      const node = await cluster.getNode({ ref }, call);
+      const shown = nodeName(node);
+      const { state, done, note } = WORDS[availability];
+      const flags = ['--availability', availability, ...(moveVolumes ? ['--move-volumes'] : [])];
+      const command = swarm('node', 'update', ...flags, ref);
+      const moves = moveVolumes ? await movesAlong(context, node) : [];
+      const isSame = node.spec.availability === availability;
+      if (isSame && moves.length === 0) return needless(command, `node ${shown} is ${state} already`);
+
+      const spec = { ...node.spec, availability, drain_deadline: '' };
+      const differences = isSame ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
+      const effects = availability === 'drain' ? await drainEffects(context, node, moves) : [];
+      const moved = moves.map(({ volumes }) => volumes);
+      const update = () => cluster.updateNode({ ref: node.id, version: node.version.index, spec, force: false }, call);
+      return {
+        plan: planOf(command, [node.id, node.spec, moved], {
+          changes: [change('update', 'node', shown, { differences, effects })],
+          notes: [note],
+          warnings: await dataLeftBehind(context, node, spec, moved.flat()),
+        }),
+        async run() {
+          await (moveVolumes ? withMoves(context, node, update) : update());
+          return { text: `node ${shown} ${done}` };
+        },
+      };
+    },
+  },
+};

@@ -1,0 +1,38 @@
+import * as v from 'valibot';
+import { hasCode } from '../../../lib/errors.js';
+import type { Action, ActionCalls, Outcome } from '../../protocol/actions.js';
+import type { Context } from '../context.js';
+import { query, type Rows, type Shape } from '../row.js';
+import { checkBasis } from './basis.js';
+import type { Kind, Prepared } from './kind.js';
+import { KINDS } from './table.js';
+
+/** An update in progress writes its status to the service from time to time. */
+const TRIES_MAX = 3;
+
+const kindOf = (name: Action['kind']): Kind<Action> => KINDS[name];
+const withKind = v.object({ kind: v.picklist(Object.keys(KINDS) as Action['kind'][]) });
+const action: Shape<Action> = v.lazy((input) => (v.is(withKind, input) ? kindOf(input.kind).shape : v.never()));
+
+const prepare = (asked: Action, context: Context): Promise<Prepared> => kindOf(asked.kind).prepare(asked, context);
+
+async function run(asked: Action, basis: string, context: Context): Promise<Outcome> {
+  // A tab that goes away must not leave an action half done.
+  const lasting = { ...context, call: { ...context.call, signal: new AbortController().signal } };
+  for (let tries = 1; ; tries++) {
+    const prepared = await prepare(asked, lasting);
+    checkBasis(prepared.plan, basis);
+    try {
+      return await prepared.run();
+    } catch (error) {
+      if (!hasCode(error, 'OUT_OF_DATE') || tries >= TRIES_MAX) throw error;
+    }
+  }
+}
+
+export const actionRows: Rows<ActionCalls> = {
+  'action.plan': query('operate', action, async (asked, context) => (await prepare(asked, context)).plan),
+  'action.run': query('operate', v.object({ action, basis: v.string() }), (asked, context) =>
+    run(asked.action, asked.basis, context),
+  ),
+};

@@ -1,0 +1,71 @@
+/** The plan of a change of one service. */
+import { collect } from '../../../lib/listing.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { withNetworkNames } from '../../../model/network/targets.js';
+import { forecastOf, NO_EFFECT, type Forecast } from '../../../model/service/forecast.js';
+import { warningsAbout } from '../../../model/warnings/rules.js';
+import { serviceDifferences, type Difference } from '../../../model/words/differences.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { serviceOutlooks } from '../../../stackfiles/deploy/outlook.js';
+import { effectsOf, type Effect } from '../../../stackfiles/plan/effects.js';
+import type { Plan } from '../../protocol/actions.js';
+import type { Context } from '../context.js';
+import { change, planOf } from './kind.js';
+import { TASKS_NAMED_MAX } from './stack-plan.js';
+
+/** The scheduler places each task of a forecast, and a digit too many in a field must not keep a manager busy. */
+const FORECAST_TASKS_MAX = 10_000;
+
+export const forecastFor = (context: Context, specs: ServiceSpec[]): Promise<Forecast> =>
+  forecastOf({ specs, remove_services: [], networks: [] }, context);
+
+export function effectsOn({ name }: ServiceSpec, forecast: Forecast): Effect[] {
+  const outlook = serviceOutlooks(forecast).get(name);
+  return outlook ? effectsOf(outlook, TASKS_NAMED_MAX) : [];
+}
+
+export async function differencesOf(
+  { cluster, call }: Context,
+  old: ServiceSpec,
+  next: ServiceSpec,
+): Promise<Difference[]> {
+  const networks = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
+  // A restart is no setting. It shows among the effects.
+  const unforced = { ...next, task_template: { ...next.task_template, force_update: old.task_template.force_update } };
+  return serviceDifferences(withNetworkNames(old, networks), withNetworkNames(unforced, networks));
+}
+
+interface Update {
+  command: string;
+  service: Service;
+  spec: ServiceSpec;
+  why?: string;
+  notes?: readonly string[];
+  warnings?: readonly string[];
+}
+
+export async function servicePlanOf(context: Context, update: Update): Promise<Plan> {
+  const { command, service, spec, why = '', notes = [], warnings = [] } = update;
+  const isTooLarge = (spec.mode.replicated?.replicas ?? 0) > FORECAST_TASKS_MAX;
+  const [forecast, differences] = await Promise.all([
+    isTooLarge ? NO_EFFECT : forecastFor(context, [spec]),
+    differencesOf(context, service.spec, spec),
+  ]);
+  const found = await warningsAbout({ services: [{ spec, before: service.spec }], forecast }, context);
+  const stack = spec.labels[STACK_LABEL];
+  return planOf(command, [service.id, service.spec, spec], {
+    changes: [change('update', 'service', spec.name, { why, differences, effects: effectsOn(spec, forecast) })],
+    notes: [
+      ...notes,
+      ...(service.stopped ? ['the service is stopped, and stays so'] : []),
+      ...(stack !== undefined && differences.length > 0
+        ? [`the next deploy of stack ${stack} sets what its file says`]
+        : []),
+    ],
+    warnings: [
+      ...found.map(({ text }) => text),
+      ...warnings,
+      ...(isTooLarge ? ['these are too many tasks to tell whether they fit'] : []),
+    ],
+  });
+}
