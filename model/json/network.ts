@@ -108,7 +108,7 @@ function withLength(address: string | undefined, configs: readonly IpamConfig[])
   return `${address}${subnet.slice(subnet.indexOf('/'))}`;
 }
 
-const withoutLength = (address: string): string => address.replace(/\/\d+$/, '');
+export const withoutLength = (address: string): string => address.replace(/\/\d+$/, '');
 
 const hostname = (node: Node | undefined, id: string): string => node?.description?.hostname || id;
 const addressOf = (node: Node | undefined): string => node?.description?.data_path_addr || (node?.status.addr ?? '');

@@ -6,6 +6,10 @@ type History = readonly StackRevision[];
 
 export const isUnderWay = ({ state }: StackRevision): boolean => state === 'applying' || state === 'converging';
 
+/** Whether the services still are as this revision has made them. */
+export const concernsServices = ({ state, rollback_on_failure }: StackRevision): boolean =>
+  state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
+
 /** Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. A timeout replaces that rule. */
 export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');

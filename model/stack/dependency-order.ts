@@ -21,6 +21,16 @@ export function byDependencies<T extends { spec: ServiceSpec }>(all: readonly T[
   return [...ordered];
 }
 
+/** Groups services so that each depends only on those of earlier groups, and is in the first group that allows. */
+export function inTiers<T extends { spec: ServiceSpec }>(all: readonly T[]): T[][] {
+  const depths = new Map<string, number>();
+  for (const { spec } of byDependencies(all))
+    depths.set(spec.name, Math.max(-1, ...spec.depends_on.map(({ service }) => depths.get(service) ?? -1)) + 1);
+  const tiers: T[][] = [];
+  for (const one of all) (tiers[depths.get(one.spec.name) ?? 0] ??= []).push(one);
+  return tiers;
+}
+
 /**
  * Returns the order in which services stop: first those that no other depends on, then those that only these depended
  * on, and so on. Keeps their order otherwise.

@@ -4,26 +4,31 @@ import type { VolumeOperation, VolumeProgress } from '../../proto/types.js';
 import { bytesSize } from '../../lib/human.js';
 
 /** A file or a pipe gets each new line, so there the amount changes only at each tenth. */
-export function operationLine(
+export const operationLine = (
   ref: string,
   operation: VolumeOperation,
   { isTerminal }: { isTerminal: boolean },
-): string {
-  const { progress, attempts } = operation;
-  if (!progress) return `${ref}: waiting for its turn`;
+): string => `${ref}: ${operationDoing(operation, isTerminal ? amountOf : tenthsOf)}`;
+
+/** Returns what an operation under way is doing. */
+export function operationDoing({ progress, attempts }: VolumeOperation, amount = amountOf): string {
+  if (!progress) return 'waiting for its turn';
   const notes = [
-    isTerminal ? amountOf(progress) : tenthsOf(progress),
+    amount(progress),
     progress.expected_pause > 0 ? `expected pause: ${duration(progress.expected_pause)}` : '',
     attempts > 1 ? 'begun again by a new leader' : '',
   ].filter((note) => note !== '');
-  return `${ref}: ${progress.step}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
+  return `${progress.step}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
 /** Returns the result of an operation that has ended. */
-export function operationEnding(ref: string, { kind, state, message, paused }: VolumeOperation): string {
-  const pause = paused > 0 ? `. Its tasks were stopped for ${duration(paused)}` : '';
-  if (state === 'succeeded') return `${ref}: ${message}${pause}`;
-  return `the ${kind} of ${ref} has ${state === 'failed' ? 'failed' : 'not finished'}: ${message}${pause}`;
+export const operationResult = ({ message, paused }: VolumeOperation): string =>
+  message + (paused > 0 ? `. Its tasks were stopped for ${duration(paused)}` : '');
+
+export function operationEnding(ref: string, operation: VolumeOperation): string {
+  const { kind, state } = operation;
+  if (state === 'succeeded') return `${ref}: ${operationResult(operation)}`;
+  return `the ${kind} of ${ref} has ${state === 'failed' ? 'failed' : 'not finished'}: ${operationResult(operation)}`;
 }
 
 function amountOf({ bytes, total_bytes: total }: VolumeProgress): string {

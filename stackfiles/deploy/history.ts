@@ -4,15 +4,19 @@ import type { StackRevision } from '../../proto/types.js';
 import type { Context } from './context.js';
 
 export interface History {
-  /** With their specifications, the oldest first. */
+  /** The oldest first. */
   revisions: StackRevision[];
   /** Set if the cluster keeps no revisions: the reason, and what to do. */
   unavailable?: string;
 }
 
-export async function readHistory({ cluster, call }: Context<'listStackRevisions'>, stack: string): Promise<History> {
+export async function readHistory(
+  { cluster, call }: Context<'listStackRevisions'>,
+  stack: string,
+  { withServices = true } = {},
+): Promise<History> {
   try {
-    return await cluster.listStackRevisions({ stack, with_services: true }, call);
+    return await cluster.listStackRevisions({ stack, with_services: withServices }, call);
   } catch (error) {
     if (hasCode(error, 'FEATURE_UNAVAILABLE')) return { revisions: [], unavailable: messageOf(error) };
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;

@@ -1,19 +1,25 @@
 /** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
-import type { NodeCalls } from './nodes.js';
-import type { TaskCalls } from './tasks.js';
 import type { ActionCalls } from './actions.js';
 import type { AlertCalls } from './alerts.js';
+import type { NetworkCalls } from './networks.js';
+import type { NodeCalls } from './nodes.js';
 import type { PictureCalls } from './picture.js';
+import type { StackCalls } from './stacks.js';
+import type { TaskCalls } from './tasks.js';
 import type { TimelineCalls } from './timeline.js';
+import type { VolumeCalls } from './volumes.js';
 
 // prettier-ignore
 export type Calls =
-  & NodeCalls
-  & TaskCalls
-  & TimelineCalls
   & ActionCalls
   & AlertCalls
-  & PictureCalls;
+  & NetworkCalls
+  & NodeCalls
+  & PictureCalls
+  & StackCalls
+  & TaskCalls
+  & TimelineCalls
+  & VolumeCalls;
 
 export type CallName = keyof Calls;
 export type RequestOf<Name extends CallName> = Calls[Name]['request'];

@@ -1,18 +1,24 @@
 /** The table of all that a tab can ask for. A call without a row is refused, and each row names the role that it needs. */
 import type { Calls } from '../protocol/calls.js';
-import { nodeRows } from './nodes/rows.js';
 import { actionRows } from './actions/rows.js';
 import { alertRows } from './alerts.js';
+import { networkRows } from './networks.js';
+import { nodeRows } from './nodes/rows.js';
 import { pictureRows } from './picture/rows.js';
 import type { Rows } from './row.js';
+import { stackRows } from './stacks/rows.js';
 import { taskRows } from './tasks/rows.js';
 import { timelineRows } from './timeline/rows.js';
+import { volumeRows } from './volumes.js';
 
 export const rows: Rows<Calls> = {
-  ...nodeRows,
   ...actionRows,
   ...alertRows,
+  ...networkRows,
+  ...nodeRows,
   ...pictureRows,
+  ...stackRows,
   ...taskRows,
   ...timelineRows,
+  ...volumeRows,
 };

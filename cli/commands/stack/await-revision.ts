@@ -1,6 +1,6 @@
 /** Waits until the leader has ended a revision of a stack, and its rollback if one follows. */
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { followRevision, type FollowProgress } from '../../../stackfiles/deploy/follow.js';
 import type { App } from '../../app.js';
@@ -66,10 +66,6 @@ export async function awaitRevision(
   if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
   return exitCodes.done;
 }
-
-/** Whether the services still are as this revision has made them. */
-const concernsServices = ({ state, rollback_on_failure }: StackRevision): boolean =>
-  state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
 
 function successOf({ stack, number, cause, restores }: StackRevision): string {
   if (cause !== 'rolled_back') return `Stack ${stack} is deployed as revision ${number}`;

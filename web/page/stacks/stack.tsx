@@ -1,3 +1,114 @@
-import { View } from '../ui/layout.js';
+/** One stack: what is wrong, the deploy under way, its services in the order in which they start, and its revisions. */
+import './stacks.css';
+import { BadgeCheck, Layers, ScrollText, Undo2, Upload } from 'lucide-preact';
+import type { ServiceSummary } from '../../protocol/picture.js';
+import { ActionButton } from '../actions/act.js';
+import { to } from '../address.js';
+import { UsageCard } from '../charts/usage.js';
+import { useAnswer } from '../link/calls.js';
+import { isLoaded, services, troublesOf } from '../link/cluster.js';
+import { mayOperate } from '../link/connection.js';
+import { RecentCard } from '../story/recent.js';
+import { LinkButton } from '../ui/button.js';
+import { Card, View } from '../ui/layout.js';
+import { toneOfTrouble, byUrgency } from '../ui/standing.js';
+import { Empty, Loading } from '../ui/states.js';
+import { Status } from '../ui/status.js';
+import { Ago } from '../ui/text.js';
+import { Troubles } from '../ui/troubles.js';
+import { countText } from '../ui/words.js';
+import { DeployProgress } from './progress.js';
+import { Revisions } from './revisions.js';
+import { standingOfStack, tasksText } from './standing.js';
+import { Tiers } from './tiers.js';
 
-export const StackView = ({ name }: { name: string }) => <View title={name} />;
+const TRAIL = [['Stacks', '/stacks']] as const;
+
+export function StackView({ name }: { name: string }) {
+  const history = useAnswer('stack.revisions', { stack: name });
+  const members = services.all().filter(({ stack }) => stack === name);
+  const { revisions = [] } = history.data ?? {};
+  const [last] = revisions;
+  if (members.length === 0 && !last) {
+    const isKnown = isLoaded.value && (history.data ?? history.failure) !== undefined;
+    return (
+      <View title={name} trail={TRAIL}>
+        <Card>{isKnown ? <Missing name={name} /> : <Loading />}</Card>
+      </View>
+    );
+  }
+  return (
+    <View
+      title={name}
+      trail={TRAIL}
+      status={<Status {...standingOfStack(name, members, last)} />}
+      about={
+        <>
+          <span>{countText(members.length, 'service')}</span>
+          <span>{tasksText(members)}</span>
+          {last && (
+            <span>
+              Revision {last.number}, <Ago time={last.createdAt} />
+            </span>
+          )}
+        </>
+      }
+      actions={<Actions name={name} members={members} hasPast={revisions.length > 1} />}
+    >
+      <StackTroubles name={name} members={members} />
+      {last?.isUnderWay && (
+        <Card title="Under way">
+          <DeployProgress stack={name} revision={last.number} />
+        </Card>
+      )}
+      <Tiers stack={name} />
+      <UsageCard kind="stack" name={name} />
+      <div class="columns">
+        <Revisions stack={name} history={history} />
+        <RecentCard title="What happened" subject={name} most={8} />
+      </div>
+    </View>
+  );
+}
+
+interface Props {
+  name: string;
+  members: readonly ServiceSummary[];
+}
+
+function StackTroubles({ name, members }: Props) {
+  const all = new Set([...troublesOf('stack', name), ...members.flatMap((one) => troublesOf('service', one.name))]);
+  return (
+    <Troubles troubles={[...all].sort((a, b) => byUrgency({ tone: toneOfTrouble(a) }, { tone: toneOfTrouble(b) }))} />
+  );
+}
+
+const Actions = ({ name, members, hasPast }: Props & { hasPast: boolean }) => (
+  <>
+    <LinkButton icon={ScrollText} href={to.logs({ stack: name })}>
+      Logs
+    </LinkButton>
+    {hasPast && (
+      <ActionButton icon={Undo2} action={{ kind: 'roll-back-stack', stack: name }}>
+        Roll back
+      </ActionButton>
+    )}
+    {mayOperate.value && (
+      <LinkButton icon={Upload} href={to.deploy({ stack: name })}>
+        Deploy
+      </LinkButton>
+    )}
+    {members.some(({ activity }) => activity === 'canary') && (
+      <ActionButton look="primary" icon={BadgeCheck} action={{ kind: 'promote-stack', stack: name }}>
+        Promote
+      </ActionButton>
+    )}
+  </>
+);
+
+const Missing = ({ name }: { name: string }) => (
+  <Empty icon={Layers} title="There is no such stack">
+    <p>It was removed, or has not been deployed yet.</p>
+    {mayOperate.value && <LinkButton href={to.deploy({ stack: name })}>Deploy it</LinkButton>}
+  </Empty>
+);

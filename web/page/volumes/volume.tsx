@@ -1,3 +1,162 @@
-import { View } from '../ui/layout.js';
+/** One volume: where its data is, who uses it, and how it is protected. */
+import { ArrowRightLeft } from 'lucide-preact';
+import type { Operation, VolumeDetail } from '../../protocol/volumes.js';
+import { ActionButton } from '../actions/act.js';
+import { to } from '../address.js';
+import { useAnswer } from '../link/calls.js';
+import { Card, Facts, View } from '../ui/layout.js';
+import { Answered } from '../ui/states.js';
+import { Meter, Notice, Status, Tag, type Standing } from '../ui/status.js';
+import { Table, type Column } from '../ui/table.js';
+import { Ago, Sentence } from '../ui/text.js';
+import { TroublesOf } from '../ui/troubles.js';
+import { Backups } from './backups.js';
+import { NodeOf, OPERATIONS, ServiceLinks, standingOfVolume } from './parts.js';
 
-export const VolumeView = ({ name }: { name: string }) => <View title={name} />;
+export function VolumeView({ name }: { name: string }) {
+  const answer = useAnswer('volume', { name });
+  const { data } = answer;
+  return (
+    <View
+      title={data?.id ?? name}
+      trail={[['Volumes', '/volumes']]}
+      status={data && <Status {...standingOfVolume(data)} />}
+      actions={
+        data?.home &&
+        !data.isShared && (
+          <ActionButton icon={ArrowRightLeft} action={{ kind: 'move-volume', volume: data.ref, node: '' }}>
+            Move
+          </ActionButton>
+        )
+      }
+    >
+      <Answered answer={answer} lines={6}>
+        {(volume) => (
+          <>
+            <TroublesOf kind="volume" name={volume.id} />
+            {volume.warnings.map((text) => (
+              <Notice key={text} tone="warn">
+                <Sentence text={text} />
+              </Notice>
+            ))}
+            {volume.operation && <UnderWay {...volume.operation} />}
+            <div class="columns">
+              <div class="column">
+                <Data volume={volume} />
+                {volume.copies.length > 0 && <Copies copies={volume.copies} />}
+              </div>
+              <Backups key={volume.id} volume={volume} />
+            </div>
+            {volume.history.length > 0 && (
+              <Card title="Last operations" isFlush>
+                <Table label="Last operations" columns={HISTORY} rows={volume.history} keyOf={({ id }) => id} />
+              </Card>
+            )}
+          </>
+        )}
+      </Answered>
+    </View>
+  );
+}
+
+const UnderWay = ({ kind, text, share, requestedAt }: Operation) => (
+  <Notice tone="busy">
+    <div class="column tight">
+      <div class="row">
+        <strong>{OPERATIONS[kind].doing}</strong>
+        <span>{text}</span>
+        <span class="push soft small">
+          begun <Ago time={requestedAt} />
+        </span>
+      </div>
+      <Meter label={text} share={share ?? 0} tone="busy" />
+    </div>
+  </Notice>
+);
+
+const ON_LOSS: Record<VolumeDetail['onLoss'], string> = {
+  wait: 'Its tasks wait for the node.',
+  restore: 'Its tasks wait. If the node stays down, the last backup is restored on another one.',
+  empty: 'Its tasks start on another node, without this data.',
+};
+
+function Data({ volume: { home, isShared, services, tasks, onLoss } }: { volume: VolumeDetail }) {
+  const place = home ? <NodeOf place={home} /> : 'None yet. The next task chooses a node.';
+  return (
+    <Card title="Data">
+      <Facts
+        facts={[
+          ['True copy', isShared ? 'It has a driver or options, so every node may reach its data.' : place],
+          ['Services', services.length > 0 ? <ServiceLinks services={services} /> : 'None uses it.'],
+          [
+            'Tasks',
+            tasks.length > 0 && (
+              <span class="row">
+                {tasks.map(({ id, name }) => (
+                  <a key={id} href={to.map({ task: id })}>
+                    {name}
+                  </a>
+                ))}
+              </span>
+            ),
+          ],
+          ['If the node is lost', !isShared && ON_LOSS[onLoss]],
+        ]}
+      />
+    </Card>
+  );
+}
+
+const COPY_STATES = {
+  stale: 'Another copy has replaced it. "swarm volume rm --stale" removes it',
+  split: 'It may have data that the true copy lacks',
+  copied: 'A user has put it there, and no task has run since',
+};
+
+const Copies = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
+  <Card title="Other copies" isFlush>
+    <ul class="list">
+      {copies.map((copy) => (
+        <li key={`${copy.node} ${copy.setAsideAs}`}>
+          <div class="row">
+            <NodeOf place={copy} />
+            <Tag tone={copy.state === 'split' ? 'warn' : 'idle'}>{copy.state}</Tag>
+            {copy.setAsideAs && <span class="soft small">set aside as {copy.setAsideAs}</span>}
+            <span class="push soft small">
+              <Ago time={copy.since} />
+            </span>
+          </div>
+          <p class="soft small">
+            <Sentence text={COPY_STATES[copy.state]} />
+          </p>
+        </li>
+      ))}
+    </ul>
+  </Card>
+);
+
+const RESULTS: Record<Operation['state'], Standing> = {
+  running: { tone: 'busy', word: 'Under way' },
+  succeeded: { tone: 'good', word: 'Succeeded' },
+  failed: { tone: 'warn', word: 'Failed' },
+  cancelled: { tone: 'idle', word: 'Cancelled' },
+};
+
+const HISTORY: Column<Operation>[] = [
+  {
+    header: 'Operation',
+    cell: ({ kind, automatic, text }) => (
+      <>
+        <div class="row">
+          <span class="name">{OPERATIONS[kind].noun}</span>
+          {automatic && <Tag>automatic</Tag>}
+        </div>
+        <p class="soft small">
+          <Sentence text={text} />
+        </p>
+      </>
+    ),
+  },
+  { header: 'Result', cell: ({ state }) => <Status {...RESULTS[state]} /> },
+  { header: 'Begun', class: 'number soft', cell: ({ requestedAt }) => <Ago time={requestedAt} /> },
+];

@@ -1,3 +1,75 @@
-import { View } from '../ui/layout.js';
+/** All volumes of which the managers keep a record. */
+import { HardDrive } from 'lucide-preact';
+import { groupBy } from '../../../lib/group-by.js';
+import type { VolumeSummary } from '../../protocol/volumes.js';
+import { param, to } from '../address.js';
+import { useAnswer } from '../link/calls.js';
+import { Card, View } from '../ui/layout.js';
+import { Answered, Empty } from '../ui/states.js';
+import { Status } from '../ui/status.js';
+import { Filter, matches, Table, type Column } from '../ui/table.js';
+import { Ago, Command, Sentence } from '../ui/text.js';
+import { NodeOf, ServiceLinks, standingOfVolume } from './parts.js';
 
-export const VolumesView = () => <View title="Volumes" />;
+const COLUMNS: Column<VolumeSummary>[] = [
+  {
+    header: 'Volume',
+    cell: ({ id }) => (
+      <a class="name" href={to.volume(id)}>
+        {id}
+      </a>
+    ),
+  },
+  { header: 'Standing', cell: (volume) => <Status {...standingOfVolume(volume)} /> },
+  {
+    header: 'True copy',
+    cell: ({ home, isShared }) =>
+      home && !isShared ? <NodeOf place={home} /> : <span class="soft">{isShared ? 'shared' : 'none yet'}</span>,
+  },
+  {
+    header: 'Other copies',
+    class: 'soft wide-only',
+    cell: ({ copies }) =>
+      [...groupBy(copies, ({ state }) => state)].map(([state, { length }]) => `${length} ${state}`).join(', '),
+  },
+  { header: 'Services', class: 'wide-only', cell: ({ services }) => <ServiceLinks services={services} /> },
+  {
+    header: 'Last backup',
+    class: 'soft wide-only',
+    cell: ({ lastBackupAt, hasBackups }) =>
+      lastBackupAt ? <Ago time={lastBackupAt} /> : hasBackups ? 'none yet' : 'off',
+  },
+];
+
+export function VolumesView() {
+  const answer = useAnswer('volumes', {});
+  return (
+    <View title="Volumes" actions={answer.data?.length !== 0 && <Filter label="Filter volumes" />}>
+      <Card isFlush>
+        <Answered answer={answer}>
+          {(all) => {
+            const rows = all.filter(({ id, home, services }) => matches(param('q'), id, home?.node ?? '', ...services));
+            if (rows.length > 0) return <Table label="Volumes" columns={COLUMNS} rows={rows} keyOf={({ id }) => id} />;
+            return all.length > 0 ? (
+              <Empty title="No volume matches the filter" />
+            ) : (
+              <Empty icon={HardDrive} title="No service has a volume yet">
+                <p>
+                  Give a service a named volume. The cluster then knows where its data is, and keeps its task there.
+                </p>
+                <Command text="swarm service update --mount-add source=data,target=/data SERVICE" />
+              </Empty>
+            );
+          }}
+        </Answered>
+      </Card>
+      <p class="soft small">
+        <Sentence
+          text={
+            'These are the named local volumes that services have mounted. "swarm volume ls" asks the nodes for all others, and for sizes'
+          }
+        />
+      </p>
+    </View>
+  );
+}

@@ -1,0 +1,49 @@
+/** The tone and the word for a stack, and for one of its revisions. */
+import type { ServiceSummary } from '../../protocol/picture.js';
+import type { Revision } from '../../protocol/stacks.js';
+import { byUrgency, isJob, standingOfService, troubleWith } from '../ui/standing.js';
+import type { Standing } from '../ui/status.js';
+import { countText } from '../ui/words.js';
+
+/** A stack is as well as the worst of its services. A job that has done its work does not count. */
+export function standingOfStack(name: string, members: readonly ServiceSummary[], last?: Revision): Standing {
+  const own = troubleWith('stack', name);
+  const [worst] = [...(own ? [own] : []), ...members.map(standingOfService)].sort(byUrgency);
+  const isWrong = worst?.tone === 'bad' || worst?.tone === 'warn';
+  if (last?.isUnderWay && !isWrong) return standingOfRevision(last);
+  return worst ?? { tone: 'idle', word: 'No services' };
+}
+
+/** Returns "5 of 6 tasks", without those of jobs. */
+export function tasksText(members: readonly ServiceSummary[]): string {
+  const sum = (key: 'up' | 'wanted'): number => members.reduce((all, one) => all + (isJob(one) ? 0 : one[key]), 0);
+  const [up, wanted] = [sum('up'), sum('wanted')];
+  return (up === wanted ? '' : `${up.toLocaleString('en')} of `) + countText(wanted, 'task');
+}
+
+export function standingOfRevision({ state, cause }: Revision): Standing {
+  switch (state) {
+    case 'applying':
+    case 'converging':
+      return { tone: 'busy', word: cause === 'rolled_back' ? 'Rolling back' : 'Deploying' };
+    case 'succeeded':
+      return { tone: 'good', word: 'Succeeded' };
+    case 'failed':
+      return { tone: 'warn', word: 'Failed' }; // the stack's troubles tell whether something is still wrong
+    case 'superseded':
+      return { tone: 'idle', word: 'Superseded' };
+    case 'untried':
+      return { tone: 'idle', word: 'Not tried' };
+  }
+}
+
+/** Returns "Deploy by ana". */
+export function originText({ cause, restores, author }: Revision): string {
+  if (cause === 'found') return 'The state before a deploy';
+  const what = cause === 'deployed' ? 'Deploy' : restores === 0 ? 'Rollback' : `Rollback to ${restores}`;
+  return author === '' ? what : `${what} by ${author}`;
+}
+
+/** Returns the name that a service, network or volume has in the stack's files. */
+export const keyIn = (stack: string, name: string): string =>
+  name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;

@@ -1,0 +1,98 @@
+/** The backups of a volume. Their list is read only on request, since a node must start restic for it. */
+import { Archive, List } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import type { Backup, VolumeDetail } from '../../protocol/volumes.js';
+import { useAnswer } from '../link/calls.js';
+import { Button } from '../ui/button.js';
+import { Card, Facts } from '../ui/layout.js';
+import { Answered, Empty } from '../ui/states.js';
+import { Notice } from '../ui/status.js';
+import { Table, type Column } from '../ui/table.js';
+import { Ago, Command, Sentence } from '../ui/text.js';
+import { bytesText } from '../ui/words.js';
+
+const METHODS = {
+  unset: '',
+  stop: 'The tasks stop for a short second pass.',
+  dump: 'The output of a command is stored.',
+  live: 'The files are read while they change.',
+};
+
+export function Backups({ volume }: { volume: VolumeDetail }) {
+  const { id, policy, lastBackupAt, lastBackupBytes, checkedAt, testedAt } = volume;
+  const [isListed, setListed] = useState(false);
+  if (!policy && lastBackupAt === '') return <Unprotected />;
+  const last = (
+    <>
+      <Ago time={lastBackupAt} />, {bytesText(lastBackupBytes)}
+    </>
+  );
+  const lister = policy && !isListed && (
+    <Button icon={List} onClick={() => setListed(true)}>
+      List the backups
+    </Button>
+  );
+  return (
+    <div class="column">
+      <Card title="Backups" aside={lister}>
+        <Facts
+          facts={[
+            ['Last good', lastBackupAt ? last : 'None yet'],
+            ['Next', policy?.nextAt && <Ago time={policy.nextAt} />],
+            ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
+            ['Target', policy?.target],
+            ['Method', policy && METHODS[policy.method]],
+            ['Keeps', policy?.keep],
+            ['Checked', checkedAt && <Ago time={checkedAt} />],
+            ['Restore tested', testedAt ? <Ago time={testedAt} /> : 'Never'],
+          ]}
+        />
+      </Card>
+      {isListed && <Stored key={lastBackupAt} id={id} />}
+    </div>
+  );
+}
+
+const COLUMNS: Column<Backup>[] = [
+  { header: 'Snapshot', cell: ({ id }) => <code>{id.slice(0, 8)}</code> },
+  { header: 'Made', cell: ({ time }) => <Ago time={time} /> },
+  { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => kind },
+  { header: 'Node', class: 'soft', cell: ({ node }) => node },
+  { header: 'Size', class: 'number', cell: ({ bytes }) => bytesText(bytes) },
+];
+
+function Stored({ id }: { id: string }) {
+  const answer = useAnswer('volume.backups', { id });
+  const isReading = !answer.data && !answer.failure;
+  return (
+    <Card title="Stored backups" isFlush aside={isReading && <span class="soft">A node reads the repository</span>}>
+      <Answered answer={answer}>
+        {({ backups, errors }) => (
+          <>
+            {errors.map((text) => (
+              <Notice key={text} tone="warn">
+                The repository cannot be read: <Sentence text={text} />
+              </Notice>
+            ))}
+            {backups.length > 0 ? (
+              <Table label="Stored backups" columns={COLUMNS} rows={backups} keyOf={(one) => one.id} most={20} />
+            ) : (
+              errors.length === 0 && <Empty title="The target has no backup of this volume" />
+            )}
+          </>
+        )}
+      </Answered>
+    </Card>
+  );
+}
+
+const Unprotected = () => (
+  <Card title="Backups">
+    <Empty icon={Archive} title="This volume has no backups">
+      <p>
+        Create a place for them. Then give the volume <code class="inline">x-backup</code> in its stack file.
+      </p>
+      <Command text="swarm backup-target create --help" />
+    </Empty>
+  </Card>
+);

@@ -1,0 +1,39 @@
+/** What the list of volumes and the view of one share. */
+import type { Operation, Place, VolumeSummary } from '../../protocol/volumes.js';
+import { to } from '../address.js';
+import { troubleWith } from '../ui/standing.js';
+import { Status, type Standing } from '../ui/status.js';
+
+export const OPERATIONS: Record<Operation['kind'], { noun: string; doing: string }> = {
+  move: { noun: 'Move', doing: 'Moving' },
+  backup: { noun: 'Backup', doing: 'Backing up' },
+  restore: { noun: 'Restore', doing: 'Restoring' },
+  test: { noun: 'Test of a restore', doing: 'Testing a restore' },
+};
+
+export function standingOfVolume({ id, operation, copies, home, isInUse, isShared }: VolumeSummary): Standing {
+  const trouble = troubleWith('volume', id);
+  if (trouble) return trouble;
+  if (operation) return { tone: 'busy', word: OPERATIONS[operation.kind].doing };
+  if (copies.some(({ state }) => state === 'split')) return { tone: 'warn', word: 'Split' };
+  if (!isInUse) return { tone: 'idle', word: 'Unused' };
+  if (home && home.standing !== 'up' && !isShared) return { tone: 'warn', word: `Node ${home.standing}` };
+  return { tone: 'good', word: 'In use' };
+}
+
+export const NodeOf = ({ place: { node, standing } }: { place: Place }) => (
+  <span class="row">
+    {standing === 'removed' ? <code>{node}</code> : <a href={to.node(node)}>{node}</a>}
+    {standing !== 'up' && <Status tone="warn" word={standing === 'down' ? 'Down' : 'Removed'} />}
+  </span>
+);
+
+export const ServiceLinks = ({ services }: Pick<VolumeSummary, 'services'>) => (
+  <span class="row">
+    {services.map((name) => (
+      <a key={name} href={to.service(name)}>
+        {name}
+      </a>
+    ))}
+  </span>
+);

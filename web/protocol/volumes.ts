@@ -1,0 +1,66 @@
+/** The local volumes of which the managers keep records. */
+import type { BackupPolicy, VolumeCopy, VolumeOperation } from '../../proto/types.js';
+import type { Call, Nothing } from './messages.js';
+
+export interface VolumeSummary {
+  /** Its name, with "@…" if several have that name. Troubles and addresses use it. */
+  id: string;
+  /** The node with the true copy. Null: the next task chooses one. */
+  home: Place | null;
+  /** Every node may reach its data. */
+  isShared: boolean;
+  isInUse: boolean;
+  /** Those that are bound to the true copy, and those with a task on it. */
+  services: string[];
+  copies: (Place & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
+  /** The one under way. */
+  operation: Operation | null;
+  hasBackups: boolean;
+  /** "": there is none. */
+  lastBackupAt: string;
+}
+
+export interface Place {
+  /** The node's name, or its id if it was removed. */
+  node: string;
+  standing: 'up' | 'down' | 'removed';
+}
+
+export interface Operation extends Pick<VolumeOperation, 'id' | 'kind' | 'state' | 'automatic'> {
+  requestedAt: string;
+  /** What it is doing, or how it has ended. */
+  text: string;
+  /** From 0 to 1. Null: not known. */
+  share: number | null;
+}
+
+export interface VolumeDetail extends VolumeSummary {
+  /** How commands and actions name it. */
+  ref: string;
+  tasks: { id: string; name: string }[];
+  onLoss: 'wait' | 'restore' | 'empty';
+  /** What a user must decide. */
+  warnings: string[];
+  /** Without its commands, which may hold a password. */
+  policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
+  lastBackupBytes: number;
+  checkedAt: string;
+  testedAt: string;
+  /** The operations that have ended, the newest first. */
+  history: Operation[];
+}
+
+export interface Backup {
+  id: string;
+  time: string;
+  kind: string;
+  bytes: number;
+  node: string;
+}
+
+export interface VolumeCalls {
+  volumes: Call<Nothing, VolumeSummary[]>;
+  volume: Call<{ name: string }, VolumeDetail>;
+  /** Slow, since a node reads the repository. The newest first. */
+  'volume.backups': Call<{ id: string }, { backups: Backup[]; errors: string[] }>;
+}

@@ -1,0 +1,99 @@
+/** What `swarm stack ls`, `history` and `diff` show, and how the services of a stack belong together. */
+import * as v from 'valibot';
+import { nextTurn } from '../../../lib/clock.js';
+import { naturalOrder } from '../../../lib/human.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isEngineNetwork, storedNetworks } from '../../../model/network/needs.js';
+import { inTiers } from '../../../model/stack/dependency-order.js';
+import { namedVolumes, whyUntracked } from '../../../model/volume/policy.js';
+import type { Service } from '../../../proto/types.js';
+import { keptRevisions, readHistory, revisionNumbered } from '../../../stackfiles/deploy/history.js';
+import { changesOfRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
+import type { Member, ServiceChange, StackCalls } from '../../protocol/stacks.js';
+import { differencesFor } from '../hiding.js';
+import type { State } from '../mirror.js';
+import { listNetworks } from '../networks.js';
+import { live, name, nothing, query, type Rows } from '../row.js';
+import { revisionOf, sendProgress } from './progress.js';
+
+const number = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const SUMMARIES = { withServices: false };
+
+export const stackRows: Rows<StackCalls> = {
+  'stacks.last': live(
+    'view',
+    nothing,
+    async (_, context) => {
+      const stacks = new Set([...context.mirror.state.services.values()].flatMap((one) => stackOf(one) ?? []));
+      const histories = await Promise.all([...stacks].map((stack) => readHistory(context, stack, SUMMARIES)));
+      return histories.flatMap(({ revisions }) =>
+        revisions.slice(-1).map((last) => ({ stack: last.stack, ...revisionOf(last) })),
+      );
+    },
+    { least: 2_000, most: 5_000 },
+  ),
+  'stack.tiers': live('view', v.object({ stack: name }), ({ stack }, { mirror }) =>
+    inTiers(servicesOf(stack, mirror.state)).map((tier) => tier.map(memberOf)),
+  ),
+  'stack.revisions': live(
+    'view',
+    v.object({ stack: name }),
+    async ({ stack }, context) => {
+      const { revisions, unavailable = '' } = await readHistory(context, stack, SUMMARIES);
+      return { revisions: revisions.map(revisionOf).reverse(), unavailable };
+    },
+    { least: 300, most: 1_000 },
+  ),
+  'stack.changes': query('view', v.object({ stack: name, last: number }), async ({ stack, last }, context) => {
+    const { revisions } = await readHistory(context, stack);
+    const answer = [];
+    for (const revision of revisions.filter((one) => one.number <= last)) {
+      const changes = changesOfRevision(revision, revisions)?.flatMap(changeOf);
+      if (changes) answer.push({ number: revision.number, changes });
+      await nextTurn(); // comparing two large stacks takes a while
+    }
+    return answer;
+  }),
+  'stack.diff': query(
+    'view',
+    v.object({ stack: name, from: number, to: v.nullable(number) }),
+    async ({ stack, from, to }, context) => {
+      const { mirror, user, call } = context;
+      const [revisions, networks] = await Promise.all([
+        keptRevisions(context, stack),
+        listNetworks(context),
+        mirror.loaded(call.signal),
+      ]);
+      const specsOf = (wanted: number) => (wanted === 0 ? [] : revisionNumbered(revisions, stack, wanted).services);
+      const next = to === null ? servicesOf(stack, mirror.state).map(({ spec }) => spec) : specsOf(to);
+      return compareStacks(specsOf(from), next, networks).flatMap((diff) =>
+        changeOf(diff).map((change) => ({ ...change, differences: differencesFor(user.role, diff.differences) })),
+      );
+    },
+  ),
+  'stack.progress': { role: 'view', request: v.object({ stack: name, revision: number }), serve: sendProgress },
+};
+
+const stackOf = ({ spec }: Service): string | undefined => spec.labels[STACK_LABEL];
+
+const servicesOf = (stack: string, { services }: State): Service[] =>
+  [...services.values()].filter((one) => stackOf(one) === stack).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+
+const changeOf = ({ action: verb, name: service }: ServiceDiff): ServiceChange[] =>
+  verb === 'unchanged' ? [] : [{ verb, name: service }];
+
+function memberOf({ spec }: Service): Member {
+  const { networks, container_spec: container } = spec.task_template;
+  return {
+    name: spec.name,
+    waitsFor: spec.depends_on.map(({ service, condition }) => ({ service, condition })),
+    networks: storedNetworks({ networks }).map(({ target }) => target),
+    engineNetworks: networks.map(({ target }) => target).filter(isEngineNetwork),
+    volumes: namedVolumes(spec.task_template).map((source) => ({
+      name: source,
+      isTracked: !source.includes('{{') && whyUntracked(spec, source) === undefined,
+    })),
+    secrets: [...new Set(container.secrets.map(({ secret_name }) => secret_name))],
+    configs: [...new Set(container.configs.map(({ config_name }) => config_name))],
+  };
+}

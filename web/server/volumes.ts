@@ -1,0 +1,127 @@
+/** What `swarm volume ls`, `inspect` and `backups` show of the managers' records. No address of a target is sent. */
+import * as v from 'valibot';
+import { rfc3339 } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import { naturalOrder } from '../../lib/human.js';
+import { nodeName } from '../../model/node/name.js';
+import { nextTime } from '../../model/service/schedule.js';
+import { taskName } from '../../model/task/name.js';
+import { isTerminal, isWanted } from '../../model/task/state.js';
+import { onLossOf, volumesUsedBy } from '../../model/volume/binding.js';
+import { exactRef } from '../../model/volume/names.js';
+import { operationDoing, operationResult } from '../../model/volume/operation-words.js';
+import { retentionText } from '../../model/volume/policy.js';
+import { splitLines, volumeRef } from '../../model/volume/refs.js';
+import type { Task, Volume, VolumeOperation } from '../../proto/types.js';
+import type { Operation, Place, VolumeCalls, VolumeDetail, VolumeSummary } from '../protocol/volumes.js';
+import type { Context } from './context.js';
+import type { State } from './mirror.js';
+import { live, name, nothing, query, type Rows } from './row.js';
+
+/** The mirror has no volumes, so it does not tell when an operation has made progress. */
+const PACE = { least: 500, most: 1_000 };
+
+export const volumeRows: Rows<VolumeCalls> = {
+  volumes: live(
+    'view',
+    nothing,
+    async (_, { cluster, call, mirror }) => {
+      const { volumes } = await cluster.listVolumes({}, call);
+      return volumes.map(summarizer(volumes, mirror.state).summaryOf).sort((a, b) => naturalOrder(a.id, b.id));
+    },
+    { least: 1_000, most: 2_000 },
+  ),
+  volume: live('view', v.object({ name }), (asked, context) => detailOf(asked.name, context), PACE),
+  'volume.backups': query('view', v.object({ id: name }), async (volume, { cluster, call }) => {
+    const { repositories } = await cluster.listBackups({ ref: exactRef(volume), target: '', cluster_id: '' }, call);
+    return {
+      backups: repositories
+        .flatMap(({ backups }) => backups.map(({ id, time, kind, bytes, node }) => ({ id, time, kind, bytes, node })))
+        .reverse(),
+      errors: repositories.flatMap(({ err }) => err || []),
+    };
+  }),
+};
+
+/** Goes through the tasks once for all volumes. */
+function summarizer(all: readonly Volume[], state: State) {
+  const named = groupBy(all, (volume) => volume.name);
+  const volumes = { byName: (wanted: string) => named.get(wanted) ?? [] };
+  const uses = [...state.tasks.values()]
+    .filter((task) => isWanted(task) && !isTerminal(task.status.state))
+    .flatMap((task) => volumesUsedBy(task, { volumes }).map(({ id }) => ({ id, task })));
+  const usesById = groupBy(uses, ({ id }) => id);
+  // A record also remembers services that were removed.
+  const existing = new Set([...state.services.values()].map(({ spec }) => spec.name));
+  const tasksOf = ({ id }: Volume): Task[] => (usesById.get(id) ?? []).map(({ task }) => task);
+  const summaryOf = (volume: Volume): VolumeSummary => {
+    const services = new Set([...volume.services, ...tasksOf(volume).map(({ service_name }) => service_name)]);
+    return {
+      id: volume.id,
+      home: volume.node_id === '' ? null : placeOf(volume.node_id, state),
+      isShared: volume.shared,
+      isInUse: volume.in_use,
+      services: [...services].filter((service) => existing.has(service)).sort(naturalOrder),
+      copies: volume.copies.map((copy) => ({
+        ...placeOf(copy.node_id, state),
+        state: copy.state,
+        since: copy.since,
+        setAsideAs: copy.name,
+      })),
+      operation: volume.operation && operationOf(volume.operation),
+      hasBackups: volume.policy.backup !== null,
+      lastBackupAt: volume.backup_status.last_good_at,
+    };
+  };
+  return { tasksOf, summaryOf };
+}
+
+function placeOf(nodeId: string, state: State): Place {
+  const node = state.nodes.get(nodeId);
+  return { node: state.nameOfNode(nodeId), standing: !node ? 'removed' : node.status.state === 'down' ? 'down' : 'up' };
+}
+
+function operationOf(operation: VolumeOperation): Operation {
+  const { id, kind, state, automatic, requested_at, progress } = operation;
+  return {
+    id,
+    kind,
+    state,
+    automatic,
+    requestedAt: requested_at,
+    text: state === 'running' ? operationDoing(operation) : operationResult(operation),
+    share: progress && progress.total_bytes > 0 ? progress.bytes / progress.total_bytes : null,
+  };
+}
+
+async function detailOf(ref: string, { cluster, call, clock, mirror }: Context): Promise<VolumeDetail> {
+  const [{ volumes }, swarm] = await Promise.all([cluster.listVolumes({}, call), cluster.getCluster({}, call)]);
+  // An id comes first: as a name, it may stand for another record.
+  const volume = volumes.find(({ id }) => id === ref) ?? (await cluster.getVolume({ ref }, call));
+  const { state } = mirror;
+  const { summaryOf, tasksOf } = summarizer(volumes, state);
+  const names = new Map([...state.nodes].map(([id, node]) => [id, nodeName(node)]));
+  const { policy, backup_status: status } = volume;
+  const { backup } = policy;
+  const next = backup?.schedule && volume.in_use ? nextTime(backup.schedule, clock.now()) : Infinity;
+  return {
+    ...summaryOf(volume),
+    ref: volumeRef(volume, volumes, names),
+    tasks: tasksOf(volume)
+      .map((task) => ({ id: task.id, name: taskName(task) }))
+      .sort((a, b) => naturalOrder(a.name, b.name)),
+    onLoss: onLossOf(volume, swarm),
+    warnings: splitLines([volume], volumes, names),
+    policy: backup && {
+      target: backup.target,
+      method: backup.method,
+      schedule: backup.schedule,
+      keep: retentionText(backup.keep),
+      nextAt: Number.isFinite(next) ? rfc3339(next) : '',
+    },
+    lastBackupBytes: status.last_bytes,
+    checkedAt: status.checked_at,
+    testedAt: status.tested_at,
+    history: volume.history.map(operationOf).reverse(),
+  };
+}
