@@ -14,3 +14,7 @@ export const LAST_LINES_LABEL = 'swarm.last-lines';
 
 export const areLastLinesOff = (labels: Record<string, string>): boolean =>
   labels[LAST_LINES_LABEL]?.toLowerCase() === 'off';
+
+/** Returns the name that a service has in its stack file. */
+export const shortName = (stack: string, name: string): string =>
+  name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;

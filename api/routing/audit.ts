@@ -1,13 +1,12 @@
 /** Records what people do in the containers of tasks, in the log and as audit events. Copies of volumes are logged. */
 import type { IncomingMessage } from 'node:http';
 import { parseForEngine } from '../../engine/http/body.js';
+import { userIn } from '../../engine/places.js';
 import type { Log } from '../../lib/log.js';
 import { certificateName } from '../call.js';
 import type { EventFeed } from '../events.js';
 import type { Subject } from './destination.js';
 
-/** The user's name, as `swarm` sends it. It is not verified: access to the socket already gives root. */
-const USER_HEADER = 'swarm-user';
 const USER_MAX = 100;
 const COMMAND_MAX = 1_000;
 
@@ -43,6 +42,5 @@ export function commandIn(body: Buffer): string {
 }
 
 function userOf({ socket, headers }: IncomingMessage): string {
-  const name = certificateName(socket) ?? headers[USER_HEADER] ?? 'local';
-  return String(name).slice(0, USER_MAX);
+  return (certificateName(socket) ?? userIn(headers) ?? 'local').slice(0, USER_MAX);
 }

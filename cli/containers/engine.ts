@@ -3,27 +3,12 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { dockerSocketOf } from '../../engine/address.js';
 import { EngineClient, EngineFailure, type CallOptions } from '../../engine/client.js';
+import { pathOf, userHeader, type Place, type Spot } from '../../engine/places.js';
 import { swarmError, type ErrorCode, type SwarmError } from '../../lib/errors.js';
 import { refusalReason } from '../../model/reasons.js';
 import type { App } from '../app.js';
 import { userOf } from '../author.js';
 import { answers, notRunning, socketPath } from '../connect.js';
-
-/** The place of a task's container. */
-export interface Place {
-  /** The container's id. */
-  id: string;
-  /** Name of the task, such as "web.2". */
-  task: string;
-  taskId: string;
-  nodeId: string;
-  node: string;
-  /** Why users may not work in the container. Missing if they may, or if the daemon is too old to say. */
-  closed?: string;
-}
-
-/** `name`: the node's name, if the request is for the whole node. */
-export type Spot = Pick<Place, 'id' | 'nodeId'> & { node?: string; name?: string };
 
 export class NodeEngine {
   /** Address where this host's daemon serves the Docker API. */
@@ -37,7 +22,7 @@ export class NodeEngine {
     this.#control = socketPath(host);
     this.#addr = `unix://${dockerSocketOf(this.#control)}`;
     this.#client = new EngineClient(this.#addr);
-    this.#headers = { 'Swarm-User': encodeURIComponent(userOf(io.env)) };
+    this.#headers = userHeader(userOf(io.env));
   }
 
   /**
@@ -110,7 +95,3 @@ export const isAbsent = (error: unknown): boolean => error instanceof EngineFail
 
 const isRefusal = (error: unknown, code: ErrorCode): error is EngineFailure =>
   error instanceof EngineFailure && refusalReason(error) === code;
-
-/** Absolute paths, such as `/exec/…`, belong to the engine, and relative ones to the container. */
-const pathOf = ({ nodeId, id }: Spot, path: string): string =>
-  `/node/${nodeId}${path.startsWith('/') ? path : `/containers/${id}/${path}`}`;

@@ -2,9 +2,10 @@
 import { lstatSync, statSync, type Stats } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
+import type { Place } from '../../engine/places.js';
 import { EngineFailure } from '../../engine/client.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import type { NodeEngine, Place } from './engine.js';
+import type { NodeEngine } from './engine.js';
 
 /** A path in a container. */
 export interface Inside {

@@ -1,8 +1,9 @@
 /** Finds the container that the user means. */
+import type { Place } from '../../engine/places.js';
 import { swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 import { naturalOrder } from '../../lib/human.js';
-import type { NodeEngine, Place } from './engine.js';
+import type { NodeEngine } from './engine.js';
 
 /**
  * Finds a container by a service with a running task, a task, or a container. If there are several, tells the user

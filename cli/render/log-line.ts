@@ -1,6 +1,7 @@
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { Task } from '../../proto/types.js';
 import { shortId } from '../../lib/human.js';
+import { shortName } from '../../model/labels.js';
 import { onOneLine } from './visible.js';
 
 export interface LogFormat {
@@ -61,10 +62,6 @@ export function stackMarker(
     return `\x1b[${COLOURS[services.indexOf(service) % COLOURS.length]}m${mark}\x1b[0m `;
   };
 }
-
-/** Returns the name that a service has in its stack file. */
-export const shortName = (stack: string, name: string): string =>
-  name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 
 function originName({ id, task, node }: LineOrigin, service: string, { taskIds, trunc }: LogFormat): string {
   const shown = trunc ? shortId(id) : id;

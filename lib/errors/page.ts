@@ -10,5 +10,9 @@ export const page = {
   PAGE_HOST_REFUSED: row('the page is not served under the name "{name}"', 'PERMISSION_DENIED'),
   PAGE_ORIGIN_REFUSED: row('a page of {origin} may not use this one', 'PERMISSION_DENIED'),
   PAGE_PLAN_CHANGED: row('the cluster has changed since the plan was made, so nothing was done', 'ABORTED'),
+  NO_SHELL: row(
+    'no shell starts in {task}: its image needs "sh" for a terminal. "swarm exec" runs the programs that it has ({detail})',
+    'FAILED_PRECONDITION',
+  ),
   SIGN_IN_REFUSED: row('{why}', 'UNAUTHENTICATED', false, 401),
 };

@@ -2,18 +2,22 @@
 import type { ActionCalls } from './actions.js';
 import type { AlertCalls } from './alerts.js';
 import type { NetworkCalls } from './networks.js';
+import type { LogCalls } from './logs.js';
 import type { NodeCalls } from './nodes.js';
 import type { PictureCalls } from './picture.js';
 import type { StackCalls } from './stacks.js';
 import type { TaskCalls } from './tasks.js';
 import type { TimelineCalls } from './timeline.js';
 import type { VolumeCalls } from './volumes.js';
+import type { TerminalCalls } from './terminal.js';
 
 // prettier-ignore
 export type Calls =
   & ActionCalls
   & AlertCalls
   & NetworkCalls
+  & LogCalls
+  & TerminalCalls
   & NodeCalls
   & PictureCalls
   & StackCalls

@@ -36,7 +36,7 @@ export interface Backend {
    * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. It allows everything, so it gets only the
    * server's own fixed requests, and never one that a tab has written.
    */
-  docker: Pick<EngineClient, 'get' | 'post' | 'stream' | 'upgrade'>;
+  docker: Pick<EngineClient, 'addr' | 'get' | 'post' | 'stream' | 'upgrade'>;
   clock: Clock;
   random: Random;
   log: Log;

@@ -3,6 +3,7 @@ import type { Calls } from '../protocol/calls.js';
 import { actionRows } from './actions/rows.js';
 import { alertRows } from './alerts.js';
 import { networkRows } from './networks.js';
+import { logRows } from './logs/rows.js';
 import { nodeRows } from './nodes/rows.js';
 import { pictureRows } from './picture/rows.js';
 import type { Rows } from './row.js';
@@ -10,15 +11,18 @@ import { stackRows } from './stacks/rows.js';
 import { taskRows } from './tasks/rows.js';
 import { timelineRows } from './timeline/rows.js';
 import { volumeRows } from './volumes.js';
+import { terminalRows } from './terminal/rows.js';
 
 export const rows: Rows<Calls> = {
   ...actionRows,
   ...alertRows,
   ...networkRows,
+  ...logRows,
   ...nodeRows,
   ...pictureRows,
   ...stackRows,
   ...taskRows,
   ...timelineRows,
   ...volumeRows,
+  ...terminalRows,
 };

@@ -4,8 +4,8 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { PassThrough, type Duplex } from 'node:stream';
 import test, { afterEach, beforeEach } from 'node:test';
+import type { Place } from '../../../engine/places.js';
 import { SystemClock, type Cancel, type Millis } from '../../../lib/clock.js';
-import type { Place } from '../../containers/engine.js';
 import type { Terminal } from '../../terminal.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 

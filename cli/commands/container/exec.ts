@@ -1,8 +1,8 @@
-import { EngineFailure } from '../../../engine/client.js';
+import { exitCodeOf, type ExecState, type Place } from '../../../engine/places.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { detached, joinStreams } from '../../containers/join.js';
-import { NodeEngine, type Place } from '../../containers/engine.js';
+import { NodeEngine } from '../../containers/engine.js';
 import { findPlace } from '../../containers/place.js';
 import { exitCodes, programCode, type ExitCode } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
@@ -101,23 +101,11 @@ async function execute(session: Session, words: readonly string[], options: Opti
   });
   forget?.();
   if (interrupted) return exitCodes.interrupted;
-  return ended === 'detached' ? detached(app) : exitCodeOf(engine, place, id);
+  if (ended === 'detached') return detached(app);
+  return programCode(await exitCodeOf(place, engine.get<ExecState>(place, `/exec/${id}/json`)));
 }
 
 function environmentOf({ io }: App, { env = [], envFile = [] }: Options): string[] {
   const fromFiles = envFile.flatMap((path) => readEnvFile(path, io.readFile(path), io.env));
   return addEnv('--env', fromFiles, env, io.env);
-}
-
-async function exitCodeOf(engine: NodeEngine, place: Place, id: string): Promise<ExitCode> {
-  const { task, node } = place;
-  const lost = (what: string, cause?: unknown): Error => swarmError('CONNECTION_LOST', { task, node, what }, { cause });
-  const state = await engine
-    .get<{ Running: boolean; ExitCode: number | null }>(place, `/exec/${id}/json`)
-    .catch((error: unknown) => {
-      const isUnanswered = error instanceof EngineFailure || (error as NodeJS.ErrnoException).code !== undefined;
-      throw isUnanswered ? lost('it is unknown whether the command has ended', error) : error;
-    });
-  if (state.Running || state.ExitCode === null) throw lost('the command may still run there');
-  return programCode(state.ExitCode);
 }

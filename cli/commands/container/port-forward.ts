@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
+import type { Place } from '../../../engine/places.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { NodeEngine, type Place } from '../../containers/engine.js';
+import { NodeEngine } from '../../containers/engine.js';
 import { findPlaces } from '../../containers/place.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { AddCommand } from '../shared.js';

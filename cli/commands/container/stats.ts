@@ -1,9 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { json } from 'node:stream/consumers';
+import type { Place } from '../../../engine/places.js';
 import { linesOf } from '../../../engine/streams/lines.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import type { App } from '../../app.js';
-import { NodeEngine, type Place } from '../../containers/engine.js';
+import { NodeEngine } from '../../containers/engine.js';
 import { findPlaces } from '../../containers/place.js';
 import type { StatsAnswer } from '../../../engine/stats.js';
 import { usageOf, type Usage } from '../../../engine/usage.js';

@@ -1,10 +1,11 @@
 import { Option } from 'commander';
+import type { Spot } from '../../../engine/places.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
 import { contextOf } from '../../cluster-client.js';
-import { isAbsent, NodeEngine, type Spot } from '../../containers/engine.js';
+import { isAbsent, NodeEngine } from '../../containers/engine.js';
 import { findNodes, onEach } from '../../containers/node-engines.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';

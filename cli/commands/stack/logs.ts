@@ -1,8 +1,9 @@
 import { swarmError } from '../../../lib/errors.js';
 import { suggestion } from '../../../lib/suggestion.js';
+import { shortName } from '../../../model/labels.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { shortName, stackMarker } from '../../render/log-line.js';
+import { stackMarker } from '../../render/log-line.js';
 import { addLogOptions, LOGS_HELP, printLogs, type LogFlags, type LogSource } from '../print-logs.js';
 import { listRequest, listTasks, type AddCommand } from '../shared.js';
 import { checkStackName } from '../../../model/stack/name.js';

@@ -1,0 +1,51 @@
+/** How a client of swarmd's Docker API works in the container of a task, on any node. */
+import { unescape } from 'node:querystring';
+import { swarmError } from '../lib/errors.js';
+import { EngineFailure } from './client.js';
+
+/** The place of a task's container. */
+export interface Place {
+  /** The container's id. */
+  id: string;
+  /** Name of the task, such as "web.2". */
+  task: string;
+  taskId: string;
+  nodeId: string;
+  node: string;
+  /** Why users may not work in the container. Missing if they may, or if the daemon is too old to say. */
+  closed?: string;
+}
+
+/** `name`: the node's name, if the request is for the whole node. */
+export type Spot = Pick<Place, 'id' | 'nodeId'> & { node?: string; name?: string };
+
+/** Absolute paths, such as `/exec/…`, belong to the engine, and relative ones to the container. */
+export const pathOf = ({ nodeId, id }: Spot, path: string): string =>
+  `/node/${nodeId}${path.startsWith('/') ? path : `/containers/${id}/${path}`}`;
+
+/** Names the user for the audit log. It is not verified: access to the socket already gives root. */
+const USER_HEADER = 'swarm-user';
+
+export const userHeader = (user: string): Record<string, string> => ({ [USER_HEADER]: encodeURIComponent(user) });
+
+export function userIn(headers: Readonly<Record<string, string | string[] | undefined>>): string | undefined {
+  const user = headers[USER_HEADER];
+  return user === undefined ? undefined : unescape(String(user));
+}
+
+/** The answer to GET /exec/{id}/json. */
+export interface ExecState {
+  Running: boolean;
+  ExitCode: number | null;
+}
+
+/** For a command whose stream has ended, which a broken connection also looks like. Throws CONNECTION_LOST. */
+export async function exitCodeOf({ task, node }: Place, asked: Promise<ExecState>): Promise<number> {
+  const lost = (what: string, cause?: unknown): Error => swarmError('CONNECTION_LOST', { task, node, what }, { cause });
+  const state = await asked.catch((error: unknown) => {
+    const isUnanswered = error instanceof EngineFailure || (error as NodeJS.ErrnoException).code !== undefined;
+    throw isUnanswered ? lost('it is unknown whether the command has ended', error) : error;
+  });
+  if (state.Running || state.ExitCode === null) throw lost('the command may still run there');
+  return state.ExitCode;
+}

@@ -1,0 +1,67 @@
+/** Colours become classes, and all other characters that would act become visible. */
+
+export interface Span {
+  text: string;
+  /** Classes of logs.css. */
+  style: string;
+}
+
+/** Control characters but the tab, line separators, and the marks that turn text around. */
+const ACTIVE = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
+/** Styles, and the "erase the line" that follows them in the output of grep and others. */
+const SEQUENCE = /\p{Cc}(?<=\u{1b})\[([\d;:]{0,64})([mK])/u;
+const CONTROL_PICTURES = 0x2400;
+
+const HUES = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
+const FLAGS = ['', 'bold', 'dim', 'italic', 'underline'];
+
+export const visible = (text: string): string =>
+  text.replace(ACTIVE, (character) => {
+    const code = character.charCodeAt(0);
+    if (code < 0x20) return String.fromCharCode(CONTROL_PICTURES + code);
+    return `<U+${code.toString(16).toUpperCase().padStart(4, '0')}>`;
+  });
+
+export function spansOf(raw: string): Span[] {
+  const parts = raw.split(SEQUENCE);
+  const spans: Span[] = [];
+  const style = new Map<string, string>();
+  for (let index = 0; index < parts.length; index += 3) {
+    const [text = '', codes = '', command] = parts.slice(index, index + 3);
+    const classes = [...style.values()].filter(Boolean).map((name) => `logs-${name}`);
+    if (text !== '') spans.push({ text: visible(text), style: classes.join(' ') });
+    if (command === 'm') apply(codes.replace('::', ':').split(/[;:]/).map(Number), style);
+  }
+  return spans;
+}
+
+/** Returns the texts of the spans. */
+export const plainOf = (raw: string): string =>
+  raw.includes('\x1b') ? spansOf(raw).reduce((all, { text }) => all + text, '') : visible(raw);
+
+/** Backgrounds are ignored, since the text must stay readable in both themes. */
+function apply(codes: number[], style: Map<string, string>): void {
+  for (let code = codes.shift(); code !== undefined; code = codes.shift()) {
+    const flag = FLAGS[code];
+    if (code === 0) style.clear();
+    else if (flag) style.set(flag, flag);
+    else if (code === 22) for (const each of ['bold', 'dim']) style.delete(each);
+    else if (code === 23 || code === 24) style.delete(FLAGS[code - 20] ?? '');
+    else if (code === 38 || code === 48) {
+      const hue = codes.shift() === 5 ? hueOfIndex(codes.shift() ?? 0) : hueOf(codes.splice(0, 3));
+      if (code === 38) style.set('hue', hue);
+    } else if (code === 90) style.set('hue', 'dim');
+    else if ((code >= 30 && code <= 39) || (code > 90 && code <= 97)) style.set('hue', HUES[code % 10] ?? '');
+  }
+}
+
+/** The 256 colours are 16 named ones, a cube of 6 × 6 × 6, and greys. */
+function hueOfIndex(index: number): string {
+  if (index < 16) return HUES[index % 8] ?? '';
+  return index < 232 ? hueOf([36, 6, 1].map((unit) => Math.floor((index - 16) / unit) % 6)) : 'dim';
+}
+
+function hueOf(rgb: readonly number[]): string {
+  const middle = (Math.max(...rgb) + Math.min(...rgb)) / 2;
+  return HUES[rgb.reduce((bits, part, index) => bits + (part > middle ? 1 << index : 0), 0)] ?? '';
+}

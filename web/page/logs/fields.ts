@@ -1,0 +1,47 @@
+/** Lines that are JSON objects. */
+
+export type Field = readonly [key: string, value: string];
+
+const TOKEN = /"(?:[^"\\]|\\.)*"|[^"]/gs;
+
+/**
+ * Returns the fields in their order, or undefined for another line. Values other than strings stay as they were
+ * written, since JSON.parse would round long ids.
+ */
+export function fieldsOf(text: string): Field[] | undefined {
+  if (!isObject(text)) return undefined;
+  const parts: string[] = [];
+  let [depth, start] = [0, text.indexOf('{') + 1];
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (depth === 1 && (token === ':' || token === ',' || token === '}')) {
+      const part = text.slice(start, index).trim();
+      parts.push(part.startsWith('"') ? (JSON.parse(part) as string) : part);
+      start = index + 1;
+    }
+    if (token === '{' || token === '[') depth++;
+    else if (token === '}' || token === ']') depth--;
+  }
+  const fields = parts.flatMap((value, index): Field[] => (index % 2 ? [[parts[index - 1] ?? '', value]] : []));
+  return fields.length > 0 ? fields : undefined;
+}
+
+function isObject(text: string): boolean {
+  if (!text.startsWith('{') || !text.trimEnd().endsWith('}')) return false;
+  try {
+    return JSON.parse(text) !== null;
+  } catch {
+    return false;
+  }
+}
+
+export const LEVEL_KEYS = ['level', 'lvl', 'severity', 'levelname', 'log.level', 'LogLevel', '@l', 's'];
+const MESSAGE_KEYS = ['msg', 'message', 'Message', 'event', '@m'];
+const TIME_KEYS = ['time', 'timestamp', 'ts', '@timestamp', '@t'];
+
+/** Returns the message, and the fields that a row does not show anyway. */
+export function summaryOf(fields: readonly Field[], hasLevel: boolean): { message: string; others: Field[] } {
+  const [message, time, level] = [MESSAGE_KEYS, TIME_KEYS, hasLevel ? LEVEL_KEYS : []].map((keys) =>
+    keys.map((wanted) => fields.find(([key]) => key === wanted)).find(Boolean),
+  );
+  return { message: message?.[1] ?? '', others: fields.filter((field) => ![message, time, level].includes(field)) };
+}

@@ -1,0 +1,51 @@
+/** Finds the level of a line in the forms that common loggers write. */
+import { LEVEL_KEYS } from './fields.js';
+
+export type Level = 'error' | 'warn' | 'info' | 'debug';
+
+const WORDS: Record<Level, string> = {
+  error: 'error err erro eror fail fatal fata ftl panic crit critical alert emerg emergency severe e f',
+  warn: 'warning warn wrn w',
+  info: 'info inf information notice note log i',
+  debug: 'debug debu dbug dbg trace trce trc verbose d',
+};
+const LEVELS = new Map(
+  Object.entries(WORDS).flatMap(([level, words]) => words.split(' ').map((word) => [word, level as Level] as const)),
+);
+const WORD = [...LEVELS.keys()].filter((word) => word.length > 1).join('|');
+
+/** A level stands near the beginning. Later, the word is more likely a part of the message. */
+const HEAD_LENGTH = 120;
+
+/** The first group of each is the level. The first that fits decides. */
+const FORMS = [
+  /(?:^|\s)(?:level|lvl|severity)="?(\w+)/,
+  /^([IWEF])\d{4} \d\d:/, // glog
+  new RegExp(`^(${WORD}):`, 'i'),
+  new RegExp(`(?:^|[\\s[(<|])(${WORD.toUpperCase()})(?:$|[\\s\\])>|:])`),
+  new RegExp(`\\[(?:\\w*:)?(${WORD})\\]`, 'i'),
+];
+const CRASH = /^(Traceback \(most recent|Unhandled exception|Exception in thread|[\w.$]*(Error|Exception)(:|$))/;
+
+export function levelOf(text: string): Level | undefined {
+  if (text.startsWith('{')) return levelOfObject(text);
+  const head = text.slice(0, HEAD_LENGTH);
+  for (const form of FORMS) {
+    const word = form.exec(head)?.[1];
+    if (word !== undefined) return LEVELS.get(word.toLowerCase());
+  }
+  return CRASH.test(head) ? 'error' : undefined;
+}
+
+function levelOfObject(text: string): Level | undefined {
+  try {
+    const object = JSON.parse(text) as Record<string, unknown>;
+    const value = LEVEL_KEYS.map((key) => object[key]).find((each) => each !== undefined);
+    if (typeof value === 'string') return LEVELS.get(value.toLowerCase());
+    // The numbers of pino and bunyan. Lower ones are those of other loggers, which count in both directions.
+    if (typeof value !== 'number' || value < 10 || value > 60) return undefined;
+    return value >= 50 ? 'error' : value >= 40 ? 'warn' : value >= 30 ? 'info' : 'debug';
+  } catch {
+    return undefined; // not JSON
+  }
+}

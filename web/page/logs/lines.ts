@@ -1,0 +1,98 @@
+/** The part of a log that a tab has: all entries between two positions. */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { byPosition, timeOf, type LogEntry, type LogTask, type Position } from '../../protocol/logs.js';
+import { plainOf } from './ansi.js';
+import { levelOf, type Level } from './levels.js';
+import type { Search } from './search.js';
+
+export const LINES_MAX = 50_000;
+const CHARACTERS_MAX = 24 * 1024 * 1024;
+
+export interface Origin extends LogTask {
+  /** Of the tokens --series-N. */
+  series: number;
+}
+
+export interface Line {
+  id: number;
+  at: Position;
+  time: Millis;
+  entry: LogEntry;
+  /** An event has none. */
+  origin: Origin | undefined;
+  /** As it is shown and searched. */
+  text: string;
+  level: Level | undefined;
+  /** It looks like the rest of the line before, as in a stack trace. */
+  isIndented: boolean;
+  /** The last search that has looked at it, and its result. */
+  searched: Search | undefined;
+  isFound: boolean;
+}
+
+const INDENTED = /^(\s+\S|Caused by: )/;
+
+let lastId = 0;
+
+export function lineOf(entry: LogEntry, origin: Origin | undefined): Line {
+  const isEvent = entry.is === 'event';
+  const text = isEvent ? [entry.text, ...(entry.lastLines ?? [])].map(plainOf).join('\n') : plainOf(entry.text);
+  return {
+    id: ++lastId,
+    at: entry.at,
+    time: parseTime(timeOf(entry.at)),
+    entry,
+    origin,
+    text,
+    level: isEvent ? undefined : levelOf(text),
+    isIndented: INDENTED.test(text),
+    searched: undefined,
+    isFound: false,
+  };
+}
+
+export class Lines {
+  /** Sorted. */
+  all: Line[] = [];
+  /** The first position that belongs to it. Null: the log's beginning. */
+  start: Position | null = null;
+  /** The first position that no longer does. Null: the present. */
+  end: Position | null = null;
+  /** Whether lines had to make room for others. */
+  hasOverflowed = false;
+  #characters = 0;
+
+  /** Takes sorted lines, and returns how many were new. If there is no room, those at the side `spare` go. */
+  add(lines: readonly Line[], spare: 'start' | 'end'): number {
+    const inside = lines.filter(({ at }) => at >= (this.start ?? '') && (this.end === null || at < this.end));
+    const first = inside[0];
+    if (!first) return 0;
+    const later = this.all.splice(this.all.findLastIndex(({ at }) => at < first.at) + 1);
+    const known = new Set(later.map(({ at }) => at));
+    const fresh = inside.filter(({ at }) => !known.has(at));
+    for (const line of later.concat(fresh).sort(byPosition)) this.all.push(line);
+    for (const { text } of fresh) this.#characters += text.length;
+    this.#makeRoom(spare);
+    return fresh.length;
+  }
+
+  /** Returns the last line of each task. */
+  known(): { task: string; at: Position }[] {
+    const last = new Map<string, Position>();
+    for (const { origin, at } of this.all) if (origin) last.set(origin.id, at);
+    return [...last].map(([task, at]) => ({ task, at }));
+  }
+
+  #makeRoom(spare: 'start' | 'end'): void {
+    let count = 0;
+    for (; this.all.length - count > LINES_MAX || this.#characters > CHARACTERS_MAX; count++)
+      this.#characters -= this.all.at(spare === 'start' ? count : -1 - count)?.text.length ?? 0;
+    if (count === 0) return;
+    this.hasOverflowed = true;
+    if (spare === 'end') this.end = this.all.splice(-count)[0]?.at ?? null;
+    else {
+      this.all.splice(0, count);
+      this.start = this.all[0]?.at ?? null;
+    }
+  }
+}

@@ -1,0 +1,146 @@
+/** Draws only the rows that are in sight. Unless it is paused, it stays at the end. */
+import {
+  defaultRangeExtractor,
+  elementScroll,
+  observeElementOffset,
+  observeElementRect,
+  Virtualizer,
+  type Range,
+  type VirtualizerOptions,
+} from '@tanstack/virtual-core';
+import type { ComponentChildren } from 'preact';
+import { useCallback, useLayoutEffect, useMemo, useReducer, useRef } from 'preact/hooks';
+import type { Position } from '../../protocol/logs.js';
+import type { Line } from './lines.js';
+import { Row } from './row.js';
+import type { Rows } from './rows.js';
+import type { Search } from './search.js';
+import { isOn } from './toolbar.js';
+
+/** In pixels, as in logs.css: a row of one line, and the room for `before` and `after`. */
+const [ROW_HEIGHT, EDGE_HEIGHT] = [22, 52];
+/** This near the end counts as being there. */
+const END_SLACK = 4;
+const OVERSCAN = 12;
+const MEASUREMENTS_MAX = 20_000;
+const NAME_WIDTH_MAX = 24;
+
+interface ListProps {
+  rows: Rows;
+  search: Search | undefined;
+  /** It opens at the first row from here on, and marks it. */
+  at: Position | null;
+  isPaused: boolean;
+  onPause: () => void;
+  /** The user has scrolled to the end. */
+  onEnd: () => void;
+  before: ComponentChildren;
+  after: ComponentChildren;
+}
+
+export function List({ rows, search, at, isPaused, onPause, onEnd, before, after }: ListProps) {
+  const { heads, rests } = rows;
+  const scroller = useRef<HTMLDivElement>(null);
+  const lastTop = useRef(0);
+  const nameWidth = useRef(0);
+  const opened = useMemo(() => new WeakSet<Line>(), []);
+  const [, redraw] = useReducer<number, void>((count) => count + 1, 0);
+  const paddingEnd = after ? 2 * EDGE_HEIGHT : 6;
+  const list = useVirtualizer({
+    count: heads.length,
+    getScrollElement: () => scroller.current,
+    getItemKey: useCallback((index: number) => heads[index]?.id ?? -1, [heads]),
+    rangeExtractor: isPaused ? defaultRangeExtractor : lastRows,
+    paddingStart: EDGE_HEIGHT,
+    paddingEnd,
+    onChange: () => redraw(),
+  });
+  const marked = useMemo(() => (at === null ? -1 : heads.findIndex((line) => line.at >= at)), [heads, at]);
+  useLayoutEffect(() => {
+    if (at !== null) list.scrollToIndex(marked < 0 ? heads.length - 1 : marked, { align: 'center' });
+  }, []);
+  useLayoutEffect(() => {
+    if (isPaused || !scroller.current) return;
+    if (list.itemSizeCache.size > MEASUREMENTS_MAX) list.measure(); // it never forgets a row by itself
+    scroller.current.scrollTop = scroller.current.scrollHeight;
+    lastTop.current = scroller.current.scrollTop;
+  });
+
+  const onScroll = ({ currentTarget: { scrollTop, scrollHeight, clientHeight } }: { currentTarget: HTMLElement }) => {
+    const isAtEnd = scrollHeight - clientHeight - scrollTop <= END_SLACK;
+    if (!isAtEnd && scrollTop < lastTop.current) onPause();
+    else if (isAtEnd && scrollTop > lastTop.current) onEnd();
+    lastTop.current = scrollTop;
+  };
+  const toggle = useCallback((line: Line) => {
+    if (!opened.delete(line)) opened.add(line);
+    onPause();
+    redraw();
+  }, []);
+
+  const items = list.getVirtualItems();
+  // The column only grows, so that the text does not jump while one scrolls.
+  for (const { index } of items)
+    nameWidth.current = Math.min(NAME_WIDTH_MAX, Math.max(nameWidth.current, heads[index]?.origin?.name.length ?? 0));
+  return (
+    <div
+      ref={scroller}
+      class="logs-list"
+      role="log"
+      aria-label="Lines"
+      aria-live="off"
+      tabIndex={0}
+      data-wrap={isOn('wrap')}
+      data-times={isOn('times')}
+      style={{ '--name-width': `${nameWidth.current}ch` }}
+      onScroll={onScroll}
+    >
+      <div class="logs-space" style={{ height: `${list.getTotalSize()}px` }}>
+        <div class="logs-edge">{before}</div>
+        <div class="logs-rows" style={isPaused ? { top: `${items[0]?.start ?? 0}px` } : { bottom: `${paddingEnd}px` }}>
+          {items.map(({ index, key }) => {
+            const line = heads[index];
+            if (!line) return null;
+            const rest = rests.get(line);
+            return (
+              <div
+                key={key}
+                ref={list.measureElement}
+                data-index={index}
+                class={index === marked ? 'logs-marked' : undefined}
+              >
+                <Row line={line} rest={rest} search={search} isOpen={opened.has(line)} onToggle={toggle} />
+              </div>
+            );
+          })}
+        </div>
+        {after && <div class="logs-edge logs-edge-after">{after}</div>}
+      </div>
+    </div>
+  );
+}
+
+/** The virtualizer learns of a new end one frame late, and in a busy log, that frame would be empty. */
+function lastRows({ count }: Range): number[] {
+  const length = Math.min(count, Math.ceil(innerHeight / ROW_HEIGHT) + OVERSCAN);
+  return Array.from({ length }, (_, index) => count - length + index);
+}
+
+type Options = VirtualizerOptions<HTMLDivElement, HTMLDivElement>;
+const FIXED = {
+  estimateSize: () => ROW_HEIGHT,
+  overscan: OVERSCAN,
+  anchorTo: 'end', // the rows in sight stay there when others come or go
+  scrollToFn: elementScroll,
+  observeElementRect,
+  observeElementOffset,
+} satisfies Partial<Options>;
+
+function useVirtualizer(own: Omit<Options, keyof typeof FIXED>): Virtualizer<HTMLDivElement, HTMLDivElement> {
+  const options = { ...FIXED, ...own };
+  const list = useMemo(() => new Virtualizer(options), []);
+  list.setOptions(options);
+  useLayoutEffect(() => list._didMount(), []);
+  useLayoutEffect(() => list._willUpdate());
+  return list;
+}

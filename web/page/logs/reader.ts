@@ -1,0 +1,159 @@
+/** Reads one log: pages on request, and new lines for as long as the tab's part of it reaches the present. */
+import { batch, signal } from '@preact/signals';
+import type { Cancel } from '../../../lib/clock.js';
+import { naturalOrder } from '../../../lib/human.js';
+import type {
+  Direction,
+  LogFollowRequest,
+  LogPage,
+  LogPageRequest,
+  LogPart,
+  LogSource,
+  LogSubject,
+  Position,
+} from '../../protocol/logs.js';
+import type { Failure } from '../../protocol/messages.js';
+import { lineOf, Lines, type Line } from './lines.js';
+
+interface Handlers<Item> {
+  onItem(item: Item): void;
+  onEnd(failure?: Failure): void;
+}
+
+/** Both ask again after a lost connection. */
+export interface LogServer {
+  page(request: LogPageRequest, handlers: Handlers<LogPage>): Cancel;
+  follow(request: () => LogFollowRequest, handlers: Handlers<LogPart>): Cancel;
+}
+
+const SERIES = 6;
+
+export class Reader {
+  readonly lines = new Lines();
+  /** Grows with every change of `lines`. */
+  readonly version = signal(0);
+  /** Set when the first lines are there. */
+  readonly subject = signal<LogSubject | undefined>(undefined);
+  readonly notices = signal<readonly string[]>([]);
+  readonly failure = signal<Failure | undefined>(undefined);
+  readonly loading = signal<Direction | undefined>(undefined);
+  /** The user reads, so what is there must stay. */
+  readonly isPaused = signal(false);
+  /** The lines that have come during the pause. */
+  readonly unseen = signal(0);
+  readonly #server: LogServer;
+  readonly #source: LogSource;
+  readonly #series = new Map<string, number>();
+  #stopLoading: Cancel | undefined;
+  #stopFollowing: Cancel | undefined;
+
+  constructor(server: LogServer, source: LogSource) {
+    this.#server = server;
+    this.#source = source;
+  }
+
+  /** Reads the lines around `at`, or the latest. Returns the function that ends all reading. */
+  start(at: Position | null): Cancel {
+    this.lines.start = this.lines.end = at;
+    this.isPaused.value = at !== null;
+    this.#load('earlier', ({ subject }) => {
+      const show = (): void => void (this.subject.value = subject);
+      if (at === null) show();
+      else this.#load('later', show);
+    });
+    return () => {
+      this.#stopLoading?.();
+      this.#stopFollowing?.();
+    };
+  }
+
+  load(toward: Direction): void {
+    if (this.loading.value || this.#edge(toward) === null) return;
+    this.pause();
+    this.#load(toward);
+  }
+
+  pause(): void {
+    this.isPaused.value = true;
+  }
+  /** Has no effect unless the lines reach the present. */
+  resume(): void {
+    if (this.lines.end !== null) return;
+    this.isPaused.value = false;
+    this.unseen.value = 0;
+  }
+  /** Gets the notices anew, as when a node is back. */
+  followAgain(): void {
+    if (!this.#stopFollowing) return;
+    this.#stopFollowing();
+    this.#stopFollowing = undefined;
+    this.#adjustFollowing();
+  }
+
+  #edge(toward: Direction): Position | null {
+    return toward === 'earlier' ? this.lines.start : this.lines.end;
+  }
+
+  #load(toward: Direction, then?: (page: LogPage) => void): void {
+    const from = this.#edge(toward);
+    this.loading.value = toward;
+    const take = (page: LogPage): void => {
+      this.loading.value = undefined;
+      if (from !== this.#edge(toward)) return; // new lines have pushed out those that it would join
+      this.lines[toward === 'earlier' ? 'start' : 'end'] = page.edge;
+      this.#add(page, toward === 'earlier' ? 'end' : 'start');
+      then?.(page);
+    };
+    this.#stopLoading = this.#server.page(
+      { source: this.#source, toward, from },
+      {
+        onItem: (page) => batch(() => take(page)),
+        onEnd: (failure) => {
+          if (!failure) return;
+          this.failure.value = failure;
+          if (!failure.isPassing) this.loading.value = undefined;
+        },
+      },
+    );
+  }
+
+  #adjustFollowing(): void {
+    if (this.lines.end !== null) {
+      this.#stopFollowing?.();
+      this.#stopFollowing = undefined;
+      return;
+    }
+    const take = (part: LogPart): void => {
+      const isPaused = this.isPaused.value;
+      const count = this.#add(part, isPaused ? 'end' : 'start');
+      if (isPaused) this.unseen.value += count;
+    };
+    this.#stopFollowing ??= this.#server.follow(
+      () => ({ source: this.#source, from: this.lines.start, known: this.lines.known() }),
+      { onItem: (part) => batch(() => take(part)), onEnd: (failure) => (this.failure.value = failure) },
+    );
+  }
+
+  #add(part: LogPart, spare: 'start' | 'end'): number {
+    const count = this.lines.add(this.#linesOf(part), spare);
+    this.failure.value = undefined;
+    if (part.notices) this.notices.value = part.notices;
+    this.version.value++;
+    this.#adjustFollowing();
+    return count;
+  }
+
+  /** The tasks of one slot have the same name, and so the same colour. */
+  #linesOf({ entries, tasks }: LogPart): Line[] {
+    const origins = new Map(
+      tasks
+        .toSorted((a, b) => naturalOrder(a.name, b.name))
+        .map((task) => {
+          const series = this.#series.get(task.name) ?? (this.#series.size % SERIES) + 1;
+          this.#series.set(task.name, series);
+          return [task.id, { ...task, series }];
+        }),
+    );
+    return entries.map((entry) => lineOf(entry, entry.is === 'event' ? undefined : origins.get(entry.task)));
+  }
+}

@@ -1,0 +1,94 @@
+/** xterm.js with the page's look and rules, and its connection to a shell. */
+import '@xterm/xterm/css/xterm.css';
+import { Terminal, type ITheme } from '@xterm/xterm';
+import type { Cancel } from '../../../lib/clock.js';
+import type { Size } from '../../protocol/terminal.js';
+import { open } from '../link/connection.js';
+import { colourOf } from '../style/theme.js';
+import { bytesOf, Keys } from './keys.js';
+import type { ShellTab } from './shells.js';
+
+/** A shell needs Tab and Escape, so another key leads out. */
+export const LEAVE_KEY = 'Ctrl+F6';
+export const isLeaveKey = ({ key, ctrlKey }: KeyboardEvent): boolean => ctrlKey && key === 'F6';
+
+/** The commands by which a program would show a link, or use the clipboard. */
+const IGNORED_COMMANDS = [8, 52];
+
+export function newTerminal(): Terminal {
+  const terminal = new Terminal({
+    fontFamily: getComputedStyle(document.body).getPropertyValue('--font-code'),
+    fontSize: 13,
+    lineHeight: 1.2,
+    scrollback: 5_000,
+    minimumContrastRatio: 4.5,
+    theme: themeNow(),
+  });
+  for (const command of IGNORED_COMMANDS) terminal.parser.registerOscHandler(command, () => true);
+  // False leaves a key to the browser.
+  terminal.attachCustomKeyEventHandler(
+    (event) => !isLeaveKey(event) && !(event.ctrlKey && event.key === 'c' && terminal.hasSelection()),
+  );
+  return terminal;
+}
+
+/** Its reader runs again when the page's theme changes. */
+export function themeNow(): ITheme {
+  const tokens: Partial<Record<keyof ITheme, string>> = {
+    background: 'surface',
+    foreground: 'text',
+    cursor: 'accent',
+    cursorAccent: 'surface',
+    selectionBackground: 'line-strong',
+    red: 'bad',
+    brightRed: 'bad-fill',
+    green: 'good',
+    brightGreen: 'good-fill',
+    yellow: 'warn',
+    brightYellow: 'warn-fill',
+    blue: 'busy',
+    brightBlue: 'busy-fill',
+    magenta: 'series-3',
+    brightMagenta: 'series-5',
+    cyan: 'series-2',
+    brightCyan: 'series-2',
+  };
+  return Object.fromEntries(Object.entries(tokens).map(([name, token]) => [name, colourOf(token)]));
+}
+
+/** Starts the tab's shell. Returns the function that ends it. */
+export function connect(terminal: Terminal, { taskId, state }: ShellTab): Cancel {
+  const size = (): Size => ({ rows: terminal.rows, columns: terminal.cols });
+  const keys = new Keys((data) => call.send({ is: 'keys', data }));
+  const call = open(
+    'terminal',
+    { task: taskId, size: size() },
+    {
+      onItem(item) {
+        switch (item.is) {
+          case 'open':
+            state.value = { is: 'open' };
+            call.send({ is: 'size', size: size() });
+            return keys.open();
+          case 'output': {
+            const bytes = bytesOf(atob(item.data));
+            return terminal.write(bytes, () => call.send({ is: 'confirmation', bytes: bytes.length }));
+          }
+          case 'confirmation':
+            return keys.confirm(item.bytes);
+          case 'exit':
+            state.value = { is: 'exited', code: item.code };
+        }
+      },
+      onEnd(failure) {
+        if (failure) state.value = { is: 'failed', why: failure.message };
+        terminal.options.disableStdin = true;
+        terminal.write('\x1b[?25l'); // hides the cursor
+      },
+    },
+  );
+  terminal.onData((text) => keys.add(new TextEncoder().encode(text)));
+  terminal.onBinary((binary) => keys.add(bytesOf(binary)));
+  terminal.onResize(() => call.send({ is: 'size', size: size() }));
+  return () => call.cancel();
+}

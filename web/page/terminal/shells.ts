@@ -1,0 +1,47 @@
+/** The tabs of the drawer. */
+import { batch, signal, type Signal } from '@preact/signals';
+
+export type ShellState = { is: 'starting' | 'open' } | { is: 'exited'; code: number } | { is: 'failed'; why: string };
+
+/** Where a shell runs. It has the names too, since a tab may outlast its task. */
+export interface Target {
+  taskId: string;
+  serviceId: string;
+  name: string;
+  node: string;
+}
+
+export interface ShellTab extends Target {
+  id: number;
+  state: Signal<ShellState>;
+}
+
+export const shells = signal<readonly ShellTab[]>([]);
+export const current = signal<ShellTab | undefined>(undefined);
+export const isMinimised = signal(false);
+
+let lastId = 0;
+
+/** The new tab takes the place of `replaced`. */
+export function openShell(target: Target, replaced?: ShellTab): void {
+  const tab: ShellTab = { ...target, id: ++lastId, state: signal({ is: 'starting' }) };
+  batch(() => {
+    shells.value = replaced ? shells.value.map((each) => (each === replaced ? tab : each)) : [...shells.value, tab];
+    show(tab);
+  });
+}
+
+export function show(tab: ShellTab): void {
+  batch(() => {
+    current.value = tab;
+    isMinimised.value = false;
+  });
+}
+
+export function closeShell(tab: ShellTab): void {
+  const index = shells.value.indexOf(tab);
+  batch(() => {
+    shells.value = shells.value.filter((each) => each !== tab);
+    if (current.value === tab) current.value = shells.value[index] ?? shells.value.at(-1);
+  });
+}

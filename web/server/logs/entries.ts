@@ -1,0 +1,71 @@
+/** Turns what the managers send into entries with positions. */
+import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
+import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
+import { positionAt, type LogEvent, type LogLine, type LogSource, type Position } from '../../protocol/logs.js';
+import type { Context } from '../context.js';
+import { entryFor } from '../hiding.js';
+
+export const LINE_BYTES_MAX = 32 * 1024;
+const NO_TIME: Position = '1970-01-01T00:00:00.000000000Z';
+
+/** Takes the lines of one task in their order. Podman gives the same time to several, so they are counted. */
+export class TaskLines {
+  #time = NO_TIME;
+  #count = 0;
+
+  next({ task_id: task, timestamp, stream, data }: StoredLine): LogLine {
+    const time = positionAt(timestamp) ?? this.#time;
+    this.#count = time === this.#time ? this.#count + 1 : 0;
+    this.#time = time;
+    return {
+      is: stream,
+      at: `${time} ${task} ${String(this.#count).padStart(5, '0')}`,
+      task,
+      text: data.toString('utf8', 0, LINE_BYTES_MAX),
+      ...(data.length > LINE_BYTES_MAX && { cutBytes: data.length - LINE_BYTES_MAX }),
+    };
+  }
+}
+
+const TYPES = ['service', 'update', 'canary', 'deploy', 'job', 'task.failed', 'task.last_lines'];
+
+export interface EventQuery extends Partial<Pick<TimelineRequest, 'since' | 'until' | 'limit' | 'follow'>> {
+  source: LogSource;
+  /** Whether the reader gets the task's own lines, and so needs no kept ones. */
+  hasLines: (taskId: string) => boolean;
+}
+
+/** Calls `take` for each entry of the timeline that names the source, without an event if it is of no interest. */
+export function readEvents(
+  { cluster, call, user }: Pick<Context, 'cluster' | 'call' | 'user'>,
+  { source, hasLines, ...range }: EventQuery,
+  take: (at: Position, event?: LogEvent) => void,
+): Promise<void> {
+  const request = { since: '', until: '', limit: 0, follow: false, after: '', events: false, only_new: false };
+  return cluster.timeline({ ...request, ...range, subjects: [source.name], types: TYPES }, call, {
+    write({ entries = [] }) {
+      for (const entry of entries as TimelineEntry[]) {
+        const at = `${positionAt(entry.time) ?? NO_TIME} #${entry.key}`;
+        const isSpare = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
+        if (entry.type !== 'gap')
+          take(at, isOf(source, entry) && !isSpare ? eventOf(at, entryFor(user.role, entry)) : undefined);
+      }
+      return true;
+    },
+    onDrain: (listener) => listener(),
+  });
+}
+
+/** A service, a stack and a node may have the same name. */
+const isOf = ({ kind, name }: LogSource, entry: TimelineEntry): boolean =>
+  name === (kind === 'task' ? entry.subject?.id : entry[kind]);
+
+const eventOf = (at: Position, entry: TimelineEntry): LogEvent => ({
+  is: 'event',
+  at,
+  text: sentenceOf(entry),
+  tone: toneOf(entry),
+  ...(entry.log_lines.length > 0 && { lastLines: entry.log_lines }),
+});

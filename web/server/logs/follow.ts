@@ -1,0 +1,187 @@
+/** Sends new entries in batches, at a pace that a tab can show. */
+import { sleep, type Millis } from '../../../lib/clock.js';
+import { hasCode } from '../../../lib/errors.js';
+import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import {
+  byPosition,
+  timeOf,
+  type LogEntry,
+  type LogFollowRequest,
+  type LogLine,
+  type LogPart,
+  type Position,
+} from '../../protocol/logs.js';
+import type { Context } from '../context.js';
+import { drained, type Channel } from '../row.js';
+import { readEvents, TaskLines } from './entries.js';
+import { logTask, servicesOf, tasksIn, tasksOf } from './source.js';
+
+const BATCH_EVERY: Millis = 100;
+/** Reading pauses when a batch has this much. */
+const [BATCH_LINES, BATCH_BYTES] = [1_000, 256 * 1024];
+/** After all batches have been full for this long, the reader skips to the present. */
+export const BEHIND_MAX: Millis = 10_000;
+/** How far back it reads to find the tab's last line: in all tasks together, and in each. */
+const [CATCH_UP_LINES, TAIL_MIN, TAIL_MAX] = [100_000, 100, 20_000];
+const EVENTS_MAX = 200;
+const NOTICES_MAX = 20;
+/** The notices of the page hold until the managers have had time to repeat them. */
+const NOTICES_AFTER: Millis = 3_000;
+const RETRY: Millis = 1_000;
+
+export async function followLog(request: LogFollowRequest, context: Context, channel: Channel<LogPart>): Promise<void> {
+  await context.mirror.loaded(context.call.signal);
+  await new Following(request, context, channel).run();
+}
+
+/** A task within one stream of the managers. */
+interface Reading {
+  lines: TaskLines;
+  /** The last line that the tab had before this stream, until the stream has passed it. */
+  known: Position | undefined;
+}
+
+class Following {
+  readonly #request: LogFollowRequest;
+  readonly #context: Context;
+  readonly #channel: Channel<LogPart>;
+  readonly #last: Map<string, Position>;
+  readonly #notices = new Set<string>();
+  #readings = new Map<string, Reading>();
+  #batch = { entries: [] as LogEntry[], lines: 0, bytes: 0 };
+  #awaitingRoom: (() => void)[] = [];
+  #skip = new AbortController();
+
+  constructor(request: LogFollowRequest, context: Context, channel: Channel<LogPart>) {
+    this.#request = request;
+    this.#context = context;
+    this.#channel = channel;
+    this.#last = new Map(request.known.map(({ task, at }) => [task, at]));
+  }
+
+  /** Rejects when the call is cancelled, or the managers fail. */
+  async run(): Promise<void> {
+    const { source } = this.#request;
+    const { mirror } = this.#context;
+    const hasLines = (id: string): boolean => this.#last.has(id) || mirror.state.tasks.get(id) !== undefined;
+    const query = { source, since: this.#since, limit: EVENTS_MAX, follow: true, hasLines };
+    await Promise.all([
+      readEvents(this.#context, query, (_, event) => event && this.#addEvent(event)),
+      this.#read(),
+      this.#send(),
+    ]);
+  }
+
+  get #since(): string {
+    return timeOf(this.#request.from ?? '');
+  }
+  get #isFull(): boolean {
+    return this.#batch.lines >= BATCH_LINES || this.#batch.bytes >= BATCH_BYTES;
+  }
+
+  async #read(): Promise<void> {
+    const { source } = this.#request;
+    const { mirror, clock, call } = this.#context;
+    const share = Math.ceil(CATCH_UP_LINES / tasksOf(source, mirror.state).length);
+    for (let tail = Math.min(TAIL_MAX, Math.max(TAIL_MIN, share)); ; tail = TAIL_MIN) {
+      this.#skip = new AbortController();
+      if (servicesOf(source, mirror.state).length > 0) await this.#readStream(tail);
+      if (this.#skip.signal.aborted) continue;
+      if (source.kind === 'task') return;
+      await sleep(clock, RETRY, call.signal); // it was removed, and may be deployed again
+    }
+  }
+
+  async #readStream(tail: number): Promise<void> {
+    const { kind, name } = this.#request.source;
+    const { cluster, call } = this.#context;
+    const signal = AbortSignal.any([call.signal, this.#skip.signal]);
+    this.#readings = new Map();
+    const write = ({ lines = [], notice = '' }: Partial<ServiceLogsResponse>): boolean => {
+      if (signal.aborted) return true;
+      if (notice !== '' && this.#notices.size < NOTICES_MAX) this.#notices.add(notice);
+      for (const line of lines) this.#addLine(line);
+      return !this.#isFull;
+    };
+    await cluster
+      .serviceLogs(
+        {
+          ...(kind === 'stack' ? { ref: '', stack: { name, service_names: [] } } : { ref: name, stack: null }),
+          options: { follow: true, tail, since: this.#since, stdout: true, stderr: true },
+        },
+        { ...call, signal },
+        {
+          write: (message) => write(message as Partial<ServiceLogsResponse>),
+          onDrain: (listener) => this.#awaitingRoom.push(listener),
+        },
+      )
+      .catch((error: unknown) => {
+        if (!hasCode(error, 'NOT_FOUND')) throw error;
+      });
+  }
+
+  #addLine(stored: StoredLine): void {
+    const id = stored.task_id;
+    const isFirst = !this.#readings.has(id);
+    const reading = this.#readings.get(id) ?? { lines: new TaskLines(), known: this.#last.get(id) };
+    if (isFirst) this.#readings.set(id, reading);
+    const line = reading.lines.next(stored);
+    if (reading.known !== undefined) {
+      if (line.at <= reading.known) return;
+      if (isFirst) this.#addGap(line);
+      reading.known = undefined;
+    }
+    this.#last.set(id, line.at);
+    this.#batch.entries.push(line);
+    this.#batch.lines++;
+    this.#batch.bytes += stored.data.length;
+  }
+
+  #addGap({ task, at }: LogLine): void {
+    const { name } = logTask(task, this.#request.source, this.#context.mirror.state);
+    const text = `some lines of ${name} are left out here, since they came faster than the page could get them`;
+    this.#addEvent({ is: 'event', at: `${timeOf(at)} !${task}`, tone: 'gap', text });
+  }
+
+  /** Events do not wait for a tab that has stopped reading. */
+  #addEvent(event: LogEntry): void {
+    if (this.#batch.entries.length - this.#batch.lines < BATCH_LINES) this.#batch.entries.push(event);
+  }
+
+  async #send(): Promise<never> {
+    const { clock, call, mirror } = this.#context;
+    const start = clock.monotonic();
+    let keptUpAt = start;
+    let sentNotices: number | undefined;
+    for (;;) {
+      await sleep(clock, BATCH_EVERY, call.signal);
+      const now = clock.monotonic();
+      if (this.#isFull && now - keptUpAt >= BEHIND_MAX) this.#skip.abort();
+      if (!this.#isFull || this.#skip.signal.aborted) keptUpAt = now;
+
+      const entries = this.#batch.entries.sort(byPosition);
+      this.#batch = { entries: [], lines: 0, bytes: 0 };
+      const { size } = this.#notices;
+      const hasNotices = size !== sentNotices && (size > 0 || now - start >= NOTICES_AFTER);
+      if (hasNotices) sentNotices = size;
+      if (entries.length > 0 || hasNotices) {
+        const tasks = tasksIn(entries, this.#request.source, mirror.state);
+        const part = { entries, tasks, ...(hasNotices && { notices: [...this.#notices] }) };
+        if (!this.#channel.write(part)) await drained(this.#channel);
+        this.#forgetRemovedTasks(tasks.map(({ id }) => id));
+      }
+      for (const listener of this.#awaitingRoom.splice(0)) listener();
+    }
+  }
+
+  /** A job may have a new task every minute, for as long as the tab is open. */
+  #forgetRemovedTasks(busy: readonly string[]): void {
+    const { tasks } = this.#context.mirror.state;
+    for (const id of this.#last.keys()) {
+      if (tasks.get(id) || busy.includes(id)) continue;
+      this.#last.delete(id);
+      this.#readings.delete(id);
+    }
+  }
+}
