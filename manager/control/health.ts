@@ -8,6 +8,7 @@ import { timesOf } from '../../model/health/times.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { Control } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
+import type { GroupMember } from '../members/group.js';
 import type { Store } from '../store/types.js';
 import { whyRefused } from './callers.js';
 import type { LeaderOptions } from './through-leader.js';
@@ -16,19 +17,21 @@ const LEADER_TIMEOUT_MS = 5_000;
 
 export interface HealthOptions extends Pick<LeaderOptions, 'leaderAddr' | 'identity'>, Pick<Facts, 'useOf'> {
   store: Store;
+  group: GroupMember;
   clock: Clock;
   barrier: () => Promise<void>;
 }
 
 export async function getHealth(options: HealthOptions, { caller }: Call): Promise<Health> {
-  const { store, clock, useOf } = options;
+  const { store, group, clock, useOf } = options;
   const outage = await options.barrier().then(() => undefined, outageOf);
   const refusal = whyRefused(store.view, caller, 'managers');
   if (refusal) throw refusal;
   // Only the leader knows how full the nodes are. Another manager's call is never forwarded, or it might come back.
   const answer = outage === undefined && caller.kind !== 'node' ? await askLeader(options) : undefined;
   const { view } = store;
-  return answer ?? healthOf({ view, now: clock.now(), times: timesOf(view.cluster()), useOf }, outage);
+  const health = answer ?? healthOf({ view, now: clock.now(), times: timesOf(view.cluster()), useOf }, outage);
+  return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
 }
 
 function outageOf(error: unknown): string {

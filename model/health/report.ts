@@ -16,7 +16,7 @@ import { underWay } from './under-way.js';
 import { wayBackFrom } from './way-back.js';
 
 /** `outage`: why this manager has no majority, and what to do about it. */
-export function healthOf(facts: Facts, outage?: string): Health {
+export function healthOf(facts: Facts, outage?: string): Omit<Health, 'leader_id'> {
   const { view, now } = facts;
   const found = survey(facts);
   const silences = activeSilences(facts);

@@ -137,7 +137,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "GetOutageRequest": () => ({  }),
   "GetOutageResponse": () => ({ told_channel_ids: [], has_leader: false }),
   "GetHealthRequest": () => ({  }),
-  "Health": () => ({ troubles: [], under_way: [], silences: [], notes: [], time: "", counts: null, is_own_copy: false }),
+  "Health": () => ({ troubles: [], under_way: [], silences: [], notes: [], time: "", counts: null, is_own_copy: false, leader_id: "" }),
   "Health.Counts": () => ({ nodes: 0, nodes_up: 0, managers: 0, managers_up: 0, services: 0, tasks: 0, tasks_up: 0, jobs: 0 }),
   "Trouble": () => ({ problems: [], title: "", severity: "warning", since: "", before: "", advice: "", incident_id: "", is_muted: false, way_back: null }),
   "WayBack": () => ({ service: "", stack: "", revision: 0 }),

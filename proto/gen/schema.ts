@@ -3912,6 +3912,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 7
+        },
+        "leader_id": {
+         "type": "string",
+         "id": 8
         }
        },
        "nested": {

@@ -48,6 +48,7 @@ async function healthOf(app: App): Promise<Health> {
     silences: [],
     is_own_copy: false,
     notes: [note],
+    leader_id: '',
   });
   if (!local.manager) {
     const where = local.managers.length > 0 ? `: ${local.managers.join(', ')}` : '';

@@ -38,7 +38,7 @@ const running = (count: number) => (seen: { tasks: TaskSummary[] }) =>
 test('picture: a tab that follows the changes has what a new tab gets whole', async (t) => {
   const { host, openTab } = await testPage(t);
   const first = pictureOf(await openTab('view'));
-  await first.when(({ nodes, last }) => nodes[0]?.isUp && last.health);
+  await first.when(({ nodes, last }) => nodes[0]?.isUp && nodes[0].role === 'leader' && last.health);
 
   const service = await unary(host.control, 'CreateService', web(3));
   const { services } = await first.when(running(3));

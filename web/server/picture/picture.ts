@@ -93,7 +93,7 @@ export class Picture {
     const { state } = this.#mirror;
     const nodes = this.#nodes.refresh((id) => {
       const node = state.nodes.get(id);
-      return node && nodeSummary(node);
+      return node && nodeSummary(node, this.#health?.leader_id ?? '');
     });
     const services = this.#services.refresh((id) => {
       const service = state.services.get(id);
@@ -111,14 +111,19 @@ export class Picture {
     const cancel = clock.after(HEALTH_LATE, () => this.#setOutage(this.#outage?.why ?? 'the managers do not answer'));
     try {
       const { time: _, ...health } = await cluster.getHealth({}, { caller: { kind: 'local' }, signal });
-      if (!isDeepStrictEqual(health, this.#health)) this.#tell({ health });
-      this.#health = health;
+      if (!isDeepStrictEqual(health, this.#health)) this.#setHealth(health);
       this.#setOutage(health.is_own_copy ? 'this manager has no majority' : this.#mirror.failure?.message);
     } catch (error) {
       this.#setOutage(messageOf(error));
     } finally {
       cancel();
     }
+  }
+
+  #setHealth(health: NonNullable<PictureChange['health']>): void {
+    for (const id of [this.#health?.leader_id, health.leader_id]) if (id) this.#nodes.mark(id);
+    this.#health = health;
+    this.#tell({ ...this.#refresh(), health });
   }
 
   #setOutage(why: string | undefined): void {

@@ -16,13 +16,14 @@ import type { State } from '../mirror.js';
 
 const WHY_BYTES_MAX = 400;
 
-export function nodeSummary(node: Node): NodeSummary {
+/** The store does not know who leads. */
+export function nodeSummary(node: Node, leaderId: string): NodeSummary {
   const { id, spec, status, description, manager_status: manager } = node;
   return {
     id,
     name: nodeName(node),
     address: status.addr,
-    role: manager ? (manager.leader ? 'leader' : 'manager') : 'worker',
+    role: manager ? (id === leaderId ? 'leader' : 'manager') : 'worker',
     isUp: status.state === 'ready',
     availability: spec.availability,
     labels: spec.labels,

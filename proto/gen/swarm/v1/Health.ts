@@ -33,6 +33,7 @@ export interface HealthInput {
   'silences'?: (_swarm_v1_SilenceInput)[];
   'is_own_copy'?: (boolean);
   'notes'?: (string)[];
+  'leader_id'?: (string);
 }
 
 export interface Health {
@@ -43,4 +44,5 @@ export interface Health {
   'silences': (_swarm_v1_Silence)[];
   'is_own_copy': (boolean);
   'notes': (string)[];
+  'leader_id': (string);
 }
