@@ -1,8 +1,10 @@
 /** All that can be found. */
-import { Boxes, Layers, ScrollText, Server, Zap, type LucideIcon } from 'lucide-preact';
+import { Boxes, HardDrive, Layers, Network, ScrollText, Server, Zap, type LucideIcon } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { Action } from '../../protocol/actions.js';
+import type { NetworkSummary } from '../../protocol/networks.js';
 import type { NodeSummary, ServiceSummary } from '../../protocol/picture.js';
+import type { VolumeSummary } from '../../protocol/volumes.js';
 import { proposed } from '../actions/act.js';
 import { go, to } from '../address.js';
 import { nodes, services } from '../link/cluster.js';
@@ -16,7 +18,7 @@ export interface Entry {
   choose(): void;
 }
 
-export const link = (text: string, kind: string, icon: LucideIcon, address: string): Entry => ({
+const link = (text: string, kind: string, icon: LucideIcon, address: string): Entry => ({
   text,
   kind,
   icon,
@@ -32,7 +34,7 @@ const action = (text: string, what: Action): Entry => ({
 const byName = (a: { name: string }, b: { name: string }): number => naturalOrder(a.name, b.name);
 
 /** Views and objects come before actions, so that a name and Enter only ever opens a view. */
-export function entriesWith(others: readonly Entry[]): Entry[] {
+export function entriesWith(networks: readonly NetworkSummary[], volumes: readonly VolumeSummary[]): Entry[] {
   const [allServices, allNodes] = [services.all().sort(byName), nodes.all().sort(byName)];
   const stacks = [...new Set(allServices.map(({ stack }) => stack))].filter(Boolean);
   const places = PLACES.filter(({ needsOperate }) => !needsOperate || mayOperate.value);
@@ -41,7 +43,8 @@ export function entriesWith(others: readonly Entry[]): Entry[] {
     ...stacks.map((stack) => link(stack, 'Stack', Layers, to.stack(stack))),
     ...allServices.map(({ name }) => link(name, 'Service', Boxes, to.service(name))),
     ...allNodes.map(({ name }) => link(name, 'Node', Server, to.node(name))),
-    ...others,
+    ...networks.map(({ name }) => link(name, 'Network', Network, to.network(name))),
+    ...volumes.map(({ id }) => link(id, 'Volume', HardDrive, to.volume(id))),
     ...stacks.map((stack) => link(`Logs of stack ${stack}`, 'View', ScrollText, to.logs({ stack }))),
     ...allServices.map(({ name }) => link(`Logs of ${name}`, 'View', ScrollText, to.logs({ service: name }))),
     ...(mayOperate.value

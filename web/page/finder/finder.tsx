@@ -2,6 +2,7 @@
 import './finder.css';
 import { Search } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useAnswer } from '../link/calls.js';
 import { Modal } from '../ui/dialog.js';
 import { countText } from '../ui/words.js';
 import { entriesWith, type Entry } from './entries.js';
@@ -29,8 +30,10 @@ export function FinderHost() {
 function Finder() {
   const [query, setQuery] = useState('');
   const [active, setActive] = useState(0);
+  const networks = useAnswer('networks', {}).data;
+  const volumes = useAnswer('volumes', {}).data;
   // The list does not follow the cluster, so that no entry moves just before Enter.
-  const entries = useMemo(() => entriesWith([]), []);
+  const entries = useMemo(() => entriesWith(networks ?? [], volumes ?? []), [!networks, !volumes]);
   const found = useMemo(() => ranked(entries, query).slice(0, SHOWN_MAX), [entries, query]);
   useEffect(() => document.getElementById(`found-${active}`)?.scrollIntoView({ block: 'nearest' }), [active, query]);
 
