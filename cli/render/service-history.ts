@@ -1,9 +1,11 @@
 /** The revisions of a service, and what a rollback does, for people. */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { relapsesOf } from '../../model/health/relapses.js';
+import { revisionDifferences } from '../../model/revision/changes.js';
 import { earlierVersion } from '../../model/revision/service-history.js';
-import { isSameVersion, versionOf } from '../../model/revision/version.js';
+import { isSameVersion } from '../../model/revision/version.js';
 import { isNewRun } from '../../model/service/mode.js';
-import type { Network, ServiceRevision, ServiceSpec } from '../../proto/types.js';
+import type { Network, ServiceRevision, ServiceSpec, Task } from '../../proto/types.js';
 import { withNetworkNames } from '../../model/network/targets.js';
 import { describeDifference, serviceDifferences, type Difference } from '../../model/words/differences.js';
 import { ellipsis, familiarImage, humanDuration } from '../../lib/human.js';
@@ -14,25 +16,30 @@ const CHANGES_WIDTH = 60;
 interface HistoryView {
   history: readonly ServiceRevision[];
   networks: readonly Network[];
+  tasks: readonly Task[];
   now: Millis;
   trunc: boolean;
 }
 
-export function revisionColumns({ history, networks, now, trunc }: HistoryView): Column<ServiceRevision>[] {
+export function revisionColumns({ history, networks, tasks, now, trunc }: HistoryView): Column<ServiceRevision>[] {
   const image = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
   // The image has a column of its own.
   const describe = (each: Difference): string => (each.key === 'image' ? each.key : describeDifference(each));
-  const changes = ({ number, spec }: ServiceRevision): string => {
-    const before = history.find((other) => other.number === number - 1);
-    return before ? differences(versionOf(before.spec), versionOf(spec), networks).map(describe).join(', ') : '';
-  };
+  const changes = (row: ServiceRevision): string =>
+    (revisionDifferences(row, history, networks) ?? []).map(describe).join(', ');
+  const relapses = relapsesOf(history, tasks, now);
   return [
     { key: 'Revision', header: 'REVISION', value: ({ number }) => String(number) },
     { key: 'CreatedSince', header: 'CREATED', value: (row) => `${humanDuration(now - parseTime(row.created_at))} ago` },
     { key: 'CreatedAt', header: 'CREATED AT', value: ({ created_at }) => created_at, extra: true },
     { key: 'Author', header: 'AUTHOR', value: ({ author }) => author },
     { key: 'Cause', header: 'CAUSE', value: causeOf },
-    { key: 'Outcome', header: 'OUTCOME', value: ({ outcome }) => OUTCOMES[outcome] },
+    {
+      key: 'Outcome',
+      header: 'OUTCOME',
+      value: ({ outcome }) => OUTCOMES[outcome],
+      cell: ({ number, outcome }) => (relapses.has(number) ? 'good, then crashed' : OUTCOMES[outcome]),
+    },
     { key: 'Image', header: 'IMAGE', value: (row) => (trunc ? familiarImage(image(row)) : image(row)) },
     {
       key: 'Changes',

@@ -3,6 +3,7 @@
  * each wanted task runs the current specification, nothing else of the service runs, and no update is in progress. The
  * caller checks that the verdict holds for a moment.
  */
+import { groupBy } from '../../lib/group-by.js';
 import { sameMessage } from '../../proto/objects.js';
 import { meaningOf } from '../task/meaning.js';
 import { compareStates, isTerminal, isWanted } from '../task/state.js';
@@ -124,13 +125,14 @@ function latestBySlot(service: Service, tasks: readonly Task[]): Map<string, Slo
     const err = task.status.err || (before?.err ?? '') || waitsFor(best);
     slots.set(slotOf(task), { best, running, err: running ? '' : err, loop: undefined });
   }
-  for (const [name, slot] of slots)
-    if (!slot.running)
-      slot.err = tasks.some((task) => slotOf(task) === name && isStoppedFirst(task)) ? NO_ROOM_FOR_BOTH : slot.err;
-  const present = current.filter((task) => task.spec_version.index === service.spec_version.index);
+  const crowded = new Set(tasks.filter(isStoppedFirst).map(slotOf));
+  const present = groupBy(
+    current.filter((task) => task.spec_version.index === service.spec_version.index),
+    slotOf,
+  );
   for (const [name, slot] of slots) {
-    const tasks = present.filter((task) => slotOf(task) === name);
-    slot.loop = loopOf(tasks, slot.best, slot.err || slot.best.status.state);
+    if (!slot.running && crowded.has(name)) slot.err = NO_ROOM_FOR_BOTH;
+    slot.loop = loopOf(present.get(name) ?? [], slot.best, slot.err || slot.best.status.state);
   }
   return slots;
 }

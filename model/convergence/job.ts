@@ -2,6 +2,7 @@
  * The progress of a job's current run. The run is complete when each slot of a replicated job, or each node where a
  * global job was started, has a completed task. Tasks of earlier runs do not count.
  */
+import { groupBy } from '../../lib/group-by.js';
 import { outlookOf } from '../service/schedule.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -14,7 +15,7 @@ export function assessJob(seen: Observed, service: Service): Verdict {
   if (service.run_skipped) return { ...NO_RUN, phase: 'converged', isSkipped: true };
   const tasks = tasksOfRun(seen, service);
   const slots = slotsOf(service, tasks);
-  const bySlot = new Map(slots.map((slot) => [slot, tasks.filter((task) => slotOf(task) === slot)]));
+  const bySlot = groupBy(tasks, slotOf);
   const complete = slots.filter((slot) => bySlot.get(slot)?.some(isComplete)).length;
   const now = tasks.filter((task) => !isTerminal(task.status.state)).length;
   const isReplicated = Boolean(service.spec.mode.replicated_job);

@@ -62,8 +62,6 @@ export function crashLoop(state: ServiceState, { now }: Facts): Finding | undefi
 function crashesOf({ state, tasks }: Slot, service: Service, now: Millis): Task[] {
   const newest = tasks.at(-1);
   if (!newest || state === 'idle' || (tasks.length < LOOP_MIN && newest.crashes < LOOP_MIN)) return [];
-  const isCrash = (task: Task): boolean =>
-    hasEndedByItself(task) && !isDone(task) && lifeOf(task) < (hasFailed(task) ? SHORT_LIFE : MOMENT);
   const ended = tasks.filter(({ status }) => isTerminal(status.state));
   const crashes = ended.slice(ended.findLastIndex((task) => !isCrash(task)) + 1);
   if (Math.max(crashes.length, newest.crashes) < LOOP_MIN) return [];
@@ -73,6 +71,17 @@ function crashesOf({ state, tasks }: Slot, service: Service, now: Millis): Task[
   // A new version gets its own attempts.
   const last = crashes.at(-1);
   return last && (last === newest || isCurrent(service, last) || !isCurrent(service, newest)) ? crashes : [];
+}
+
+const isCrash = (task: Task): boolean =>
+  hasEndedByItself(task) && !isDone(task) && lifeOf(task) < (hasFailed(task) ? SHORT_LIFE : MOMENT);
+
+/** Whether these tasks of one slot, the oldest first, have been in a loop, and none has lived long since. */
+export function endsInLoop(tasks: readonly Task[], now: Millis): boolean {
+  const hasLasted = (task: Task): boolean =>
+    (isTerminal(task.status.state) ? lifeOf(task) : now - parseTime(task.running_since)) >= SHORT_LIFE;
+  const since = tasks.slice(tasks.findLastIndex(hasLasted) + 1);
+  return since.filter(isCrash).length >= LOOP_MIN || since.some(({ crashes }) => crashes >= LOOP_MIN);
 }
 
 /** A job with a schedule counts as failed until a later run has done that work. */

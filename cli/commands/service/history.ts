@@ -5,7 +5,7 @@ import { unary } from '../../call.js';
 import { renderList } from '../../render/list.js';
 import { revisionColumns } from '../../render/service-history.js';
 import { exact } from '../../render/visible.js';
-import { listFormat, listNetworks, type AddCommand } from '../shared.js';
+import { listFormat, listNetworks, listRequest, listTasks, type AddCommand } from '../shared.js';
 
 interface Options {
   format?: string;
@@ -26,6 +26,7 @@ export const addCommand: AddCommand = (command, app) => {
 The last line is the present version. Scaling, a new login for the registry and --force make no revision.
 
 The outcome is "good" once a version has run well, "failed" if it has only failed, and "untried" until either is known.
+A good version whose last tasks have failed again and again is "good, then crashed". A rollback may still choose it.
 The author is what the client claimed: user@host, or $SWARM_AUTHOR if that was set. Changes by the managers have none.
 
 Examples:
@@ -35,7 +36,8 @@ Examples:
   command.action(
     app.action<Options>(async ([ref = ''], options) => {
       const [history, networks] = await Promise.all([listRevisions(app, ref), listNetworks(app)]);
-      const columns = revisionColumns({ history, networks, now: app.io.clock.now(), trunc: options.trunc });
+      const tasks = await listTasks(app, listRequest({}, { service: [history[0]?.service_id ?? ref] }));
+      const columns = revisionColumns({ history, networks, tasks, now: app.io.clock.now(), trunc: options.trunc });
       app.io.out(exact(renderList(history, columns, listFormat(options))));
     }),
   );
