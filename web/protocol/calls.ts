@@ -5,6 +5,7 @@ import type { NetworkCalls } from './networks.js';
 import type { LogCalls } from './logs.js';
 import type { NodeCalls } from './nodes.js';
 import type { PictureCalls } from './picture.js';
+import type { ServiceCalls } from './services.js';
 import type { StackCalls } from './stacks.js';
 import type { TaskCalls } from './tasks.js';
 import type { TimelineCalls } from './timeline.js';
@@ -19,6 +20,7 @@ export type Calls =
   & LogCalls
   & TerminalCalls
   & NodeCalls
+  & ServiceCalls
   & PictureCalls
   & StackCalls
   & TaskCalls

@@ -12,6 +12,7 @@ import { taskRows } from './tasks/rows.js';
 import { timelineRows } from './timeline/rows.js';
 import { volumeRows } from './volumes.js';
 import { terminalRows } from './terminal/rows.js';
+import { serviceRows } from './services/rows.js';
 
 export const rows: Rows<Calls> = {
   ...actionRows,
@@ -25,4 +26,5 @@ export const rows: Rows<Calls> = {
   ...timelineRows,
   ...volumeRows,
   ...terminalRows,
+  ...serviceRows,
 };

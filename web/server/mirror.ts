@@ -1,13 +1,14 @@
-/** A copy of the manager's nodes, services and tasks, which all tabs share. It is kept by one watch. */
+/** A copy of the manager's nodes, networks, services and tasks, which all tabs share. It is kept by one watch. */
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Cancel } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
 import { nodeName } from '../../model/node/name.js';
 import type { WatchEvent, WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
-import { storedNode, storedService, storedTask } from '../../proto/objects.js';
-import type { Node, Service, Task } from '../../proto/types.js';
+import { makeNetwork, storedNode, storedService, storedTask } from '../../proto/objects.js';
+import type { Network, Node, Service, Task } from '../../proto/types.js';
 import type { Backend } from './backend.js';
+import { StageLog } from './services/stage-log.js';
 
 export class TaskTable {
   readonly #all = new Map<string, Task>();
@@ -52,7 +53,9 @@ export class TaskTable {
 export class State {
   readonly nodes = new Map<string, Node>();
   readonly services = new Map<string, Service>();
+  readonly networks = new Map<string, Network>();
   readonly tasks = new TaskTable();
+  readonly stages = new StageLog();
 
   /** Throws NOT_FOUND. */
   serviceNamed(name: string): Service {
@@ -68,12 +71,13 @@ export class State {
     return node ? nodeName(node) : id;
   }
 
-  apply({ action, node, service, task }: WatchEvent): void {
+  apply({ action, node, network, service, task }: WatchEvent): void {
     const change = <T extends { id: string }>(table: Table<T>, object: T): unknown =>
       action === 'remove' ? table.delete(object.id) : table.set(object.id, object);
     if (node) change(this.nodes, storedNode(node));
     if (service) change(this.services, storedService(service));
-    if (task) change(this.tasks, storedTask(task));
+    if (network) change(this.networks, makeNetwork(network));
+    if (task) for (const table of [this.tasks, this.stages]) change(table, storedTask(task));
   }
 }
 
@@ -91,7 +95,7 @@ function named<T>(kind: string, table: ReadonlyMap<string, T>, ref: string, name
 export type Listener = (event?: WatchEvent) => void;
 
 /** The own copy of the manager is enough, so that the page has something to show while there is no majority. */
-const REQUEST = { service_ids: [], nodes: true, kinds: [], own_copy: true };
+const REQUEST = { service_ids: [], nodes: true, kinds: ['node', 'network', 'service', 'task'], own_copy: true };
 
 export class Mirror {
   /** Empty until it is loaded. While the watch is broken, it stays as it was. */

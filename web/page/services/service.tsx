@@ -1,3 +1,130 @@
-import { View } from '../ui/layout.js';
+/** One service: what is wrong and what is under way come first, then its tasks, its load and its past. */
+import './service.css';
+import { ChevronsUpDown, CircleArrowUp, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
+import type { ServiceSummary } from '../../protocol/picture.js';
+import type { ServiceDetails, ServiceTasks } from '../../protocol/services.js';
+import { ActionButton } from '../actions/act.js';
+import { param, setParams, to } from '../address.js';
+import { UsageCard } from '../charts/usage.js';
+import { useAnswer } from '../link/calls.js';
+import { serviceNamed } from '../link/cluster.js';
+import { RecentCard } from '../story/recent.js';
+import { Choice, LinkButton } from '../ui/button.js';
+import { Card, View } from '../ui/layout.js';
+import { isJob, standingOfService } from '../ui/standing.js';
+import { Failed, Loading } from '../ui/states.js';
+import { Notice, Status } from '../ui/status.js';
+import { Sentence } from '../ui/text.js';
+import { TroublesOf } from '../ui/troubles.js';
+import { About } from './about.js';
+import { EndedTasks } from './ended.js';
+import { ProgressCard } from './progress.js';
+import { Revisions } from './revisions.js';
+import { Settings } from './settings.js';
+import { Slots } from './slots.js';
 
-export const ServiceView = ({ name }: { name: string }) => <View title={name} />;
+const ALL = ['Services', '/services'] as const;
+
+export function ServiceView({ name }: { name: string }) {
+  const service = serviceNamed(name);
+  const details = useAnswer('service.details', { service: name });
+  const tasks = useAnswer('service.tasks', { service: name });
+  const failure = details.failure ?? tasks.failure;
+  // Both answers decide how high the first cards are, so nothing is shown that they would push down.
+  if (!service || !details.data || !tasks.data)
+    return (
+      <View title={name} trail={[ALL]}>
+        <Card>{failure ? <Failed failure={failure} /> : <Loading lines={6} />}</Card>
+      </View>
+    );
+  const { stack, image } = service;
+  const { progress } = tasks.data;
+  return (
+    <View
+      title={name}
+      trail={stack ? [ALL, [stack, to.stack(stack)]] : [ALL]}
+      status={<Status {...standingOfService(service)} />}
+      about={<span class="code">{image}</span>}
+      actions={<Actions service={service} details={details.data} />}
+    >
+      <TroublesOf kind="service" name={name} />
+      {details.data.notes.map((note) => (
+        <Notice key={note} tone="idle">
+          <Sentence text={note} />
+        </Notice>
+      ))}
+      <div class="service-layout">
+        <div class="column service-first">
+          {progress && <ProgressCard service={service} progress={progress} />}
+          <Slots service={service} more={tasks.data} />
+        </div>
+        <div class="column service-side">
+          <About service={service} details={details.data} />
+          <RecentCard title="Lately" subject={name} most={6} />
+        </div>
+        <div class="column service-rest">
+          <Records service={service} details={details.data} tasks={tasks.data} />
+          <UsageCard kind="service" name={name} />
+        </div>
+      </div>
+    </View>
+  );
+}
+
+function Actions({ service: summary, details }: { service: ServiceSummary; details: ServiceDetails }) {
+  const { name: service, image, activity } = summary;
+  const { replicas } = details;
+  return (
+    <>
+      <LinkButton icon={ScrollText} href={to.logs({ service })}>
+        Logs
+      </LinkButton>
+      {replicas !== null && (
+        <ActionButton icon={ChevronsUpDown} action={{ kind: 'scale', service, replicas }}>
+          Scale
+        </ActionButton>
+      )}
+      <ActionButton icon={Package} action={{ kind: 'set-image', service, image }}>
+        Change image
+      </ActionButton>
+      {activity !== 'stopped' && (
+        <ActionButton icon={isJob(summary) ? Play : RotateCw} action={{ kind: 'restart', service }}>
+          {isJob(summary) ? 'Run now' : 'Restart'}
+        </ActionButton>
+      )}
+      {details.hasBeenChanged && (
+        <ActionButton icon={Undo2} action={{ kind: 'roll-back', service }}>
+          Roll back
+        </ActionButton>
+      )}
+      {activity === 'canary' && (
+        <ActionButton look="primary" icon={CircleArrowUp} action={{ kind: 'promote', service }}>
+          Promote
+        </ActionButton>
+      )}
+    </>
+  );
+}
+
+const RECORDS = [
+  ['', 'Revisions'],
+  ['ended', 'Earlier tasks'],
+  ['settings', 'Settings'],
+] as const;
+
+function Records(props: { service: ServiceSummary; details: ServiceDetails; tasks: ServiceTasks }) {
+  const { service, details, tasks } = props;
+  const [show, title] = RECORDS.find(([value]) => value === param('show')) ?? RECORDS[0];
+  return (
+    <section class="card" aria-label={title}>
+      <div class="service-records-head">
+        <Choice label="Show" value={show} options={RECORDS} onChange={(value) => setParams({ show: value })} />
+      </div>
+      <div class="card-body flush">
+        {show === '' && <Revisions service={service} />}
+        {show === 'ended' && <EndedTasks service={service.name} tasks={tasks} />}
+        {show === 'settings' && <Settings settings={details.settings} />}
+      </div>
+    </section>
+  );
+}

@@ -1,6 +1,6 @@
 /** The tone and the word for a service, a node and a task. What is wrong comes from the rules of model/health. */
 import type { NodeSummary, Phase, ServiceSummary } from '../../protocol/picture.js';
-import { tasksOnNode, troublesOf, troublesOfNode, type Subject, type Trouble } from '../link/cluster.js';
+import { tasksOnNode, tasksOfService, troublesOf, troublesOfNode, type Subject, type Trouble } from '../link/cluster.js';
 import type { Standing, Tone } from './status.js';
 
 export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
@@ -50,9 +50,14 @@ export function standingOfService(service: ServiceSummary): Standing {
   const { name, activity, up, wanted } = service;
   const special = troubleWith('service', name) ?? ACTIVITIES[activity];
   if (special) return special;
-  if (isJob(service)) return wanted > 0 && up >= wanted ? PHASES.done : { tone: 'idle', word: 'Not done yet' };
+  if (isJob(service)) return standingOfJob(service);
   if (up < wanted) return PHASES.starting;
   return wanted === 0 ? { tone: 'idle', word: 'No tasks' } : PHASES.running;
+}
+
+function standingOfJob({ id, up, wanted }: ServiceSummary): Standing {
+  if (wanted > 0 && up >= wanted) return PHASES.done;
+  return tasksOfService(id).length > 0 ? { tone: 'busy', word: 'Working' } : { tone: 'idle', word: 'Not done yet' };
 }
 
 export function standingOfNode(node: NodeSummary): Standing {

@@ -1,0 +1,30 @@
+/** The arithmetic of the waterfall. */
+import type { Millis } from '../../../lib/clock.js';
+import type { Bar } from '../../protocol/services.js';
+
+/** Returns "0.4 s", "12 s", "1 min 20 s" or "2 h 5 min": more exact than the age of something. */
+export function tookText(span: Millis): string {
+  const seconds = Math.round(span / 1_000);
+  if (span < 9_950) return `${Number((Math.max(0, span) / 1_000).toFixed(1))}\u00a0s`;
+  if (seconds < 60) return `${seconds}\u00a0s`;
+  const [count, large, small] = seconds < 3_600 ? [seconds, 'min', 's'] : [Math.round(seconds / 60), 'h', 'min'];
+  return `${Math.floor(count / 60)}\u00a0${large}${count % 60 === 0 ? '' : ` ${count % 60}\u00a0${small}`}`;
+}
+
+const STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600].map((step) => step * 1_000);
+const STEPS_MAX = 5;
+const HOUR = 3_600_000;
+
+/** Returns round times from 0 to at least `span`. While the span grows, they change only now and then. */
+export function ticksOf(span: Millis): Millis[] {
+  const step = STEPS.find((each) => each * STEPS_MAX >= span) ?? Math.ceil(span / STEPS_MAX / HOUR) * HOUR;
+  return Array.from({ length: Math.max(1, Math.ceil(span / step)) + 1 }, (_, index) => index * step);
+}
+
+export const startOf = ({ spans }: Bar): Millis => spans[0]?.from ?? 0;
+
+/** Returns when the task has got where it should: up, or for a job, to its end. Null: not yet. */
+export function arrivalOf({ spans }: Bar, isJob: boolean): Millis | null {
+  const last = spans.at(-1);
+  return last?.stage === 'running' && !isJob ? last.from : (last?.to ?? null);
+}

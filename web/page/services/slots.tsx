@@ -1,0 +1,161 @@
+/** A block for each task. While there are several versions, each has its own group. */
+import './slots.css';
+import { ScrollText } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { naturalOrder } from '../../../lib/human.js';
+import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
+import type { ServiceTasks, TaskNote } from '../../protocol/services.js';
+import { to } from '../address.js';
+import { nodes, tasksOfService } from '../link/cluster.js';
+import { now } from '../link/time.js';
+import { TerminalButton } from '../terminal/terminals.js';
+import { Button, LinkButton } from '../ui/button.js';
+import { Cell, Cells, phasesText } from '../ui/cells.js';
+import { Card } from '../ui/layout.js';
+import { byUrgency, isJob, PHASES } from '../ui/standing.js';
+import { Sentence } from '../ui/text.js';
+import { countText, spanText } from '../ui/words.js';
+
+const BLOCKS_MAX = 12;
+const CELLS_MAX = 2_000;
+const VERSIONS = ['canary', 'current', 'old'] as const;
+
+export function Slots({ service, more }: { service: ServiceSummary; more: ServiceTasks }) {
+  const all = tasksOfService(service.id);
+  // The card of its last run says all about a job that is over.
+  if (all.length === 0 && more.progress?.of === 'run') return null;
+  const isBack = more.progress?.of === 'rollback';
+  const titles = {
+    canary: ['Canaries', service.image],
+    current: [isBack ? 'Earlier version' : 'New version', service.image],
+    old: [isBack ? 'Version that is undone' : 'Old version', more.oldImages.join(', ')],
+  };
+  const isMixed = all.some(({ version }) => version !== 'current');
+  const count = `${service.up} of ${service.wanted} ${isJob(service) ? 'done' : 'up'}`;
+  return (
+    <Card
+      title="Tasks"
+      aside={
+        all.length > 0 && (
+          <>
+            <span class="soft">{count}</span>
+            <a class="link" href={to.map({ service: service.name })}>
+              On the map
+            </a>
+          </>
+        )
+      }
+    >
+      {all.length === 0 && <p class="soft">{whyNone(service)}</p>}
+      <div class="column">
+        {VERSIONS.map((version) => {
+          const tasks = all.filter((task) => task.version === version);
+          const [title, image] = titles[version];
+          return (
+            tasks.length > 0 && (
+              <div key={version} class="column tight">
+                {isMixed && (
+                  <h3 class="slots-title">
+                    {title} <span class="code soft">{image}</span>
+                  </h3>
+                )}
+                <Group service={service.name} tasks={tasks} notes={more.present} />
+              </div>
+            )
+          );
+        })}
+      </div>
+    </Card>
+  );
+}
+
+function whyNone(service: ServiceSummary): string {
+  if (service.activity === 'stopped') return 'It has no tasks while it is stopped.';
+  if (isJob(service)) return 'No task runs at present.';
+  if (service.mode === 'global') return 'It has no task on any node.';
+  return service.wanted === 0 ? 'It is scaled to 0.' : 'It has no tasks at present.';
+}
+
+const nodeNameOf = ({ nodeId }: TaskSummary): string => nodes.get(nodeId)?.name ?? nodeId;
+const byPlace = (a: TaskSummary, b: TaskSummary): number =>
+  a.slot - b.slot || naturalOrder(nodeNameOf(a), nodeNameOf(b));
+
+/** Of many tasks, all have a cell, and those that need attention most have a block. */
+function Group({ service, tasks, notes }: { service: string; tasks: TaskSummary[]; notes: ServiceTasks['present'] }) {
+  const [most, setMost] = useState(BLOCKS_MAX);
+  const shown = tasks
+    .toSorted((a, b) => byUrgency(PHASES[a.phase], PHASES[b.phase]) || byPlace(a, b))
+    .slice(0, most)
+    .sort(byPlace);
+  return (
+    <>
+      {tasks.length > BLOCKS_MAX && (
+        <div class="slots-all">
+          <Cells tasks={tasks} most={CELLS_MAX} />
+          <p class="soft small">{phasesText(tasks)}</p>
+        </div>
+      )}
+      <ul class="slots">
+        {shown.map((task) => (
+          <Block key={task.id} service={service} task={task} note={notes[task.id] ?? {}} />
+        ))}
+      </ul>
+      {tasks.length > most && (
+        <Button look="quiet" onClick={() => setMost(most + 4 * BLOCKS_MAX)}>
+          Show more of {countText(tasks.length - most, 'other task')}
+        </Button>
+      )}
+    </>
+  );
+}
+
+function Block({ service, task, note }: { service: string; task: TaskSummary; note: TaskNote }) {
+  const { id, slot, nodeId, phase } = task;
+  const { tone, word } = PHASES[phase];
+  const node = nodeNameOf(task);
+  const name = `${service}.${slot || node}`;
+  const failure = phase === 'running' ? undefined : note.failure;
+  const why = task.why || failure?.error;
+  // A task that waits after a crash has written nothing yet.
+  const logs = failure?.hasLogs ? { task: failure.task, at: failure.at } : { task: id };
+  return (
+    <li class="slot" data-tone={tone}>
+      <div class="slot-head">
+        <Cell phase={phase} version={task.version} />
+        <a class="name clip" href={to.map({ task: id })} title={`Details of ${name}`}>
+          {slot ? `Task ${slot}` : node}
+        </a>
+        <span class="slot-buttons">
+          <TerminalButton look="quiet" label={`Terminal in ${name}`} task={task} />
+          {(nodeId || failure?.hasLogs) && (
+            <LinkButton look="quiet" icon={ScrollText} label={`Logs of ${name}`} href={to.logs({ service, ...logs })} />
+          )}
+        </span>
+      </div>
+      <div class="slot-line small">
+        <span class="slot-phase">
+          {word}
+          {phase === 'running' && note.runsSince !== undefined && <Uptime since={note.runsSince} />}
+          {phase === 'failed' && failure && failure.inARow > 1 && ` ${failure.inARow} times`}
+        </span>
+        {nodeId && (
+          <a class="soft clip" href={to.node(node)} title={`Node ${node}`}>
+            {slot ? `on ${node}` : 'its node'}
+          </a>
+        )}
+      </div>
+      {why && (
+        <p class="slot-why small" title={why}>
+          <Sentence text={why.replace(/^task: /, '')} stop="" />
+        </p>
+      )}
+      {note.startsAt !== undefined && <NextTry at={note.startsAt} />}
+    </li>
+  );
+}
+
+const Uptime = ({ since }: { since: number }) => <> for {spanText(Math.max(1_000, now.value - since))}</>;
+
+const NextTry = ({ at }: { at: number }) => (
+  <p class="soft small">{at > now.value ? `Next try in ${spanText(at - now.value)}` : 'Next try now'}</p>
+);

@@ -1,0 +1,88 @@
+/** The settings of one service, and what it is connected to. */
+import { parseTime } from '../../../lib/clock.js';
+import { withNetworkNames } from '../../../model/network/targets.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { nextTime } from '../../../model/service/schedule.js';
+import { stoppedNote } from '../../../model/service/stopped.js';
+import { serviceDifferences } from '../../../model/words/differences.js';
+import type { PortConfig, Service, TaskSpec } from '../../../proto/types.js';
+import type { Role } from '../../protocol/messages.js';
+import type { Autoscale, Mount, Port, Schedule, ServiceDetails } from '../../protocol/services.js';
+import { maySee } from '../hiding.js';
+import type { State } from '../mirror.js';
+
+export function serviceDetails(service: Service, state: State, role: Role): ServiceDetails {
+  const { spec, endpoint } = service;
+  const { container_spec: container, networks } = spec.task_template;
+  const names = new Set([...state.services.values()].map((other) => other.spec.name));
+  return {
+    createdAt: service.created_at,
+    hasBeenChanged: service.previous_spec !== null,
+    replicas: spec.mode.replicated?.replicas ?? null,
+    notes: notesOf(service),
+    schedule: scheduleOf(spec.schedule, service.schedule_status),
+    autoUpdate: scheduleOf(spec.auto_update, service.auto_update_status),
+    autoscale: autoscaleOf(service),
+    ports: (endpoint?.ports ?? []).map(portOf),
+    networks: networks.map(({ target }) => {
+      const network = state.networks.get(target);
+      return { name: network?.spec.name ?? target, hasView: network !== undefined };
+    }),
+    mounts: mountsOf(spec.task_template),
+    secrets: container.secrets.map(({ secret_name }) => secret_name),
+    configs: container.configs.map(({ config_name }) => config_name),
+    dependsOn: spec.depends_on.map(({ service: name }) => ({ name, hasView: names.has(name) })),
+    settings: serviceDifferences(null, withNetworkNames(spec, [...state.networks.values()])).map(
+      ({ key, new: value }) => ({ key, value: maySee(role, key) ? value : null }),
+    ),
+  };
+}
+
+function notesOf(service: Service): string[] {
+  const { spec, schedule_status: runs, auto_update_status: checks, autoscale_status: scaling } = service;
+  const notes = [
+    service.stopped && stoppedNote([spec.name]),
+    spec.schedule && runs?.skipped && `the last run was skipped: ${runs.skipped}`,
+    service.run_skipped && 'a rollback has brought this version back, and it does not run again',
+    spec.auto_update && checks?.problem && `the last check for a newer image has failed: ${checks.problem}`,
+    spec.autoscale && scaling?.problem && `it is not scaled by its load at present: ${scaling.problem}`,
+    service.zone_warning,
+  ];
+  return notes.flatMap((note) => note || []);
+}
+
+function scheduleOf(times: string, status: { schedule: string; settled: string } | null): Schedule | null {
+  if (times === '') return null;
+  const next = status?.schedule === times ? nextTime(times, parseTime(status.settled)) : Infinity;
+  return { times, next: next === Infinity ? null : next };
+}
+
+function autoscaleOf({ spec: { autoscale }, autoscale_status: last }: Service): Autoscale | null {
+  return (
+    autoscale && {
+      min: autoscale.min,
+      max: autoscale.max,
+      cpuPercent: autoscale.cpu_percent,
+      last: last?.scaled_at ? { at: last.scaled_at, from: last.from, to: last.to } : null,
+    }
+  );
+}
+
+function portOf({ host_ip: ip, published_port, target_port, protocol, publish_mode }: PortConfig): Port {
+  const address = ip && (ip.includes(':') ? `[${ip}]:` : `${ip}:`);
+  return {
+    published: published_port === 0 ? '' : `${address}${published_port}`,
+    target: protocol === 'tcp' ? String(target_port) : `${target_port}/${protocol}`,
+    isOnHost: publish_mode === 'host',
+  };
+}
+
+/** The managers keep records only of local volumes. A template stands for several of them. */
+function mountsOf(template: TaskSpec): Mount[] {
+  const local = localVolumes(template);
+  return template.container_spec.mounts.map(({ type, source, target }) => ({
+    name: source || (type === 'tmpfs' ? type : 'anonymous'),
+    hasView: local.includes(source) && !source.includes('{{'),
+    target,
+  }));
+}

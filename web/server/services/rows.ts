@@ -1,0 +1,32 @@
+import * as v from 'valibot';
+import type { ServiceCalls } from '../../protocol/services.js';
+import type { Pace } from '../repeat.js';
+import { live, name, type Rows } from '../row.js';
+import { serviceDetails } from './details.js';
+import { progressOf } from './progress.js';
+import { revisionsOf } from './revisions.js';
+import { serviceTasks } from './tasks.js';
+
+const request = v.object({ service: name });
+
+/** For what changes only with a command. In a busy cluster, the mirror changes all the time. */
+const CALM: Pace = { least: 1_000, most: 3_000 };
+
+export const serviceRows: Rows<ServiceCalls> = {
+  'service.details': live('view', request, ({ service }, { mirror: { state }, user }) =>
+    serviceDetails(state.serviceNamed(service), state, user.role),
+  ),
+  'service.tasks': live('view', request, (asked, { mirror: { state }, clock }) => {
+    const service = state.serviceNamed(asked.service);
+    return { ...serviceTasks(service, state), progress: progressOf(service, state, clock.now()) };
+  }),
+  'service.revisions': live(
+    'view',
+    request,
+    async ({ service }, { mirror, cluster, call, user, clock }) => {
+      const { revisions } = await cluster.listServiceRevisions({ ref: mirror.state.serviceNamed(service).id }, call);
+      return revisionsOf(revisions, mirror.state, user.role, clock.now());
+    },
+    CALM,
+  ),
+};

@@ -1,0 +1,89 @@
+/** What the picture leaves out of the tasks of one service. */
+import { parseTime } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { familiarImage } from '../../../lib/human.js';
+import { isCurrent } from '../../../model/convergence/converge.js';
+import { hasRun, slotOf } from '../../../model/convergence/observed.js';
+import { hasFailed } from '../../../model/health/slots.js';
+import { isOwnEnd, isTerminal, isWanted } from '../../../model/task/state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { EndedTask, ServiceTasks, TaskNote } from '../../protocol/services.js';
+import type { State } from '../mirror.js';
+import { isPresent } from '../picture/summaries.js';
+
+const ENDED_MAX = 50;
+const ERROR_BYTES_MAX = 1_000;
+
+/** Returns the oldest first. */
+export const tasksOf = ({ id }: Service, state: State): Task[] =>
+  [...state.tasks.byService(id)].sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at) || a.slot - b.slot);
+
+export function serviceTasks(service: Service, state: State): Omit<ServiceTasks, 'progress'> {
+  const all = tasksOf(service, state);
+  const present = all.filter((task) => isPresent(task, state));
+  const slots = groupBy(all, placeOf);
+  const ended = all.filter((task) => isTerminal(task.status.state) || !isPresent(task, state));
+  return {
+    present: Object.fromEntries(present.map((task) => [task.id, noteOf(task, slots.get(placeOf(task)) ?? [])])),
+    oldImages: [...new Set(present.filter((task) => !isCurrent(service, task)).map(imageOf))],
+    ended: ended
+      .sort((a, b) => parseTime(b.updated_at) - parseTime(a.updated_at))
+      .slice(0, ENDED_MAX)
+      .map((task) => endedTask(task, state)),
+    moreEnded: Math.max(0, ended.length - ENDED_MAX),
+  };
+}
+
+/** A canary has a past of its own, beside that of its slot. */
+const placeOf = (task: Task): string => `${slotOf(task)}${task.canary ? '/canary' : ''}`;
+const imageOf = ({ spec }: Task): string => familiarImage(spec.container_spec.image);
+const timeOf = ({ status, updated_at }: Task): string => status.timestamp || updated_at;
+
+export const labelOf = ({ slot, node_id }: Task, state: State): string =>
+  `Task${slot > 0 ? ` ${slot}` : ''}${node_id && ` on ${state.nameOfNode(node_id)}`}`;
+
+function noteOf(task: Task, slot: readonly Task[]): TaskNote {
+  const last = isTerminal(task.status.state) ? task : slot[slot.indexOf(task) - 1];
+  return {
+    ...(task.running_since !== '' && { runsSince: parseTime(task.running_since) }),
+    ...(task.start_after !== '' && task.desired_state === 'ready' && { startsAt: parseTime(task.start_after) }),
+    ...(last && hasFailed(last) && isWanted(task) && { failure: failureOf(last) }),
+  };
+}
+
+const failureOf = (task: Task): NonNullable<TaskNote['failure']> => ({
+  task: task.id,
+  at: timeOf(task),
+  error: errorOf(task),
+  inARow: task.crashes + 1,
+  hasLogs: hasRun(task),
+});
+
+const errorOf = ({ status }: Task): string => cut(status.err.replace(/^task: /, ''), ERROR_BYTES_MAX);
+
+const ENDS: Partial<Record<Task['status']['state'], EndedTask['end']>> = {
+  failed: 'failed',
+  rejected: 'rejected',
+  complete: 'done',
+  shutdown: 'stopped',
+  remove: 'stopped',
+};
+
+export const endOf = ({ status }: Task): EndedTask['end'] => ENDS[status.state] ?? 'lost';
+
+function endedTask(task: Task, state: State): EndedTask {
+  const { id, status, running_since } = task;
+  const last = state.stages.spansOf(task).at(-1);
+  return {
+    id,
+    label: labelOf(task, state),
+    end: endOf(task),
+    at: isTerminal(status.state) ? timeOf(task) : task.updated_at,
+    ranFor: last?.stage === 'running' && last.to !== null ? last.to - last.from : null,
+    exitCode: isOwnEnd(status.state) && hasRun(task) ? (status.container_status?.exit_code ?? null) : null,
+    error: errorOf(task),
+    image: imageOf(task),
+    hasLogs: hasRun(task) || running_since !== '',
+  };
+}
