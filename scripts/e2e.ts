@@ -63,6 +63,7 @@ const LONG = [
   'network-safety',
   'never-stale',
   'overlay',
+  'page-actions',
   'placement',
   'prometheus',
   'ready',

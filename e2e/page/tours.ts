@@ -20,7 +20,23 @@ export function tourNames(): string[] {
   return [...names.filter((name) => name !== OUTAGE).sort(), OUTAGE];
 }
 
-export async function runTours(t: TestContext, cluster: Cluster, names: string[], patience: Millis): Promise<void> {
+export function runTours(t: TestContext, cluster: Cluster, names: string[], patience: Millis): Promise<void> {
+  return inVenue(cluster, patience, async (venue) => {
+    for (const name of names) {
+      await t.test(name, async (inner) => {
+        const { tour } = (await import(`./tours/${name}.js`)) as { tour: Tour };
+        await Stage.run(inner, venue, tour);
+      });
+    }
+  });
+}
+
+/** Starts a browser and deploys the shop for `work`. */
+export async function inVenue(
+  cluster: Cluster,
+  patience: Millis,
+  work: (venue: Venue) => Promise<void>,
+): Promise<void> {
   const browser = await launchBrowser();
   const sites = new Map<Role, Site>();
   const site = (role: Role): Site => {
@@ -31,12 +47,7 @@ export async function runTours(t: TestContext, cluster: Cluster, names: string[]
   const venue: Venue = { cluster, browser, site, patience };
   try {
     await deployShop(cluster);
-    for (const name of names) {
-      await t.test(name, async (inner) => {
-        const { tour } = (await import(`./tours/${name}.js`)) as { tour: Tour };
-        await Stage.run(inner, venue, tour);
-      });
-    }
+    await work(venue);
   } finally {
     await browser.close();
     await Promise.all([...sites.values()].map(({ process }) => process.stop()));

@@ -11,16 +11,14 @@ import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/types.js';
-import { clusterApi } from '../control/api.js';
 import { ServiceApi } from '../control/services.js';
 import { StackApi } from '../control/stacks.js';
 import { Deployer } from '../deploys/deployer.js';
 import { servicesOf } from '../deploys/stack.js';
 import { RevisionRecorder } from '../revisions/recorder.js';
 import type { LeaderLoop } from '../store/types.js';
+import { apiWith } from './api.js';
 import { World } from './orchestrator.js';
-
-type ApiOptions = Parameters<typeof clusterApi>[0];
 
 const imageOf = ({ spec }: Task): string => spec.container_spec.image;
 
@@ -58,19 +56,9 @@ export class DeployWorld extends World {
     return world;
   }
 
-  /** The control API, without the parts that need nodes, a registry or other managers. */
   api(): ClusterApi {
     const { store, clock, random } = this;
-    const options = {
-      store,
-      clock,
-      random,
-      log: silentLog,
-      barrier: () => Promise.resolve(),
-      leaderAddr: () => undefined,
-      useOf: (nodeId: string) => this.use.get(nodeId),
-    };
-    return clusterApi(options as Partial<ApiOptions> as ApiOptions);
+    return apiWith({ store, clock, random, useOf: (nodeId) => this.use.get(nodeId) });
   }
 
   async stopLeader(): Promise<void> {

@@ -19,7 +19,13 @@ const SETTINGS_MAX = 4;
 
 export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: Plan }) => (
   <div class="plan">
-    {isNothing && notes.length === 0 && <Notice tone="good">Nothing would change.</Notice>}
+    {isNothing && (
+      <p class="plan-nothing soft">
+        <span>
+          <Sentence text={notes[0] ?? 'Nothing would change'} />
+        </span>
+      </p>
+    )}
     {changes.length > 0 && (
       <ul class="plan-changes" aria-label="Changes">
         {changes.map((change) => (
@@ -27,17 +33,11 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command 
         ))}
       </ul>
     )}
-    {notes.map((text, index) =>
-      isNothing ? (
-        <Notice key={index} tone="good">
-          <Sentence text={text} />
-        </Notice>
-      ) : (
-        <p key={index} class="soft">
-          <Sentence text={text} />
-        </p>
-      ),
-    )}
+    {notes.slice(isNothing ? 1 : 0).map((text, index) => (
+      <p key={index} class="soft">
+        <Sentence text={text} />
+      </p>
+    ))}
     {warnings.map((text, index) => (
       <Notice key={index} tone="warn">
         <span class="unseen">Warning: </span>

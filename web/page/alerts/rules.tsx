@@ -22,15 +22,17 @@ export const Rules = () => (
               <thead>
                 <tr>
                   <th scope="col">{GROUPS[group]}</th>
+                  <th scope="col" class="wide-only">
+                    <span class="unseen">Severity</span>
+                  </th>
                   <th scope="col">Alert after</th>
                 </tr>
               </thead>
               <tbody>
                 {members.map(({ code, text, severity, waits }) => (
                   <tr key={code}>
-                    <td title={code}>
-                      {text} {severity === 'critical' && <Tag>critical</Tag>}
-                    </td>
+                    <td title={code}>{text}</td>
+                    <td class="wide-only">{severity === 'critical' && <Tag>critical</Tag>}</td>
                     <td>{waits}</td>
                   </tr>
                 ))}

@@ -1,14 +1,10 @@
 import * as v from 'valibot';
-import { hasCode } from '../../../lib/errors.js';
 import type { Action, ActionCalls, Outcome } from '../../protocol/actions.js';
 import type { Context } from '../context.js';
 import { query, type Rows, type Shape } from '../row.js';
 import { checkBasis } from './basis.js';
 import type { Kind, Prepared } from './kind.js';
 import { KINDS } from './table.js';
-
-/** An update in progress writes its status to the service from time to time. */
-const TRIES_MAX = 3;
 
 const kindOf = (name: Action['kind']): Kind<Action> => KINDS[name];
 const withKind = v.object({ kind: v.picklist(Object.keys(KINDS) as Action['kind'][]) });
@@ -19,15 +15,9 @@ const prepare = (asked: Action, context: Context): Promise<Prepared> => kindOf(a
 async function run(asked: Action, basis: string, context: Context): Promise<Outcome> {
   // A tab that goes away must not leave an action half done.
   const lasting = { ...context, call: { ...context.call, signal: new AbortController().signal } };
-  for (let tries = 1; ; tries++) {
-    const prepared = await prepare(asked, lasting);
-    checkBasis(prepared.plan, basis);
-    try {
-      return await prepared.run();
-    } catch (error) {
-      if (!hasCode(error, 'OUT_OF_DATE') || tries >= TRIES_MAX) throw error;
-    }
-  }
+  const prepared = await prepare(asked, lasting);
+  checkBasis(prepared.plan, basis);
+  return prepared.run();
 }
 
 export const actionRows: Rows<ActionCalls> = {
