@@ -6,21 +6,17 @@ export interface Span {
   style: string;
 }
 
+const ESCAPE = '\x1b';
 /** Control characters but the tab, line separators, and the marks that turn text around. */
 const ACTIVE = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
 /** Styles, and the "erase the line" that follows them in the output of grep and others. */
-const SEQUENCE = /\p{Cc}(?<=\u{1b})\[([\d;:]{0,64})([mK])/u;
-const CONTROL_PICTURES = 0x2400;
+const SEQUENCE = new RegExp(String.raw`${ESCAPE}\[([\d;:]{0,64})([mK])`);
 
 const HUES = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
 const FLAGS = ['', 'bold', 'dim', 'italic', 'underline'];
 
 export const visible = (text: string): string =>
-  text.replace(ACTIVE, (character) => {
-    const code = character.charCodeAt(0);
-    if (code < 0x20) return String.fromCharCode(CONTROL_PICTURES + code);
-    return `<U+${code.toString(16).toUpperCase().padStart(4, '0')}>`;
-  });
+  text.replace(ACTIVE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 export function spansOf(raw: string): Span[] {
   const parts = raw.split(SEQUENCE);
@@ -37,7 +33,7 @@ export function spansOf(raw: string): Span[] {
 
 /** Returns the texts of the spans. */
 export const plainOf = (raw: string): string =>
-  raw.includes('\x1b') ? spansOf(raw).reduce((all, { text }) => all + text, '') : visible(raw);
+  raw.includes(ESCAPE) ? spansOf(raw).reduce((all, { text }) => all + text, '') : visible(raw);
 
 /** Backgrounds are ignored, since the text must stay readable in both themes. */
 function apply(codes: number[], style: Map<string, string>): void {

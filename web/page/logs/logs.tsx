@@ -3,8 +3,9 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { positionAt, type LogSource, type LogSubject, type Position } from '../../protocol/logs.js';
 import { param, setParams, to } from '../address.js';
 import { follow } from '../link/calls.js';
-import { nodes } from '../link/cluster.js';
+import { nodes, tasks } from '../link/cluster.js';
 import { LOST } from '../link/connection.js';
+import { TerminalButton } from '../terminal/terminals.js';
 import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
 import { Failed, Loading } from '../ui/states.js';
@@ -73,14 +74,18 @@ function trailOf({ kind }: LogSource, subject: LogSubject | undefined): [string,
   return trail;
 }
 
-const Actions = ({ source, subject }: { source: LogSource; subject: LogSubject }) => (
-  <>
-    <TaskChoice source={source} subject={subject} />
-    {subject.service && <LinkButton href={to.service(subject.service)}>Service</LinkButton>}
-    {source.kind === 'stack' && <LinkButton href={to.stack(source.name)}>Stack</LinkButton>}
-    <LinkButton href={to.timeline({ subject: subject.service || source.name })}>Timeline</LinkButton>
-  </>
-);
+function Actions({ source, subject }: { source: LogSource; subject: LogSubject }) {
+  const task = source.kind === 'task' ? tasks.get(source.name) : undefined;
+  return (
+    <>
+      <TaskChoice source={source} subject={subject} />
+      {task && <TerminalButton task={task} />}
+      {subject.service && <LinkButton href={to.service(subject.service)}>Service</LinkButton>}
+      {source.kind === 'stack' && <LinkButton href={to.stack(source.name)}>Stack</LinkButton>}
+      <LinkButton href={to.timeline({ subject: subject.service || source.name })}>Timeline</LinkButton>
+    </>
+  );
+}
 
 function Notices({ reader }: { reader: Reader }) {
   const notices = reader.notices.value;
@@ -97,21 +102,18 @@ function Notices({ reader }: { reader: Reader }) {
     ...notices,
   ];
   if (texts.length === 0) return null;
+  const paragraphs = texts.map((text) => (
+    <p key={text}>
+      <Sentence text={text} />
+    </p>
+  ));
   return (
     <Notice tone="warn">
-      {texts.slice(0, NOTICES_MAX).map((text) => (
-        <p key={text}>
-          <Sentence text={text} />
-        </p>
-      ))}
+      {paragraphs.slice(0, NOTICES_MAX)}
       {texts.length > NOTICES_MAX && (
         <details>
           <summary>{texts.length - NOTICES_MAX} more</summary>
-          {texts.slice(NOTICES_MAX).map((text) => (
-            <p key={text}>
-              <Sentence text={text} />
-            </p>
-          ))}
+          {paragraphs.slice(NOTICES_MAX)}
         </details>
       )}
     </Notice>

@@ -14,7 +14,7 @@ export class Keys {
   }
 
   add(bytes: Uint8Array): void {
-    this.#waiting.push(bytes);
+    if (bytes.length > 0) this.#waiting.push(bytes);
     this.#pass();
   }
   /** Nothing is sent before. */

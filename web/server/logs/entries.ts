@@ -45,8 +45,8 @@ export function readEvents(
 ): Promise<void> {
   const request = { since: '', until: '', limit: 0, follow: false, after: '', events: false, only_new: false };
   return cluster.timeline({ ...request, ...range, subjects: [source.name], types: TYPES }, call, {
-    write({ entries = [] }) {
-      for (const entry of entries as TimelineEntry[]) {
+    write({ entries }) {
+      for (const entry of entries) {
         const at = `${positionAt(entry.time) ?? NO_TIME} #${entry.key}`;
         const isSpare = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
         if (entry.type !== 'gap')

@@ -1,0 +1,80 @@
+/** The view Logs. */
+import assert from 'node:assert/strict';
+import { text } from 'node:stream/consumers';
+import { HOSTILE, SHOP } from '../shop.js';
+import type { Tour } from '../stage.js';
+
+const BURST = 'seq 2500 | sed "s/^/line /"; head -c 1000000 /dev/zero | tr "\\0" x; printf "\\nbad \\377 byte\\r\\n"';
+
+export const tour: Tour = async (stage) => {
+  const name = stage.name('burst');
+  const program = ['busybox:latest', 'sh', '-c', `${BURST}; sleep 1d`];
+  await stage.cluster.swarm('service', 'create', '--name', name, '--init', ...program);
+
+  await stage.step('the role view chooses a stack, and searches its lines, which stay text', async () => {
+    const tab = await stage.open('/logs?q=shop_', 'view');
+    const { page } = tab;
+    const log = page.getByRole('log');
+    await page.getByRole('link', { name: 'Whole stack' }).first().click();
+    await tab.sees(/^tick \d+$/, log);
+    const search = page.getByRole('searchbox');
+    await search.fill('ONERROR');
+    await tab.sees(HOSTILE.markup, log);
+    await tab.seesNo(/^tick/, log);
+    assert.equal(await log.locator('mark').first().textContent(), 'onerror');
+    await search.fill('');
+    await page.getByRole('button', { name: 'Errors' }).click();
+    await tab.sees('at pay (checkout.js:40:3)', log);
+    await log.getByRole('button', { name: 'Fields' }).last().click();
+    await log.getByRole('term').getByText('order').waitFor();
+    await tab.check();
+
+    await page.getByRole('button', { name: 'All', exact: true }).click();
+    await page.getByRole('button', { name: 'Regular expression' }).click();
+    await search.fill('(W+)+!|^red and');
+    await log.locator('mark', { hasText: 'red' }).first().waitFor();
+    await log.getByRole('link', { name: 'web.2' }).last().click();
+    await page.getByRole('heading', { level: 1, name: `${SHOP.web}.2` }).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Terminal' }).count(), 0);
+  });
+
+  await stage.step('a long log is read in pages, pauses while one reads, and has its events', async () => {
+    const tab = await stage.open(`/logs?service=${name}`);
+    const { page } = tab;
+    const log = page.getByRole('log');
+    await tab.sees('bad \ufffd byte', log);
+    await tab.sees(/KiB more are left out/, log);
+
+    await log.press('Home');
+    await tab.sees('Paused');
+    await stage.cluster.swarm('exec', name, 'sh', '-c', 'echo news >/proc/1/fd/1');
+    await tab.sees('1 new line');
+    const earlier = log.getByRole('button', { name: 'Load earlier lines' });
+    while ((await earlier.count()) > 0) {
+      await earlier.click();
+      await tab.settled();
+    }
+    await log.press('Home');
+    await tab.sees(`created service ${name}`, log);
+    const moment = await log
+      .locator('.logs-row', { hasText: /line 3$/ })
+      .getByRole('link')
+      .first()
+      .getAttribute('href');
+    await page.getByRole('button', { name: '1 new line' }).click();
+    await tab.sees('news', log);
+
+    const download = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Download these lines' }).click();
+    const file = await text(await (await download).createReadStream());
+    assert.deepEqual(
+      file.match(/(?<=\| line )\d+/g)?.map(Number),
+      Array.from({ length: 2_500 }, (_, index) => index + 1),
+    );
+
+    await tab.open(moment ?? '');
+    await tab.sees(/^line 3$/, log.locator('.logs-marked'));
+    await page.getByRole('button', { name: 'Latest lines' }).click();
+    await tab.sees('news', log);
+  });
+};

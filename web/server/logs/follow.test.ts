@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import type { LogFollowRequest, LogPart } from '../../protocol/logs.js';
+import { LogCluster } from '../testing/log-cluster.js';
+import { BEHIND_MAX, followLog } from './follow.js';
+import { readPage } from './page.js';
+
+const source = { kind: 'service', name: 'web' } as const;
+
+function follow(t: TestContext, cluster: LogCluster, known: LogFollowRequest['known'] = []) {
+  const tab = { parts: [] as LogPart[], isBehind: false, drain: (): void => undefined };
+  const following = followLog({ source, from: null, known }, cluster.context, {
+    write: (part) => tab.parts.push(part) > 0 && !tab.isBehind,
+    onDrain: (listener) => (tab.drain = listener),
+    onInput: () => undefined,
+  });
+  t.after(() => {
+    cluster.stop.abort();
+    return assert.rejects(following, { name: 'AbortError' });
+  });
+  return { tab, texts: () => tab.parts.flatMap(({ entries }) => entries.map(({ text }) => text)) };
+}
+
+test('following a log: it continues after the last known line of each task, also among lines of one time', async (t) => {
+  const cluster = new LogCluster();
+  cluster.print('a', 1, 'a1');
+  cluster.print('b', 5, 'b1');
+  const { entries } = await readPage({ source, toward: 'earlier', from: null }, cluster.context);
+  cluster.print('a', 1, 'a2');
+  cluster.print('b', 6, 'b2');
+  cluster.print('new', 3, 'n1');
+  cluster.print('away', 0, 'unread');
+  cluster.troubles.set('away', 'node h4 is down');
+  const { tab, texts } = follow(
+    t,
+    cluster,
+    entries.filter((entry) => entry.is !== 'event'),
+  );
+  await cluster.clock.advance(500);
+  cluster.print('a', 7, 'a3');
+  await cluster.clock.advance(500);
+  assert.deepEqual(texts(), ['a2', 'n1', 'b2', 'a3']);
+  assert.deepEqual(
+    tab.parts.map(({ notices }) => notices),
+    [['node h4 is down'], undefined],
+  );
+});
+
+test('following a log: it does not read for a tab that is behind, then skips to the present and says so', async (t) => {
+  const cluster = new LogCluster();
+  for (let ms = 0; ms < 9_000; ms++) cluster.print('a', ms, String(ms));
+  const { tab, texts } = follow(t, cluster);
+  tab.isBehind = true;
+  await cluster.clock.advance(BEHIND_MAX);
+  assert.equal(texts().length, 1_000);
+  tab.isBehind = false;
+  tab.drain();
+  await cluster.clock.advance(1_000);
+  const gap = texts().findIndex((text) => text.startsWith('some lines of web.1 are left out'));
+  const numbers = (from: number, length: number): string[] =>
+    Array.from({ length }, (_, index) => String(from + index));
+  assert.deepEqual([texts().slice(0, gap), texts().slice(gap + 1)], [numbers(0, 2_000), numbers(8_900, 100)]);
+});

@@ -1,0 +1,92 @@
+/** For tests: the logs and the timeline of one service, in virtual time. `tail` and `since` work as in Docker. */
+import { SimClock } from '../../../lib/clock.js';
+import { makeEntry } from '../../../manager/timeline/entry.js';
+import type { ClusterApi } from '../../../model/cluster-api.js';
+import type { Note, TimelineEntry } from '../../../model/timeline/types.js';
+import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { Context } from '../context.js';
+import { Mirror } from '../mirror.js';
+
+/** Returns the time that is so many milliseconds after the beginning. */
+export const timeAt = (ms: number): string => new Date(Date.UTC(2026, 0, 1) + ms).toISOString().replace('Z', '000000Z');
+
+const LINES_PER_MESSAGE = 500;
+
+export class LogCluster {
+  readonly clock = new SimClock();
+  readonly stop = new AbortController();
+  readonly mirror = Object.assign(new Mirror(), { loaded: () => Promise.resolve() });
+  /** What the managers say instead of the lines of a task. "": nothing at all. */
+  readonly troubles = new Map<string, string>();
+  readonly #logs = new Map<string, LogLine[]>();
+  readonly #entries: TimelineEntry[] = [];
+  readonly #wakers = new Set<() => void>();
+
+  constructor() {
+    const spec = { name: 'web', labels: {}, task_template: { container_spec: {} } };
+    this.mirror.state.services.set('s', { id: 's', spec } as Service);
+  }
+
+  get context(): Context {
+    const cluster = { serviceLogs: this.#serviceLogs, timeline: this.#timeline };
+    const user = { name: 'ana', role: 'view' };
+    return {
+      cluster,
+      user,
+      clock: this.clock,
+      mirror: this.mirror,
+      call: { signal: this.stop.signal },
+    } as unknown as Context;
+  }
+
+  /** Creates the task with its first line. */
+  print(task: string, ms: number, data: string | Buffer): void {
+    const log = this.#logs.get(task) ?? [];
+    if (log.length === 0) {
+      const slot = this.#logs.set(task, log).size;
+      const status = { container_status: { container_id: task } };
+      const stored = { id: task, service_id: 's', service_name: 'web', slot, node_id: `h${slot}`, status };
+      this.mirror.state.tasks.set(task, stored as Task);
+    }
+    log.push({ task_id: task, node_id: '', timestamp: timeAt(ms), stream: 'stdout', data: Buffer.from(data) });
+    for (const wake of this.#wakers) wake();
+  }
+
+  note(ms: number, note: Note): void {
+    this.#entries.push(makeEntry({ service: 'web', ...note, key: String(this.#entries.length), time: timeAt(ms) }));
+  }
+
+  readonly #timeline: ClusterApi['timeline'] = ({ since = '', until = '', limit = 0 }, _, sink) => {
+    const entries = this.#entries.filter(({ time }) => time >= since && (until === '' || time <= until));
+    sink.write({ entries: entries.slice(-limit), synced: true, position: '', no_majority: false });
+    return Promise.resolve();
+  };
+
+  readonly #serviceLogs: ClusterApi['serviceLogs'] = async ({ ref, options }, { signal }, sink) => {
+    const { tail = -1, since = '', follow = false } = options ?? {};
+    const until = (register: (wake: () => void) => void): Promise<void> =>
+      new Promise((resolve) => {
+        const wake = (): void => {
+          this.#wakers.delete(wake);
+          signal.removeEventListener('abort', wake);
+          resolve();
+        };
+        signal.addEventListener('abort', wake);
+        register(wake);
+      });
+    const read = async ([task, log]: [string, LogLine[]]): Promise<void> => {
+      const notice = this.troubles.get(task);
+      if (notice !== undefined) return notice === '' ? until(() => undefined) : void sink.write({ notice });
+      for (let next = tail < 0 ? 0 : Math.max(0, log.length - tail); !signal.aborted;) {
+        const part = log.slice(next, next + LINES_PER_MESSAGE);
+        next += part.length;
+        if (part.length === 0 && !follow) return;
+        if (part.length === 0) await until((wake) => this.#wakers.add(wake));
+        else if (!sink.write({ lines: part.filter(({ timestamp }) => timestamp >= since) }))
+          await until((wake) => sink.onDrain(wake));
+      }
+    };
+    await Promise.all([...this.#logs].filter(([task]) => ref === 'web' || ref === task).map(read));
+  };
+}
