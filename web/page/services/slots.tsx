@@ -1,7 +1,8 @@
 /** A block for each task. While there are several versions, each has its own group. */
 import './slots.css';
-import { ScrollText } from 'lucide-preact';
+import { ScrollText, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import { groupBy } from '../../../lib/group-by.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
 import type { ServiceTasks, TaskNote } from '../../protocol/services.js';
@@ -17,7 +18,9 @@ import { Sentence } from '../ui/text.js';
 import { countText, spanText } from '../ui/words.js';
 
 const BLOCKS_MAX = 12;
+const MORE_BLOCKS = 48;
 const CELLS_MAX = 2_000;
+const REASONS_MAX = 4;
 const VERSIONS = ['canary', 'current', 'old'] as const;
 
 export function Slots({ service, more }: { service: ServiceSummary; more: ServiceTasks }) {
@@ -100,62 +103,85 @@ function Group({ service, tasks, notes }: { service: string; tasks: TaskSummary[
           <Block key={task.id} service={service} task={task} note={notes[task.id] ?? {}} />
         ))}
       </ul>
+      <Reasons tasks={tasks} notes={notes} />
       {tasks.length > most && (
-        <Button look="quiet" onClick={() => setMost(most + 4 * BLOCKS_MAX)}>
-          Show more of {countText(tasks.length - most, 'other task')}
+        <Button look="quiet" onClick={() => setMost(most + MORE_BLOCKS)}>
+          Show {countText(Math.min(tasks.length - most, MORE_BLOCKS), 'more task')}
         </Button>
       )}
     </>
   );
 }
 
+const titleOf = (task: TaskSummary): string => (task.slot ? `Task ${task.slot}` : nodeNameOf(task));
+const failureOf = ({ phase }: TaskSummary, note: TaskNote = {}) => (phase === 'running' ? undefined : note.failure);
+
+/** All blocks are equally high, so that none moves when another fails. The reasons are below them. */
 function Block({ service, task, note }: { service: string; task: TaskSummary; note: TaskNote }) {
   const { id, slot, nodeId, phase } = task;
-  const { tone, word } = PHASES[phase];
   const node = nodeNameOf(task);
   const name = `${service}.${slot || node}`;
-  const failure = phase === 'running' ? undefined : note.failure;
-  const why = task.why || failure?.error;
+  const failure = failureOf(task, note);
   // A task that waits after a crash has written nothing yet.
   const logs = failure?.hasLogs ? { task: failure.task, at: failure.at } : { task: id };
+  const hasLogs = failure?.hasLogs || phase === 'starting' || note.runsSince !== undefined;
   return (
-    <li class="slot" data-tone={tone}>
-      <div class="slot-head">
-        <Cell phase={phase} version={task.version} />
-        <a class="name clip" href={to.map({ task: id })} title={`Details of ${name}`}>
-          {slot ? `Task ${slot}` : node}
-        </a>
-        <span class="slot-buttons">
-          <TerminalButton look="quiet" label={`Terminal in ${name}`} task={task} />
-          {(nodeId || failure?.hasLogs) && (
-            <LinkButton look="quiet" icon={ScrollText} label={`Logs of ${name}`} href={to.logs({ service, ...logs })} />
-          )}
-        </span>
-      </div>
-      <div class="slot-line small">
-        <span class="slot-phase">
-          {word}
-          {phase === 'running' && note.runsSince !== undefined && <Uptime since={note.runsSince} />}
-          {phase === 'failed' && failure && failure.inARow > 1 && ` ${failure.inARow} times`}
-        </span>
-        {nodeId && (
-          <a class="soft clip" href={to.node(node)} title={`Node ${node}`}>
-            {slot ? `on ${node}` : 'its node'}
-          </a>
+    <li class="slot" data-tone={PHASES[phase].tone}>
+      <Cell phase={phase} version={task.version} />
+      <a class="name clip" href={to.map({ task: id })} title={`Details of ${name}`}>
+        {titleOf(task)}
+      </a>
+      <span class="slot-buttons">
+        <TerminalButton look="quiet" label={`Terminal in ${name}`} task={task} />
+        {hasLogs && (
+          <LinkButton look="quiet" icon={ScrollText} label={`Logs of ${name}`} href={to.logs({ service, ...logs })} />
         )}
-      </div>
-      {why && (
-        <p class="slot-why small" title={why}>
-          <Sentence text={why.replace(/^task: /, '')} stop="" />
-        </p>
+      </span>
+      <span class="slot-phase clip">
+        <PhaseText task={task} note={note} />
+      </span>
+      {nodeId ? (
+        <a class="slot-node clip" href={to.node(node)} title={`Node ${node}`}>
+          <Server /> {node}
+        </a>
+      ) : (
+        <span class="slot-node">No node yet</span>
       )}
-      {note.startsAt !== undefined && <NextTry at={note.startsAt} />}
     </li>
   );
 }
 
-const Uptime = ({ since }: { since: number }) => <> for {spanText(Math.max(1_000, now.value - since))}</>;
+function PhaseText({ task: { phase }, note }: { task: TaskSummary; note: TaskNote }) {
+  const { word } = PHASES[phase];
+  const { runsSince, startsAt = 0, failure } = note;
+  if (phase === 'running' && runsSince !== undefined)
+    return <>Up for {spanText(Math.max(1_000, now.value - runsSince))}</>;
+  const times = phase === 'failed' && failure && failure.inARow > 1 ? ` ${failure.inARow}×` : '';
+  return <>{word + times + (startsAt > now.value ? `, retry in ${spanText(startsAt - now.value)}` : '')}</>;
+}
 
-const NextTry = ({ at }: { at: number }) => (
-  <p class="soft small">{at > now.value ? `Next try in ${spanText(at - now.value)}` : 'Next try now'}</p>
-);
+/** Says each reason once, however many tasks share it. */
+function Reasons({ tasks, notes }: { tasks: readonly TaskSummary[]; notes: ServiceTasks['present'] }) {
+  const whyOf = (task: TaskSummary): string =>
+    task.why.replace(/^task: /, '') || (failureOf(task, notes[task.id])?.error ?? '');
+  const reasons = [...groupBy(tasks.filter(whyOf).sort(byPlace), whyOf)];
+  if (reasons.length === 0) return null;
+  return (
+    <dl class="slots-reasons small">
+      {reasons.slice(0, REASONS_MAX).map(([why, hurt]) => (
+        <div key={why}>
+          <dt>{hurt.length > 2 ? countText(hurt.length, 'task') : hurt.map(titleOf).join(', ')}</dt>
+          <dd>
+            <Sentence text={why} stop="" />
+          </dd>
+        </div>
+      ))}
+      {reasons.length > REASONS_MAX && (
+        <div>
+          <dt>Others</dt>
+          <dd>{countText(reasons.length - REASONS_MAX, 'more reason')}. Open a task to see its own.</dd>
+        </div>
+      )}
+    </dl>
+  );
+}

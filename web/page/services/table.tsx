@@ -12,7 +12,7 @@ interface Of {
   service: ServiceSummary;
 }
 
-const CELLS_MAX = 10;
+const CELLS_MAX = 8;
 const PORTS_MAX = 2;
 
 const MODES: Record<ServiceSummary['mode'], string> = {
@@ -45,11 +45,16 @@ const Tasks = ({ service }: Of) => (
   </span>
 );
 
-const Image = ({ service: { image } }: Of) => (
-  <div class="code soft clip" title={image}>
-    {image}
-  </div>
-);
+/** The registry gives way first, since the name and the tag say more. */
+function Image({ service: { image } }: Of) {
+  const start = image.lastIndexOf('/') + 1;
+  return (
+    <div class="services-image code soft" title={image}>
+      <span class="clip">{image.slice(0, start)}</span>
+      <span class="clip">{image.slice(start)}</span>
+    </div>
+  );
+}
 
 function Ports({ service: { ports } }: Of) {
   const shown = ports.slice(0, PORTS_MAX).map((port) => port.replace(/\/tcp$/, ''));
