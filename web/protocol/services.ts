@@ -10,6 +10,8 @@ export interface ServiceDetails {
   replicas: number | null;
   /** Sentences about what holds it back, such as that it is stopped. */
   notes: string[];
+  /** When the last run of a job began. "": never. */
+  lastRun: string;
   schedule: Schedule | null;
   autoUpdate: Schedule | null;
   autoscale: Autoscale | null;
@@ -78,7 +80,7 @@ export interface TaskNote {
   runsSince?: number;
   /** It may not start before this time. */
   startsAt?: number;
-  /** The task before it in its slot has failed. `inARow` counts early failures. */
+  /** The task before it in its slot has failed, not long ago. `inARow` counts early failures. */
   failure?: { task: string; at: string; error: string; inARow: number; hasLogs: boolean };
 }
 
@@ -93,6 +95,7 @@ export interface EndedTask {
   /** Null: it never ran. */
   ranFor: number | null;
   exitCode: number | null;
+  /** What is known beyond the exit code. */
   error: string;
   image: string;
   hasLogs: boolean;

@@ -54,6 +54,15 @@ test('history lists each version with its author, cause, outcome and changes', a
   assert.equal(out.split('\n').at(-2), `5:eve@${hostname()}`);
 });
 
+test('history says that a good version has crashed since, but not to scripts', async (t) => {
+  const { w, swarm } = await setUp(t);
+  w.fails = () => true;
+  for (const task of w.wanted(w.web.id)) await w.report(task, 'failed');
+  await w.run(30);
+  assert.match((await swarm('history web')).out, / good, then crashed /);
+  assert.equal((await swarm('history --format {{.Outcome}} web')).out, 'good\n');
+});
+
 test('history cuts long changes, unless it is told not to', async (t) => {
   const { w, swarm } = await setUp(t);
   await w.change(withEnv(`${'x'.repeat(80)}end`));

@@ -62,9 +62,11 @@ function Ended({ service, task }: { service: string; task: EndedTask }) {
         <LinkButton
           look="quiet"
           icon={ScrollText}
-          label={`${label}: logs at its end`}
+          label={`Logs at the end of ${label}`}
           href={to.logs({ service, task: id, at })}
-        />
+        >
+          Logs
+        </LinkButton>
       )}
     </li>
   );

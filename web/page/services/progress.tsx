@@ -50,7 +50,7 @@ export function ProgressCard({ service, progress }: { service: ServiceSummary; p
         {bars.length > 0 ? (
           <Waterfall progress={progress} />
         ) : (
-          isOver && <p class="soft">It has started no tasks that are still known.</p>
+          isOver && <p class="soft">It needed no new tasks, or the managers no longer keep them.</p>
         )}
       </div>
     </Card>

@@ -1,4 +1,4 @@
-/** One service: what is wrong and what is under way come first, then its tasks, its load and its past. */
+/** One service: what is wrong and what is under way come first, then its tasks, its past and its load. */
 import './service.css';
 import { ChevronsUpDown, CircleArrowUp, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
@@ -54,19 +54,17 @@ export function ServiceView({ name }: { name: string }) {
         </Notice>
       ))}
       <div class="service-layout">
-        <div class="column service-first">
+        <div class="column">
           {progress && <ProgressCard service={service} progress={progress} />}
           <Slots service={service} more={tasks.data} />
-        </div>
-        <div class="column service-side">
-          <About service={service} details={details.data} />
-          <RecentCard title="Lately" subject={name} most={6} />
-        </div>
-        <div class="column service-rest">
           <Records service={service} details={details.data} tasks={tasks.data} />
-          <UsageCard kind="service" name={name} />
+        </div>
+        <div class="column">
+          <About service={service} details={details.data} />
+          <RecentCard title="Lately" subject={name} most={5} />
         </div>
       </div>
+      <UsageCard kind="service" name={name} />
     </View>
   );
 }

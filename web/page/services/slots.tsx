@@ -17,7 +17,7 @@ import { byUrgency, isJob, PHASES } from '../ui/standing.js';
 import { Sentence } from '../ui/text.js';
 import { countText, spanText } from '../ui/words.js';
 
-const BLOCKS_MAX = 12;
+const BLOCKS_MAX = 8;
 const MORE_BLOCKS = 48;
 const CELLS_MAX = 2_000;
 const REASONS_MAX = 4;
@@ -114,14 +114,13 @@ function Group({ service, tasks, notes }: { service: string; tasks: TaskSummary[
 }
 
 const titleOf = (task: TaskSummary): string => (task.slot ? `Task ${task.slot}` : nodeNameOf(task));
-const failureOf = ({ phase }: TaskSummary, note: TaskNote = {}) => (phase === 'running' ? undefined : note.failure);
 
 /** All blocks are equally high, so that none moves when another fails. The reasons are below them. */
 function Block({ service, task, note }: { service: string; task: TaskSummary; note: TaskNote }) {
   const { id, slot, nodeId, phase } = task;
   const node = nodeNameOf(task);
   const name = `${service}.${slot || node}`;
-  const failure = failureOf(task, note);
+  const failure = phase === 'running' ? undefined : note.failure;
   // A task that waits after a crash has written nothing yet.
   const logs = failure?.hasLogs ? { task: failure.task, at: failure.at } : { task: id };
   const hasLogs = failure?.hasLogs || phase === 'starting' || note.runsSince !== undefined;
@@ -155,7 +154,7 @@ function PhaseText({ task: { phase }, note }: { task: TaskSummary; note: TaskNot
   const { word } = PHASES[phase];
   const { runsSince, startsAt = 0, failure } = note;
   if (phase === 'running' && runsSince !== undefined)
-    return <>Up for {spanText(Math.max(1_000, now.value - runsSince))}</>;
+    return <>{`Up ${failure ? 'again ' : ''}for ${spanText(Math.max(1_000, now.value - runsSince))}`}</>;
   const times = phase === 'failed' && failure && failure.inARow > 1 ? ` ${failure.inARow}×` : '';
   return <>{word + times + (startsAt > now.value ? `, retry in ${spanText(startsAt - now.value)}` : '')}</>;
 }
@@ -163,7 +162,7 @@ function PhaseText({ task: { phase }, note }: { task: TaskSummary; note: TaskNot
 /** Says each reason once, however many tasks share it. */
 function Reasons({ tasks, notes }: { tasks: readonly TaskSummary[]; notes: ServiceTasks['present'] }) {
   const whyOf = (task: TaskSummary): string =>
-    task.why.replace(/^task: /, '') || (failureOf(task, notes[task.id])?.error ?? '');
+    task.why.replace(/^task: /, '') || (notes[task.id]?.failure?.error ?? '');
   const reasons = [...groupBy(tasks.filter(whyOf).sort(byPlace), whyOf)];
   if (reasons.length === 0) return null;
   return (

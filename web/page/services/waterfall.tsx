@@ -14,8 +14,11 @@ const STAGES: Record<Stage, readonly [word: string, meaning: string]> = {
   placed: ['Placed', 'It has a node, which has not begun yet'],
   pulling: ['Pulling', 'Its node gets the image, and creates the container'],
   queued: ['Queued', 'For its turn: until the old task has stopped, or a delay is over'],
-  starting: ['Starting', 'Until its container runs, and passes its checks'],
-  unknown: ['Getting ready', 'Its steps are known apart only if the page was open at that time'],
+  starting: ['Starting', 'Until its container runs, and is healthy'],
+  unknown: [
+    'Getting ready',
+    'Waiting, pulling and starting. They are known apart only if a page was open at that time',
+  ],
   running: ['Running', 'It runs, and has passed its checks'],
 };
 
@@ -51,11 +54,15 @@ export function Waterfall({ progress }: { progress: Progress }) {
           <span key={tick}>{tick === 0 ? 0 : tookText(tick)}</span>
         ))}
       </div>
-      <div class="waterfall-foot">
-        <Legend progress={progress} />
-        {bars.length > 1 && (
+      <Legend progress={progress} />
+      {bars.length > 1 && (
+        <div class="waterfall-foot">
+          <p class="soft">
+            The times are averages of {countText(bars.length + moreBars, 'task')}
+            {moreBars > 0 && `, of which ${bars.length} are shown`}.
+          </p>
           <Choice
-            label="The bars begin"
+            label="Arrange the bars"
             value={isAligned ? 'aligned' : ''}
             options={[
               ['', 'In order'],
@@ -63,9 +70,8 @@ export function Waterfall({ progress }: { progress: Progress }) {
             ]}
             onChange={(value) => setParams({ bars: value })}
           />
-        )}
-      </div>
-      {moreBars > 0 && <p class="soft small">The averages include {countText(moreBars, 'task')} without a bar.</p>}
+        </div>
+      )}
     </div>
   );
 }
@@ -113,7 +119,7 @@ function Legend({ progress: { bars, means, of } }: { progress: Progress }) {
         const [word, meaning] = STAGES[stage];
         const mean = stage === 'running' && of !== 'run' ? undefined : means.find((each) => each.stage === stage);
         return (
-          <li key={stage} title={`${meaning}${mean ? '. The time is the average of a task' : ''}`}>
+          <li key={stage} title={meaning}>
             <i data-stage={stage} />
             <span class="soft">{word}</span>
             {mean && tookText(mean.span)}

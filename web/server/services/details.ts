@@ -5,9 +5,9 @@ import { localVolumes } from '../../../model/service/local-volumes.js';
 import { nextTime } from '../../../model/service/schedule.js';
 import { stoppedNote } from '../../../model/service/stopped.js';
 import { serviceDifferences } from '../../../model/words/differences.js';
-import type { PortConfig, Service, TaskSpec } from '../../../proto/types.js';
+import type { PortConfig, Service, ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { Role } from '../../protocol/messages.js';
-import type { Autoscale, Mount, Port, Schedule, ServiceDetails } from '../../protocol/services.js';
+import type { Autoscale, Mount, Port, Schedule, ServiceDetails, Setting } from '../../protocol/services.js';
 import { maySee } from '../hiding.js';
 import type { State } from '../mirror.js';
 
@@ -20,6 +20,7 @@ export function serviceDetails(service: Service, state: State, role: Role): Serv
     hasBeenChanged: service.previous_spec !== null,
     replicas: spec.mode.replicated?.replicas ?? null,
     notes: notesOf(service),
+    lastRun: service.job_status?.last_execution ?? '',
     schedule: scheduleOf(spec.schedule, service.schedule_status),
     autoUpdate: scheduleOf(spec.auto_update, service.auto_update_status),
     autoscale: autoscaleOf(service),
@@ -32,10 +33,16 @@ export function serviceDetails(service: Service, state: State, role: Role): Serv
     secrets: container.secrets.map(({ secret_name }) => secret_name),
     configs: container.configs.map(({ config_name }) => config_name),
     dependsOn: spec.depends_on.map(({ service: name }) => ({ name, hasView: names.has(name) })),
-    settings: serviceDifferences(null, withNetworkNames(spec, [...state.networks.values()])).map(
-      ({ key, new: value }) => ({ key, value: maySee(role, key) ? value : null }),
-    ),
+    settings: settingsOf(withNetworkNames(spec, [...state.networks.values()]), role),
   };
+}
+
+/** As in most stack files, `deploy` comes last. */
+function settingsOf(spec: ServiceSpec, role: Role): Setting[] {
+  const rank = ({ key }: Setting): number => Number(key.startsWith('deploy.'));
+  return serviceDifferences(null, spec)
+    .map(({ key, new: value }) => ({ key, value: maySee(role, key) ? value : null }))
+    .sort((a, b) => rank(a) - rank(b));
 }
 
 function notesOf(service: Service): string[] {

@@ -18,7 +18,8 @@ export const serviceRows: Rows<ServiceCalls> = {
   ),
   'service.tasks': live('view', request, (asked, { mirror: { state }, clock }) => {
     const service = state.serviceNamed(asked.service);
-    return { ...serviceTasks(service, state), progress: progressOf(service, state, clock.now()) };
+    const now = clock.now();
+    return { ...serviceTasks(service, state, now), progress: progressOf(service, state, now) };
   }),
   'service.revisions': live(
     'view',

@@ -1,17 +1,20 @@
 /** What the picture leaves out of the tasks of one service. */
-import { parseTime } from '../../../lib/clock.js';
+import { parseTime, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { familiarImage } from '../../../lib/human.js';
 import { isCurrent } from '../../../model/convergence/converge.js';
 import { hasRun, slotOf } from '../../../model/convergence/observed.js';
 import { hasFailed } from '../../../model/health/slots.js';
+import { isSameTask } from '../../../model/revision/version.js';
 import { isOwnEnd, isTerminal, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { EndedTask, ServiceTasks, TaskNote } from '../../protocol/services.js';
 import type { State } from '../mirror.js';
 import { isPresent } from '../picture/summaries.js';
 
+/** When a task has run this long, the failure before it is no longer mentioned. */
+const SETTLED: Millis = 5 * 60_000;
 const ENDED_MAX = 50;
 const ERROR_BYTES_MAX = 1_000;
 
@@ -19,16 +22,16 @@ const ERROR_BYTES_MAX = 1_000;
 export const tasksOf = ({ id }: Service, state: State): Task[] =>
   [...state.tasks.byService(id)].sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at) || a.slot - b.slot);
 
-export function serviceTasks(service: Service, state: State): Omit<ServiceTasks, 'progress'> {
+export function serviceTasks(service: Service, state: State, now: Millis): Omit<ServiceTasks, 'progress'> {
   const all = tasksOf(service, state);
   const present = all.filter((task) => isPresent(task, state));
   const slots = groupBy(all, placeOf);
   const ended = all.filter((task) => isTerminal(task.status.state) || !isPresent(task, state));
   return {
-    present: Object.fromEntries(present.map((task) => [task.id, noteOf(task, slots.get(placeOf(task)) ?? [])])),
+    present: Object.fromEntries(present.map((task) => [task.id, noteOf(task, slots.get(placeOf(task)) ?? [], now)])),
     oldImages: [...new Set(present.filter((task) => !isCurrent(service, task)).map(imageOf))],
     ended: ended
-      .sort((a, b) => parseTime(b.updated_at) - parseTime(a.updated_at))
+      .sort((a, b) => parseTime(timeOf(b)) - parseTime(timeOf(a)))
       .slice(0, ENDED_MAX)
       .map((task) => endedTask(task, state)),
     moreEnded: Math.max(0, ended.length - ENDED_MAX),
@@ -38,17 +41,19 @@ export function serviceTasks(service: Service, state: State): Omit<ServiceTasks,
 /** A canary has a past of its own, beside that of its slot. */
 const placeOf = (task: Task): string => `${slotOf(task)}${task.canary ? '/canary' : ''}`;
 const imageOf = ({ spec }: Task): string => familiarImage(spec.container_spec.image);
-const timeOf = ({ status, updated_at }: Task): string => status.timestamp || updated_at;
+const timeOf = ({ status, updated_at }: Task): string => (isTerminal(status.state) && status.timestamp) || updated_at;
 
 export const labelOf = ({ slot, node_id }: Task, state: State): string =>
   `Task${slot > 0 ? ` ${slot}` : ''}${node_id && ` on ${state.nameOfNode(node_id)}`}`;
 
-function noteOf(task: Task, slot: readonly Task[]): TaskNote {
+function noteOf(task: Task, slot: readonly Task[], now: Millis): TaskNote {
   const last = isTerminal(task.status.state) ? task : slot[slot.indexOf(task) - 1];
+  const isSettled = last !== task && now - parseTime(task.running_since) > SETTLED;
+  const isHurt = last && hasFailed(last) && isWanted(task) && !isSettled && isSameTask(last.spec, task.spec);
   return {
     ...(task.running_since !== '' && { runsSince: parseTime(task.running_since) }),
     ...(task.start_after !== '' && task.desired_state === 'ready' && { startsAt: parseTime(task.start_after) }),
-    ...(last && hasFailed(last) && isWanted(task) && { failure: failureOf(last) }),
+    ...(isHurt && { failure: failureOf(last) }),
   };
 }
 
@@ -79,10 +84,10 @@ function endedTask(task: Task, state: State): EndedTask {
     id,
     label: labelOf(task, state),
     end: endOf(task),
-    at: isTerminal(status.state) ? timeOf(task) : task.updated_at,
+    at: timeOf(task),
     ranFor: last?.stage === 'running' && last.to !== null ? last.to - last.from : null,
     exitCode: isOwnEnd(status.state) && hasRun(task) ? (status.container_status?.exit_code ?? null) : null,
-    error: errorOf(task),
+    error: errorOf(task).replace(/^non-zero exit \(\d+\)(: )?/, ''),
     image: imageOf(task),
     hasLogs: hasRun(task) || running_since !== '',
   };

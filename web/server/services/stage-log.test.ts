@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { rfc3339 } from '../../../lib/clock.js';
+import { makeTask } from '../../../proto/objects.js';
+import type { Task, TaskState } from '../../../proto/types.js';
+import { StageLog } from './stage-log.js';
+
+/** A task that was created at the time 0, and last changed at `at`. */
+const taskIn = (state: TaskState, at: number, more: { runsSince?: number; nodeTime?: number } = {}): Task =>
+  makeTask({
+    id: 't',
+    created_at: rfc3339(0),
+    updated_at: rfc3339(at),
+    running_since: more.runsSince === undefined ? '' : rfc3339(more.runsSince),
+    status: { state, timestamp: rfc3339(more.nodeTime ?? at) },
+  });
+
+function spansAfter(first: Task, ...later: Task[]): string[] {
+  const log = new StageLog();
+  for (const task of [first, ...later]) log.set(task.id, task);
+  return log.spansOf(later.at(-1) ?? first).map(({ stage, from, to }) => `${stage} ${from}-${to ?? ''}`);
+}
+
+test('a watched task has a span for each stage, and later changes move none', () => {
+  const states = ['new', 'pending', 'assigned', 'accepted', 'preparing', 'ready', 'starting', 'running'] as const;
+  const later = [...states.map((state, at) => taskIn(state, at)), taskIn('failed', 20), taskIn('failed', 90)];
+  assert.deepEqual(spansAfter(taskIn('new', 0), ...later), [
+    'waiting 0-2',
+    'placed 2-4',
+    'pulling 4-5',
+    'queued 5-6',
+    'starting 6-7',
+    'running 7-20',
+  ]);
+});
+
+test('what nobody has watched is one span', () => {
+  assert.deepEqual(spansAfter(taskIn('running', 50, { runsSince: 7 })), ['unknown 0-7', 'running 7-']);
+  assert.deepEqual(spansAfter(taskIn('rejected', 9)), ['unknown 0-9']);
+  assert.deepEqual(spansAfter(taskIn('preparing', 3), taskIn('ready', 8)), ['unknown 0-3', 'pulling 3-8', 'queued 8-']);
+  assert.deepEqual(spansAfter(taskIn('pending', 30)), ['waiting 0-']);
+});
+
+test('the clock of a node cannot move an end before the start, or after the last change', () => {
+  const endedAt = (nodeTime: number) => spansAfter(taskIn('failed', 50, { runsSince: 7, nodeTime })).at(-1);
+  assert.deepEqual([20, 2, 900].map(endedAt), ['running 7-20', 'running 7-7', 'running 7-50']);
+});
+
+test('a removed task is forgotten', () => {
+  const log = new StageLog();
+  log.set('t', taskIn('new', 0));
+  log.delete('t');
+  assert.equal(log.spansOf(taskIn('rejected', 9))[0]?.stage, 'unknown');
+});
