@@ -57,6 +57,7 @@ test("container: each refusal gives the reason, in Docker's wording if there is 
     [{ image: 'nginx:' }, 'ContainerSpec: "nginx:" is not a valid repository/tag'],
     [{ labels: { ' ': 'x' } }, 'empty name'],
     [{ env: ['=x'] }, 'invalid environment variable: =x'],
+    [{ env: ['KEY=a\0b'] }, 'the environment variable KEY contains a null character'],
     [{ env: [''] }, 'invalid environment variable: '],
     [{ env: ['A={{.Nope}}'] }, 'template:'],
     [{ hostname: '{{.Task.Slot' }, 'template:'],

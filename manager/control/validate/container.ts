@@ -32,6 +32,10 @@ export function checkContainer(container: ContainerSpec): void {
 function checkProcess(container: ContainerSpec): void {
   for (const entry of container.env) {
     if (entry === '' || entry.startsWith('=')) throw problem(`invalid environment variable: ${entry}`);
+    // No container can start with it, and the engine's error would show the value to all who may see tasks.
+    if (entry.includes('\0')) {
+      throw problem(`the environment variable ${entry.split(/[=\0]/)[0]} contains a null character: remove it`);
+    }
   }
   const { dir, stop_signal: signal } = container;
   if (dir !== '' && !dir.startsWith('/')) {
