@@ -46,7 +46,7 @@ export const tour: Tour = async (stage) => {
       .getByRole('img', { name: /^Waiting .*Starting/ })
       .first()
       .waitFor();
-    await tab.sees('non-zero exit (7)', page.getByRole('region', { name: 'Tasks', exact: true }));
+    await tab.sees('non-zero exit (7)', update);
     await tab.sees('broken', page.getByRole('region', { name: 'Revisions' }));
     await tab.check();
   });

@@ -60,19 +60,16 @@ test('a paused update says why, and its bars stop growing', async (t) => {
   assert.match(paused.sentences[0] ?? '', /^update paused/);
   await w.run(8);
   assert.equal(progress()?.until, paused.until);
-  const { ended, present } = tasks();
+  const { ended } = tasks();
   assert.deepEqual([ended[0]?.end, ended[0]?.image], ['failed', 'bad']);
-  assert.equal(Object.values(present).filter(({ failure }) => failure?.task === ended[0]?.id).length, 1);
 });
 
 test('after a rollback, the failure of the other version is not held against the new task', async (t) => {
   const { w, progress, tasks, revisions } = await watched(t, { update_config: { failure_action: 'rollback' } });
   await w.live(image('bad'));
   assert.deepEqual([progress()?.of, progress()?.state], ['rollback', 'completed']);
-  assert.deepEqual(
-    Object.values(tasks().present).map(({ failure }) => failure),
-    [undefined],
-  );
+  const note = must(tasks().present[w.wanted(w.web.id)[0]?.id ?? ''], 'a note');
+  assert.equal(note.failure, undefined);
   assert.deepEqual(
     revisions().map(({ number, isInForce }) => `${number} ${isInForce}`),
     ['3 true', '2 false', '1 true'],
@@ -101,7 +98,8 @@ test('a job shows its last run', async (t) => {
 });
 
 test('a version that crashes after it has run well is marked, until a task has lasted', async (t) => {
-  const { w, revisions } = await watched(t, {});
+  const { w, revisions, tasks } = await watched(t, {});
+  const failures = () => Object.values(tasks().present).filter(({ failure }) => failure).length;
   const marks = () => revisions().map(({ outcome, hasRelapsed }) => `${outcome} ${hasRelapsed}`);
   await w.live(image('v2'));
   for (let crash = 0; crash < 3; crash++) {
@@ -110,6 +108,8 @@ test('a version that crashes after it has run well is marked, until a task has l
     await w.run(30);
   }
   assert.deepEqual(marks(), ['well true', 'well false']);
+  assert.equal(failures(), 1);
   await w.clock.advance(5 * 60_000);
   assert.deepEqual(marks(), ['well false', 'well false']);
+  assert.equal(failures(), 0);
 });

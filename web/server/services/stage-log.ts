@@ -54,7 +54,7 @@ export class StageLog {
 function storedMarks(task: Task): Mark[] {
   const [stage, created, updated] = [stageOf(task), parseTime(task.created_at), parseTime(task.updated_at)];
   // States only move forward, so a task that waits has never done anything else.
-  if (stage === 'waiting' || created === updated) return [{ stage, at: created }];
+  if (stage === 'waiting') return [{ stage, at: created }];
   const marks: Mark[] = [{ stage: 'unknown', at: created }];
   if (task.running_since !== '') marks.push({ stage: 'running', at: parseTime(task.running_since) });
   if (stage === 'running') return marks;
