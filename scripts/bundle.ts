@@ -22,7 +22,12 @@ rmSync(join(ROOT, OUT), { recursive: true, force: true }); // files of an earlie
 
 const { metafile } = await build({
   absWorkingDir: ROOT,
-  entryPoints: ['dist/cli/main.js', 'dist/node/main.js', 'dist/node/trial.js'],
+  entryPoints: [
+    'dist/cli/main.js',
+    'dist/node/main.js',
+    'dist/node/trial.js',
+    { in: 'dist/web/server/deploy/reader-main.js', out: 'server/deploy/reader-main' },
+  ],
   outbase: 'dist',
   outdir: OUT,
   bundle: true,

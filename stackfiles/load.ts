@@ -7,7 +7,7 @@ import { addEnvFiles, shownPath } from './variables/env-files.js';
 import { ModelReader, type ParsedFile } from './combine/tree.js';
 import { lookupIn, variable, type Environment, type Origin, type Variables } from './origin.js';
 import type { MapNode, StackNode } from './yaml/parse.js';
-import { cannotRead, Problems, type Position, type StackFile } from './problems.js';
+import { cannotRead, Problems, StackFileError, type Position, type Problem, type StackFile } from './problems.js';
 import { withProfiles } from './combine/profiles.js';
 import type { Project } from './project.js';
 import type { ReadContext } from './schema/read.js';
@@ -46,6 +46,8 @@ export interface LoadInput {
   name?: string;
   /** Also requires what a deploy needs and `stack config` does not: images, and the content of secrets and configs. */
   toDeploy?: boolean;
+  /** The files are in no folder that a node could have, so a mount cannot name a path relative to them. */
+  isUploaded?: boolean;
 }
 
 export interface LoadedStack {
@@ -56,10 +58,25 @@ export interface LoadedStack {
   warnings: string[];
 }
 
+/** All that was found. With problems, the project is incomplete. */
+export interface ExaminedStack extends LoadedStack {
+  problems: Problem[];
+  /** Variables without a value, each with its first use. They are not among the warnings. */
+  unset: ReadonlyMap<string, Position>;
+}
+
 const defaultVersion = '3.13';
 
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
 export function loadStack(input: LoadInput): LoadedStack {
+  const { problems, unset, ...loaded } = examineStack(input);
+  const warnings = [...[...unset.keys()].sort().map(unsetWarning), ...loaded.warnings];
+  if (problems.length > 0) throw new StackFileError(problems, loaded.project.source.files, warnings);
+  return { ...loaded, warnings };
+}
+
+/** Reads the files of a stack as far as their problems allow. */
+export function examineStack(input: LoadInput): ExaminedStack {
   const { files, readFile, fileExists = () => false } = input;
   const problems = new Problems();
   const folder = resolve(input.workingDir ?? dirname(files[0]?.name ?? '.'));
@@ -68,6 +85,7 @@ export function loadStack(input: LoadInput): LoadedStack {
     readFile,
     fileExists,
     skipInterpolation: input.skipInterpolation === true,
+    isUploaded: input.isUploaded === true,
     itemPlaces: new WeakMap(),
     variables: new Map(),
     profiles: new Map(),
@@ -125,12 +143,13 @@ export function loadStack(input: LoadInput): LoadedStack {
     checkProject(project, { ...context, toDeploy: input.toDeploy === true, stack });
   }
   if (input.toDeploy) checkContents(project, problems);
-  const warnings = [...unsetWarnings(reader.unset), ...context.warnings];
-  problems.throwIfAny(reader.files, warnings);
+  const found = problems.inOrder(reader.files);
   return {
     project,
     ...(stack !== undefined && { name: stack }),
-    warnings: [...warnings, ...keyWarnings(tree, project)],
+    warnings: [...context.warnings, ...(found.length > 0 ? [] : keyWarnings(tree, project))],
+    problems: found,
+    unset: reader.unset,
   };
 }
 
@@ -196,9 +215,8 @@ function placesOf(tree: StackNode): Map<string, Position> {
   return places;
 }
 
-function unsetWarnings(unset: ReadonlySet<string>): string[] {
-  return [...unset].sort().map((name) => `The "${name}" variable is not set. Defaulting to a blank string.`);
-}
+export const unsetWarning = (name: string): string =>
+  `The "${name}" variable is not set. Defaulting to a blank string.`;
 
 /** Warns about keys without effect. Each is named once, even if several services have it. */
 function keyWarnings(tree: MapNode | undefined, project: Project): string[] {

@@ -109,6 +109,12 @@ export function formatProblem({ file, line, column, message }: Problem): string 
   return `${file}:${line}:${column}: ${message}`;
 }
 
+/** Splits a warning that begins with its place, as "FILE:LINE:COLUMN: " or "FILE:LINE: ". */
+export function placeOfWarning(warning: string): (Position & { message: string }) | undefined {
+  const [, file, line, column = 1, message = ''] = /^(.+?):(\d+)(?::(\d+))?: (.*)$/s.exec(warning) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line), column: Number(column), message };
+}
+
 /** Returns the message for a file that cannot be read. The function that reads files may have provided one already. */
 export function cannotRead(path: string, error: unknown): string {
   return hasCode(error, 'FILE_UNREADABLE') ? messageOf(error) : `cannot read ${path}: ${messageOf(error)}`;
@@ -130,14 +136,15 @@ export class Problems {
     return [...this.#found.values()].every(({ code }) => codes.includes(code));
   }
 
-  /** Throws an error with all problems, if there are any. */
-  throwIfAny(files: readonly StackFile[], warnings: readonly string[] = []): void {
-    if (this.#found.size === 0) return;
+  /** Returns all problems, in the order of these files and of their lines. */
+  inOrder(files: readonly StackFile[]): Problem[] {
     const order = new Map(files.map(({ name }, index) => [name, index]));
     const rank = ({ file }: Problem): number => order.get(file) ?? files.length;
-    const sorted = [...this.#found.values()].sort(
-      (a, b) => rank(a) - rank(b) || a.line - b.line || a.column - b.column,
-    );
-    throw new StackFileError(sorted, files, warnings);
+    return [...this.#found.values()].sort((a, b) => rank(a) - rank(b) || a.line - b.line || a.column - b.column);
+  }
+
+  /** Throws an error with all problems, if there are any. */
+  throwIfAny(files: readonly StackFile[]): void {
+    if (this.#found.size > 0) throw new StackFileError(this.inOrder(files), files, []);
   }
 }

@@ -14,5 +14,10 @@ export const page = {
     'no shell starts in {task}: its image needs "sh" for a terminal. "swarm exec" runs the programs that it has ({detail})',
     'FAILED_PRECONDITION',
   ),
+  PAGE_FILES_UNREAD: row('the files cannot be read: {why}', 'INVALID_ARGUMENT'),
+  PAGE_STACK_TOO_LARGE: row(
+    'the page cannot deploy this stack, since {why}. "swarm stack deploy" has no such limit',
+    'RESOURCE_EXHAUSTED',
+  ),
   SIGN_IN_REFUSED: row('{why}', 'UNAUTHENTICATED', false, 401),
 };

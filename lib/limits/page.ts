@@ -6,6 +6,20 @@ export const page = {
   page_tabs_max: 200,
   /** One message of a tab. The largest are stack files with the files that they name. */
   page_message_bytes_max: 8 * 1024 * 1024,
+  /** The files of one deploy together. In base64, they must fit into one message. */
+  page_upload_bytes_max: 4 * 1024 * 1024,
+  page_upload_files_max: 200,
+  /** Characters of the path of one of them. */
+  page_path_max: 1_024,
+  /** The time and the memory of the process that reads them. */
+  page_reading_ms: 20_000,
+  page_reading_mib: 256,
+  /**
+   * The stack that these files describe. Its plan is made in the server's own process, which may be a manager's. Objects
+   * are services, networks, secrets and configs. The bytes are those of their specifications, without data.
+   */
+  page_stack_objects_max: 300,
+  page_stack_bytes_max: 512 * 1024,
   /** How long the link for a sign-in works. */
   page_link_ms: 600_000,
   /** Items of the timeline that one view holds, and the entries that one reading takes to make them. */

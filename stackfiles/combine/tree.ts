@@ -11,7 +11,7 @@ import { Sections } from './include.js';
 import { mergeFiles } from './merge.js';
 import type { Environment, Origin, Variables } from '../origin.js';
 import { parseStackFile, type MapEntry, type MapNode, type StackNode } from '../yaml/parse.js';
-import { cannotRead, type Problems, type StackFile } from '../problems.js';
+import { cannotRead, type Position, type Problems, type StackFile } from '../problems.js';
 import { isEmptyScalar, missing, text, type ReadContext } from '../schema/read.js';
 import { includeKeys } from '../schema/reuse.js';
 
@@ -26,8 +26,8 @@ export interface ParsedFile {
 export class ModelReader {
   /** Every file that was read, with extended and included ones. Errors quote their lines. */
   readonly files: StackFile[] = [];
-  /** Variables without a value or a default. */
-  readonly unset = new Set<string>();
+  /** Variables without a value or a default, each with its first use. */
+  readonly unset = new Map<string, Position>();
   /** Extended files, by path. */
   readonly #opened = new Memory<Extender>();
   /** Included trees, by their files and folder. The same files may be included in several places. */

@@ -5,7 +5,6 @@ import { variable } from '../origin.js';
 import type { StackNode } from '../yaml/parse.js';
 import { either, scalar, words } from './form.js';
 import {
-  absolute,
   accepting,
   field,
   flag,
@@ -13,6 +12,7 @@ import {
   invalid,
   mapOrPairs,
   missing,
+  mountedPath,
   oneOf,
   placed,
   record,
@@ -135,7 +135,8 @@ function resolveBind(value: MountConfig, node: StackNode, context: ReadContext):
     return invalid(node, context, `cannot expand "${source}": HOME is not set`);
   }
   if (/^~[^/]/.test(source)) return invalid(node, context, `"${source}": write the whole path of that home folder`);
-  return { ...value, source: absolute(source, node, context) };
+  const path = mountedPath(source, node, context);
+  return path === undefined ? undefined : { ...value, source: path };
 }
 
 /** Returns the texts unchanged, because `tmpfs` has only a short form. */

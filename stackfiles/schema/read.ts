@@ -19,6 +19,8 @@ export interface ReadContext {
   fileExists(path: string): boolean;
   /** Keeps variables as they are written. */
   skipInterpolation: boolean;
+  /** As in `LoadInput`. */
+  isUploaded: boolean;
   /** Positions of list items that are checked after everything is read. */
   itemPlaces: WeakMap<object, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
@@ -36,6 +38,15 @@ export function absolute(path: string, { origin }: StackNode, { skipInterpolatio
   if (isAbsolute(path) || (skipInterpolation && path.startsWith('$'))) return path;
   const home = /^~(\/|$)/.test(path) ? variable(origin.env, 'HOME') : undefined;
   return (home === undefined ? join(origin.folder, path) : join(home, path.slice(1))).replace(/(.)\/$/, '$1');
+}
+
+/** The same for a path that a node mounts. */
+export function mountedPath(path: string, node: StackNode, context: ReadContext): string | undefined {
+  const resolved = absolute(path, node, context);
+  const start = /^~(\/|$)/.test(path) ? variable(node.origin.env, 'HOME') : path;
+  if (!context.isUploaded || isAbsolute(start ?? '')) return resolved;
+  const advice = 'write an absolute path on the nodes, or use a config for a single file';
+  return invalid(node, context, `"${path}" is relative, but uploaded files have no folder on the nodes: ${advice}`);
 }
 
 /** Returns the value of a key, if the node has it. */

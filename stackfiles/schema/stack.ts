@@ -7,7 +7,6 @@ import { network } from './networks.js';
 import { config, secret, type Definition } from './objects.js';
 import { either, empty, withFields, type Form } from './form.js';
 import {
-  absolute,
   accepting,
   entry,
   extensible,
@@ -17,6 +16,7 @@ import {
   isEmptyScalar,
   isTried,
   mapOf,
+  mountedPath,
   mapOrPairs,
   sortedEntries,
   text,
@@ -78,7 +78,7 @@ function withDevice(volume: VolumeConfig, node: StackNode, context: ReadContext)
   const isFolder = driver === 'local' && device !== undefined && /(^|,)r?bind(,|$)/.test(o);
   if (!isFolder) return volume;
   const written = entry(entry(node, 'driver_opts'), 'device') ?? node;
-  return { ...volume, driver_opts: { ...driver_opts, device: absolute(device, written, context) } };
+  return { ...volume, driver_opts: { ...driver_opts, device: mountedPath(device, written, context) ?? device } };
 }
 
 const name = /^[a-zA-Z0-9._-]+$/;

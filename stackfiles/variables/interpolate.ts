@@ -7,7 +7,7 @@
 import { limits } from '../../lib/limits.js';
 import { lookupIn, type Lookup } from '../origin.js';
 import { withValues, type ScalarNode, type StackNode } from '../yaml/parse.js';
-import type { Problems } from '../problems.js';
+import type { Position, Problems } from '../problems.js';
 
 export type Interpolation =
   | { text: string; unset: string[] }
@@ -162,8 +162,8 @@ class Template {
 export interface InterpolationContext {
   problems: Problems;
   warnings: Set<string>;
-  /** Names without a value or a default. */
-  unset: Set<string>;
+  /** Names without a value or a default, each with its first use. */
+  unset: Map<string, Position>;
 }
 
 /** Replaces the variables in all texts of the tree with those of their origin. Like Docker, leaves keys unchanged. */
@@ -180,6 +180,6 @@ function interpolateScalar(node: ScalarNode, text: string, context: Interpolatio
     context.problems.add('VARIABLE', node.dollars[result.at] ?? node.at, `${node.path}: ${result.error}`);
     return { ...node, refused: true };
   }
-  for (const name of result.unset) context.unset.add(name);
+  for (const name of result.unset) if (!context.unset.has(name)) context.unset.set(name, node.at);
   return { ...node, value: result.text, interpolated: true };
 }

@@ -1,29 +1,31 @@
 /** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
 import type { ActionCalls } from './actions.js';
 import type { AlertCalls } from './alerts.js';
-import type { NetworkCalls } from './networks.js';
+import type { DeployCalls } from './deploy.js';
 import type { LogCalls } from './logs.js';
+import type { NetworkCalls } from './networks.js';
 import type { NodeCalls } from './nodes.js';
 import type { PictureCalls } from './picture.js';
 import type { ServiceCalls } from './services.js';
 import type { StackCalls } from './stacks.js';
 import type { TaskCalls } from './tasks.js';
+import type { TerminalCalls } from './terminal.js';
 import type { TimelineCalls } from './timeline.js';
 import type { VolumeCalls } from './volumes.js';
-import type { TerminalCalls } from './terminal.js';
 
 // prettier-ignore
 export type Calls =
   & ActionCalls
   & AlertCalls
-  & NetworkCalls
+  & DeployCalls
   & LogCalls
-  & TerminalCalls
+  & NetworkCalls
   & NodeCalls
-  & ServiceCalls
   & PictureCalls
+  & ServiceCalls
   & StackCalls
   & TaskCalls
+  & TerminalCalls
   & TimelineCalls
   & VolumeCalls;
 

@@ -2,29 +2,31 @@
 import type { Calls } from '../protocol/calls.js';
 import { actionRows } from './actions/rows.js';
 import { alertRows } from './alerts.js';
-import { networkRows } from './networks.js';
+import { deployRows } from './deploy/rows.js';
 import { logRows } from './logs/rows.js';
+import { networkRows } from './networks.js';
 import { nodeRows } from './nodes/rows.js';
 import { pictureRows } from './picture/rows.js';
 import type { Rows } from './row.js';
+import { serviceRows } from './services/rows.js';
 import { stackRows } from './stacks/rows.js';
 import { taskRows } from './tasks/rows.js';
+import { terminalRows } from './terminal/rows.js';
 import { timelineRows } from './timeline/rows.js';
 import { volumeRows } from './volumes.js';
-import { terminalRows } from './terminal/rows.js';
-import { serviceRows } from './services/rows.js';
 
 export const rows: Rows<Calls> = {
   ...actionRows,
   ...alertRows,
-  ...networkRows,
+  ...deployRows,
   ...logRows,
+  ...networkRows,
   ...nodeRows,
   ...pictureRows,
+  ...serviceRows,
   ...stackRows,
   ...taskRows,
+  ...terminalRows,
   ...timelineRows,
   ...volumeRows,
-  ...terminalRows,
-  ...serviceRows,
 };

@@ -18,3 +18,9 @@ export interface Context extends Backend {
   mirror: Mirror;
   picture: Picture;
 }
+
+/** For work that a tab which goes away must not leave half done. */
+export const lasting = (context: Context): Context => ({
+  ...context,
+  call: { ...context.call, signal: new AbortController().signal },
+});

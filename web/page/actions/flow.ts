@@ -9,10 +9,10 @@ interface Handlers<Item> {
   onEnd(failure?: Failure): void;
 }
 
-export interface Server {
+export interface Server<Asked = Action, Result = Outcome> {
   /** Asks again by itself after a passing failure. */
-  plan(action: Action, handlers: Handlers<Plan>): Cancel;
-  run(action: Action, basis: string, handlers: Handlers<Outcome>): void;
+  plan(action: Asked, handlers: Handlers<Plan>): Cancel;
+  run(action: Asked, basis: string, handlers: Handlers<Result>): void;
 }
 
 /** Why the last run has not succeeded. `changed`: the cluster has, since the plan. `unknown`: it may have succeeded. */
@@ -21,8 +21,8 @@ export interface Setback {
   message: string;
 }
 
-export interface Flow {
-  action: Action;
+export interface Flow<Asked = Action, Result = Outcome> {
+  action: Asked;
   /** `shown`: the plan is too new for anybody to have read it. `blocked`: there is nothing that could run. */
   phase: 'planning' | 'shown' | 'ready' | 'blocked' | 'running' | 'done';
   /** While planning: the plan of the fields before. */
@@ -30,7 +30,7 @@ export interface Flow {
   /** Why there is no plan. */
   refusal?: string | undefined;
   setback?: Setback | undefined;
-  outcome?: Outcome;
+  outcome?: Result;
 }
 
 export const TYPING_PAUSE: Millis = 250;
@@ -41,20 +41,25 @@ const UNKNOWN = ['OUTCOME_UNKNOWN', 'RAFT_OUTCOME_UNKNOWN', 'RAFT_STOPPED', 'RAF
 const CHANGED = ['PAGE_PLAN_CHANGED', 'OUT_OF_DATE', 'DEPLOY_OVERTAKEN'];
 
 /** A channel's URL is a secret, and its plan does not depend on it. So it is sent only once. */
-const forPlan = (action: Action): Action => (action.kind === 'add-channel' ? { ...action, url: '' } : action);
+const forPlan = <Asked extends object>(action: Asked): Asked => ('url' in action ? { ...action, url: '' } : action);
 
-export class ActionFlow {
+export class ActionFlow<Asked extends object = Action, Result = Outcome> {
   readonly state;
-  readonly #server: Server;
+  readonly #server: Server<Asked, Result>;
   readonly #clock: Clock;
-  readonly #onEnd: (flow: Flow, isClosed: boolean) => void;
+  readonly #onEnd: (flow: Flow<Asked, Result>, isClosed: boolean) => void;
   #cancelPlan: Cancel | undefined;
   #cancelTimer: Cancel | undefined;
   #isClosed = false;
 
   /** `onEnd` is called after each run, also if that outlasts the dialog. */
-  constructor(action: Action, server: Server, clock: Clock, onEnd: (flow: Flow, isClosed: boolean) => void) {
-    this.state = signal<Flow>({ action, phase: 'planning' });
+  constructor(
+    action: Asked,
+    server: Server<Asked, Result>,
+    clock: Clock,
+    onEnd: (flow: Flow<Asked, Result>, isClosed: boolean) => void,
+  ) {
+    this.state = signal<Flow<Asked, Result>>({ action, phase: 'planning' });
     this.#server = server;
     this.#clock = clock;
     this.#onEnd = onEnd;
@@ -65,7 +70,7 @@ export class ActionFlow {
   }
 
   /** `refusal`: why the fields make no action. */
-  edit(action: Action, refusal?: string): void {
+  edit(action: Asked, refusal?: string): void {
     const { action: before, phase } = this.state.value;
     if (phase === 'running' || phase === 'done') return;
     this.#set({ action, setback: undefined });
@@ -122,7 +127,7 @@ export class ActionFlow {
     this.#cancelTimer?.();
   }
 
-  #set(change: Partial<Flow>): void {
+  #set(change: Partial<Flow<Asked, Result>>): void {
     this.state.value = { ...this.state.value, ...change };
   }
 }

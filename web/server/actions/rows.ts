@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { Action, ActionCalls, Outcome } from '../../protocol/actions.js';
-import type { Context } from '../context.js';
+import { lasting, type Context } from '../context.js';
 import { query, type Rows, type Shape } from '../row.js';
 import { checkBasis } from './basis.js';
 import type { Kind, Prepared } from './kind.js';
@@ -13,9 +13,7 @@ const action: Shape<Action> = v.lazy((input) => (v.is(withKind, input) ? kindOf(
 const prepare = (asked: Action, context: Context): Promise<Prepared> => kindOf(asked.kind).prepare(asked, context);
 
 async function run(asked: Action, basis: string, context: Context): Promise<Outcome> {
-  // A tab that goes away must not leave an action half done.
-  const lasting = { ...context, call: { ...context.call, signal: new AbortController().signal } };
-  const prepared = await prepare(asked, lasting);
+  const prepared = await prepare(asked, lasting(context));
   checkBasis(prepared.plan, basis);
   return prepared.run();
 }

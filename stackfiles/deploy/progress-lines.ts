@@ -1,0 +1,36 @@
+/** The progress of a deploy in words. */
+import { progressLine } from '../plan/format.js';
+import type { Progress } from './context.js';
+import { imageWarnings } from './image-warnings.js';
+
+export interface Line {
+  /** `step`: an operation of the plan. */
+  kind: 'step' | 'warning' | 'note';
+  text: string;
+}
+
+const warning = (text: string): Line => ({ kind: 'warning', text });
+const note = (text: string): Line[] => [{ kind: 'note', text }];
+
+export function linesOf(progress: Progress): Line[] {
+  switch (progress.type) {
+    case 'images-unresolved':
+      return imageWarnings(progress.images, '"pull_policy: never"').map(warning);
+    case 'checked':
+      return progress.warnings.map(warning);
+    case 'no-revision':
+      return [warning(`this deploy has no revision, and stops if the command does: ${progress.why}`)];
+    case 'step': {
+      const text = progressLine(progress.step);
+      return text === undefined ? [] : [{ kind: 'step', text }];
+    }
+    case 'waiting-for-port':
+      return note(
+        `Waiting until the update of ${progress.services.join(', ')} has ended: a rollback would need its port`,
+      );
+    case 'waiting-for-network':
+      return note(`Waiting: ${progress.why}`);
+    case 'not-removed':
+      return note(`${progress.kind} ${progress.name}${progress.isUnknown ? '' : ' stays'}: ${progress.why}`);
+  }
+}

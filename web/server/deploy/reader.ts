@@ -1,0 +1,60 @@
+/**
+ * Has an upload read by a process of its own. Reading is one long step, and a few lines of aliases, includes or variables
+ * can stand for gigabytes. The server may be a manager, which must neither pause for that nor run out of memory.
+ */
+import { fork } from 'node:child_process';
+import { join } from 'node:path';
+import type { Cancel, Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { Turns } from '../../../lib/turns.js';
+import type { Upload } from '../../protocol/deploy.js';
+import { STATIC_FOLDER } from '../static-folder.js';
+import type { Reading } from './read-upload.js';
+import type { ReaderAnswer } from './reader-main.js';
+
+/** scripts/bundle.ts puts it at the same place. */
+const PROGRAM = join(STATIC_FOLDER, '../server/deploy/reader-main.js');
+
+/** One reader at a time, so that all tabs together take one processor at most. */
+const turns = new Turns();
+
+/** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` ends the reader. */
+export const read = (upload: Upload, clock: Clock, signal: AbortSignal): Promise<Reading> =>
+  turns.take(() => readApart(upload, clock, signal));
+
+async function readApart(upload: Upload, clock: Clock, signal: AbortSignal): Promise<Reading> {
+  signal.throwIfAborted();
+  const { page_reading_ms: ms, page_reading_mib: mib } = limits;
+  const reader = fork(PROGRAM, {
+    cwd: '/',
+    env: {},
+    execArgv: [`--max-old-space-size=${mib}`],
+    serialization: 'advanced',
+    stdio: 'ignore',
+    signal,
+    killSignal: 'SIGKILL',
+  });
+  const tooLarge = (need: string): Error =>
+    swarmError('PAGE_STACK_TOO_LARGE', { why: `reading its files takes ${need}` });
+  let cancelTimer: Cancel | undefined;
+  try {
+    const answer = await new Promise<ReaderAnswer>((resolve, reject) => {
+      cancelTimer = clock.after(ms, () => reject(tooLarge(`more than ${ms / 1_000} seconds`)));
+      reader.on('message', resolve).on('error', reject);
+      // Node.js aborts when its heap is full.
+      reader.on('close', (code, killedBy) =>
+        killedBy === 'SIGABRT'
+          ? reject(tooLarge(`more than ${mib} MiB of memory`))
+          : resolve(`their reader has ended with ${killedBy ?? String(code)}`),
+      );
+      // A reader that is gone before it has all of the upload is reported when it closes.
+      reader.send(upload, () => undefined);
+    });
+    if (typeof answer === 'string') throw swarmError('PAGE_FILES_UNREAD', { why: answer });
+    return answer;
+  } finally {
+    cancelTimer?.();
+    reader.kill('SIGKILL');
+  }
+}
