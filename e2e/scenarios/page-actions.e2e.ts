@@ -14,7 +14,7 @@ import { hostOf } from './probe.js';
 const skip = process.env['CI'] !== 'true' && (browserProblem() ?? false);
 
 /** It ends at once if BROKEN is set. */
-const COMMAND = ['sh', '-c', 'printenv BROKEN && exit 3; sleep 1d'];
+const COMMAND = ['sh', '-c', 'env | grep ^BROKEN= && exit 3; sleep 1d'];
 
 const tour: Tour = async (stage) => {
   const { cluster } = stage;
@@ -67,7 +67,7 @@ const tour: Tour = async (stage) => {
     for (const host of ['h1', 'h2', 'h3']) await cluster.lab.must(host, ['docker', 'tag', 'busybox', 'busybox:next']);
     await cluster.swarm('service', 'update', '--canary', 'tasks=1,promote=manual', 'api');
     await propose(tab, 'Change the image of api');
-    await dialog.getByLabel('Image').fill(' busybox:next ');
+    await dialog.getByRole('textbox').fill(' busybox:next ');
     await confirm(tab, 'Change the image', 'api is being updated to busybox:next');
     await cluster.until('the canary holds', () => cluster.service('api').update_status?.canary?.phase === 'holding');
     await page.getByRole('link', { name: 'Watch' }).click();
@@ -86,7 +86,7 @@ const tour: Tour = async (stage) => {
     const target = dbHost() === 'h2' ? 'h3' : 'h2';
     await tab.open(`/volumes/${SHOP.volume}`);
     await page.getByRole('button', { name: 'Move', exact: true }).click();
-    await dialog.getByLabel('To node').selectOption(target);
+    await dialog.getByRole('combobox').selectOption(target);
     await tab.sees(`then continues on ${target}: ${SHOP.db}.1`, dialog);
     await confirm(tab, `Move to ${target}`, `is being moved to ${target}`);
     await cluster.until('the task runs there', () => dbHost() === target);

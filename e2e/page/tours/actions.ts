@@ -45,7 +45,7 @@ export const tour: Tour = async (stage) => {
 
   await stage.step('a silence and a channel are added', async () => {
     await page.getByRole('button', { name: 'Add a silence' }).click();
-    await dialog.getByLabel('About').selectOption(`service/${service}`);
+    await dialog.getByRole('combobox').selectOption(`service/${service}`);
     await dialog.getByRole('button', { name: '30m' }).click();
     await dialog.getByLabel('Comment').fill(`${HOSTILE.markup} ${HOSTILE.long.slice(0, 120)}`);
     await confirm(tab, 'Silence for 30m', `No alerts about service ${service} for 30 minutes`);
@@ -53,7 +53,7 @@ export const tour: Tour = async (stage) => {
     await serve(cluster.lab, 'h1', PORT, [process.execPath, '-e', RECEIVER]);
     await page.getByRole('button', { name: 'Add a channel' }).click();
     await dialog.getByLabel('URL', { exact: true }).fill(` http://h1:${PORT}/${HIDDEN} `);
-    await dialog.getByLabel('Name').fill('team');
+    await dialog.getByRole('textbox', { name: 'Name' }).fill('team');
     await dialog.getByRole('button', { name: 'Test and add' }).click();
     assert.match(await page.getByLabel('Signing secret').inputValue(), /^whsec_/);
     await page.getByRole('button', { name: 'Done' }).click();

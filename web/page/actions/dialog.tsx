@@ -42,12 +42,12 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
       <Button look="quiet" onClick={onClose}>
         {phase === 'running' ? 'Close' : 'Cancel'}
       </Button>
-      {/* A button that is `disabled` would lose the focus. */}
+      {/* It has the focus unless a field takes that. With `disabled`, it would lose it. */}
       <Button
         look="primary"
         type="submit"
         form={id}
-        autofocus={!Fields}
+        autofocus
         aria-disabled={phase !== 'ready' || !isConnected}
         aria-busy={phase === 'running'}
         onKeyDown={ignoreHeldKey}
