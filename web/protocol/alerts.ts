@@ -1,4 +1,4 @@
-/** Who is told of problems, and when. The problems and the silences are in the picture. */
+/** Who gets alerts, and when. The problems and the silences are in the picture. */
 import type { DescribedRule } from '../../model/health/catalog.js';
 import type { AlertChannelSpec } from '../../proto/gen/swarm/v1/AlertChannelSpec.js';
 import type { Call, Nothing } from './messages.js';

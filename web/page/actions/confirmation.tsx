@@ -36,17 +36,11 @@ export function Confirmations() {
 
 function ConfirmationView({ shown }: { shown: Confirmation }) {
   const { tone, text, href } = shown;
-  const [isHeld, setHeld] = useState(false);
-  useEffect(() => (tone === 'good' && !isHeld ? clock.after(SHOWN_FOR, dismiss) : undefined), [shown, isHeld]);
-  const [hold, release] = [(): void => setHeld(true), (): void => setHeld(false)];
+  const [isPinned, setPinned] = useState(false);
+  useEffect(() => (tone === 'good' && !isPinned ? clock.after(SHOWN_FOR, dismiss) : undefined), [shown, isPinned]);
+  const [pin, release] = [(): void => setPinned(true), (): void => setPinned(false)];
   return (
-    <div
-      class="action-confirmation"
-      onPointerEnter={hold}
-      onPointerLeave={release}
-      onFocusIn={hold}
-      onFocusOut={release}
-    >
+    <div class="action-confirmation" onPointerEnter={pin} onPointerLeave={release} onFocusIn={pin} onFocusOut={release}>
       <ToneIcon tone={tone} />
       <p>
         <Sentence text={text} />

@@ -50,7 +50,7 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
         autofocus
         aria-disabled={phase !== 'ready' || !isConnected}
         aria-busy={phase === 'running'}
-        onKeyDown={ignoreHeldKey}
+        onKeyDown={ignoreRepeatedEnter}
       >
         {button(action)}
       </Button>
@@ -61,7 +61,7 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
       <form
         id={id}
         class="action-form"
-        onKeyDown={ignoreHeldKey}
+        onKeyDown={ignoreRepeatedEnter}
         onSubmit={(event) => {
           event.preventDefault();
           if (isConnected) flow.submit();
@@ -89,7 +89,7 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
 }
 
 /** The Enter that has opened the dialog must not also confirm it. */
-function ignoreHeldKey(event: KeyboardEvent): void {
+function ignoreRepeatedEnter(event: KeyboardEvent): void {
   if (event.repeat && event.key === 'Enter') event.preventDefault();
 }
 
@@ -113,7 +113,7 @@ function Notices({ state: { setback, refusal }, isConnected }: { state: Flow; is
     <div class="action-notices" role="alert">
       {setback && <SetbackView setback={setback} />}
       {!isConnected ? (
-        <Notice tone="warn">The connection to the server is lost. You can go on when it is back.</Notice>
+        <Notice tone="warn">The connection to the server is lost. You can continue when it is back.</Notice>
       ) : refusal !== undefined && refusal !== setback?.message ? (
         <Notice tone="bad">
           <Sentence text={refusal} />

@@ -4,6 +4,7 @@ import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import type { Action, Outcome, Plan } from '../../protocol/actions.js';
 import type { Failure } from '../../protocol/messages.js';
 
+/** As in link/connection.ts, which needs a browser. */
 interface Handlers<Item> {
   onItem(item: Item): void;
   onEnd(failure?: Failure): void;
@@ -34,6 +35,8 @@ export interface Flow<Asked = Action, Result = Outcome> {
 }
 
 export const TYPING_PAUSE: Millis = 250;
+/** The plan for an image asks its registry, which may count the requests. */
+const IMAGE_PAUSE: Millis = 700;
 export const GLANCE: Millis = 200;
 
 /** The last one is the page's own, for a connection that is lost. */
@@ -78,7 +81,7 @@ export class ActionFlow<Asked extends object = Action, Result = Outcome> {
     this.#stop();
     if (refusal !== undefined) return this.#set({ phase: 'blocked', plan: undefined, refusal });
     this.#set({ phase: 'planning' });
-    this.#cancelTimer = this.#clock.after(TYPING_PAUSE, () => this.#plan());
+    this.#cancelTimer = this.#clock.after('image' in action ? IMAGE_PAUSE : TYPING_PAUSE, () => this.#plan());
   }
 
   submit(): void {

@@ -259,7 +259,7 @@ test('actions: a plan that is run twice at once takes effect once', async (t) =>
   assert.equal(restartsIn(world), 1);
 });
 
-test('actions: a run goes on when its tab cancels the call', async (t) => {
+test('actions: a run continues when its tab cancels the call', async (t) => {
   const world = await withApp();
   const api = apiOf(world);
   const steps = new EventEmitter();

@@ -1,4 +1,4 @@
-/** A run makes its plan again, and goes on only if that has the basis of the plan that the user has seen. */
+/** A run makes its plan again, and continues only if that has the basis of the plan that the user has seen. */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import type { Plan } from '../../protocol/actions.js';

@@ -58,7 +58,7 @@ export const channelKinds: Kinds<'add-channel' | 'test-channel' | 'remove-channe
     shape: v.object({ kind: v.literal('test-channel'), channel: name }),
     async prepare({ channel: ref }, context) {
       const { state } = named(await listChannels(context), ref);
-      const again = state === 'stopped' ? ['if it arrives, the channel gets alerts again'] : [];
+      const again = state === 'stopped' ? ['the channel gets alerts again if it arrives'] : [];
       return {
         plan: planOf(swarm('alert', 'test', ref), null, {
           notes: [`a manager sends a test message to ${ref}. All who read this channel will see it`, ...again],

@@ -35,7 +35,7 @@ export async function differencesOf(
   return serviceDifferences(withNetworkNames(old, networks), withNetworkNames(unforced, networks));
 }
 
-interface Update {
+export interface Update {
   command: string;
   service: Service;
   spec: ServiceSpec;

@@ -8,13 +8,13 @@ import { isJob } from '../../../model/service/mode.js';
 import { scaled } from '../../../model/service/scaling.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
 import { makeServiceSpec, sameMessage } from '../../../proto/objects.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { Service } from '../../../proto/types.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
 import { pinImage } from '../../../stackfiles/deploy/pin-image.js';
 import type { Context } from '../context.js';
 import { name } from '../row.js';
 import { needless, swarm, typed, type Kinds, type Prepared } from './kind.js';
-import { servicePlanOf } from './service-plan.js';
+import { servicePlanOf, type Update } from './service-plan.js';
 
 export const getService = ({ cluster, call }: Context, ref: string): Promise<Service> =>
   cluster.getService({ ref }, call);
@@ -32,7 +32,8 @@ export const serviceKinds: Kinds<'scale' | 'set-image' | 'restart'> = {
       const command = swarm('service', 'scale', `${spec.name}=${replicas}`);
       const tasks = counted(replicas, 'replica');
       if (sameMessage(spec, service.spec)) return needless(command, `service ${spec.name} has ${tasks} already`);
-      return update(context, { command, service, spec }, `service ${spec.name} is being scaled to ${tasks}`);
+      const notes = spec.autoscale ? ['the service is autoscaled, so the number will follow its load again'] : [];
+      return update(context, { command, service, spec, notes }, `service ${spec.name} is being scaled to ${tasks}`);
     },
   },
 
@@ -64,15 +65,11 @@ export const serviceKinds: Kinds<'scale' | 'set-image' | 'restart'> = {
   },
 };
 
-async function update(
-  context: Context,
-  asked: { command: string; service: Service; spec: ServiceSpec; warnings?: string[] },
-  done: string,
-): Promise<Prepared> {
-  const { service, spec } = asked;
-  const notes = isUpdatePaused(service) ? ['the paused update continues with this change'] : [];
+async function update(context: Context, asked: Update, done: string): Promise<Prepared> {
+  const { service, spec, notes = [] } = asked;
+  const ofPause = isUpdatePaused(service) ? ['the paused update continues with this change'] : [];
   return {
-    plan: await servicePlanOf(context, { ...asked, notes }),
+    plan: await servicePlanOf(context, { ...asked, notes: [...notes, ...ofPause] }),
     run: () => changeService(context, service, spec).then(() => ({ text: done })),
   };
 }

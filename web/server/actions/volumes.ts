@@ -34,7 +34,7 @@ export const volumeKinds: Kinds<'move-volume'> = {
       return {
         plan: planOf(command, [volume.id, volume.node_id, to, volumes], {
           changes: [change('update', 'volume', volume.name, { differences, effects })],
-          notes: ['after a failure, the tasks run where they were. The old copy stays until "swarm volume rm"'],
+          notes: ['After a failure, the tasks run where they were. The old copy stays until "swarm volume rm"'],
         }),
         async run() {
           await cluster.moveVolume(request, call);

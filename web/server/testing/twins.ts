@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setImmediate } from 'node:timers/promises';
 import { parseWords } from '../../../cli/flags/words.js';
 import { FakeSwarm } from '../../../cli/testing/fake-swarm.js';
 import { EngineClient } from '../../../engine/client.js';
@@ -76,9 +75,11 @@ export async function twins<W extends World>(t: TestContext, make: () => Promise
     const env = { SWARM_HOST: `unix://${socket}`, SWARM_AUTHOR: 'ana' };
     const detach = words[0] === 'alert' ? [] : ['--detach'];
     const running = shell.swarm([...words, ...detach], { env, random, readSecret: () => Promise.resolve(secret) });
-    // The rollback of a stack waits for the leader.
-    if (command.startsWith('swarm stack rollback'))
-      while (!(await Promise.race([running, setImmediate()]))) await twin.clock.advance(1);
+    // The rollback of a stack waits for the leader, which works only while time passes.
+    if (command.startsWith('swarm stack rollback')) {
+      await Promise.race([running, new Promise((resolve) => twin.store.watch(resolve))]);
+      await twin.clock.advance(1_000);
+    }
     const { code, err } = await running;
     assert.equal(code, 0, err);
   }
