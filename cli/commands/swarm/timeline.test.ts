@@ -76,6 +76,14 @@ Saturday, 2026-01-31 (UTC+01:00)
   assert.match(details, /\| 1\n/);
 });
 
+test('timeline: it shows one kind with the gaps, and refuses a day that does not exist', async (t) => {
+  const timeline = await swarmWith(t, night);
+  const { out } = await timeline(...NIGHT, '--kind', 'nodes', '--format', '{{.Type}}');
+  assert.equal(out, 'node.down\ngap\nnode.back\n');
+  assert.match((await timeline('--kind', 'node')).err, /one of changes, nodes, tasks, alerts/);
+  assert.match((await timeline('--since', '2026-02-31T00:00:00Z')).err, /--since.*2026-02-31/);
+});
+
 test('timeline: it says why it has nothing, or may lack something', async (t) => {
   const timeline = await swarmWith(t, night);
   assert.match((await timeline(...NIGHT, 'web')).err, /did you mean "shop_web"/);

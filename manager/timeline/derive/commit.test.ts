@@ -3,6 +3,7 @@ import test from 'node:test';
 import { rfc3339, SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import { makeAlertChannel, makeIncident } from '../../../proto/alert-objects.js';
 import {
@@ -22,6 +23,7 @@ import { DeployWorld, shop } from '../../testing/deploys.js';
 import { localStore } from '../../testing/store.js';
 import { localCall } from '../../testing/timeline.js';
 import { positionAfter } from '../keys.js';
+import { matches, queryOf } from '../query.js';
 import { entriesOf } from './commit.js';
 
 const HIDDEN = 'hunter2';
@@ -174,6 +176,24 @@ test('entries: a task makes one when it fails or completes a job, and none on it
   assert.equal(all.at(-1)?.node, 'h1');
   assert.deepEqual([await put('task', task('a', killed)), await remove('task', 'a')], [[], []]);
   assert.deepEqual(await put('task', task('b', { state: 'complete' })), ['job.completed cron.2']);
+});
+
+test('entries: the loss and the return of a node are found under the services that ran on it', async () => {
+  const { put, all } = await setUp();
+  const node = (state: string) => makeNode({ id: 'n', description: { hostname: 'h1' }, status: { state } as object });
+  const task = (service_name: string, status: object, node_id = 'n') =>
+    makeTask({ id: service_name, service_name, service_labels: { [STACK_LABEL]: 'shop' }, node_id, status });
+  await put('node', node('ready'));
+  await put('task', task('web', { state: 'running' }));
+  await put('task', task('ended', { state: 'shutdown' }));
+  await put('task', task('elsewhere', { state: 'running' }, 'other'));
+  await put('node', node('down'));
+  await put('task', task('web', { state: 'failed', unheard: true }));
+  await put('node', node('ready'));
+  const about = (name: string): string[] =>
+    all.filter((entry) => matches(queryOf({ subjects: [name] }), entry)).map(({ type }) => type);
+  const both = ['node.down', 'node.back'];
+  assert.deepEqual(['web', 'shop', 'ended', 'elsewhere'].map(about), [both, both, [], []]);
 });
 
 test('entries: of a node', async () => {

@@ -20,7 +20,8 @@ export function ofNode(event: EventOf<'node'>, { view }: Context): Told[] {
 }
 
 const touchesTasks = ({ type, facts }: Told): boolean =>
-  type === 'node.down' || type === 'node.back' || (type === 'node.availability' && facts?.['to'] === 'drain');
+  ['node.down', 'node.back', 'node.removed'].includes(type) ||
+  (type === 'node.availability' && facts?.['to'] === 'drain');
 
 /** The tasks of a node that is down may have ended without its word. They count, so its return is told to their services. */
 function namesOn(view: StoreView, id: string): string[] {

@@ -1,5 +1,5 @@
 import { periodText } from '../story/times.js';
-import { Told } from '../story/row.js';
+import { Told } from '../story/told.js';
 import { Tip } from './axis.js';
 import type { Cluster } from './marks.js';
 import { shareOf, type Period } from './period.js';

@@ -11,8 +11,8 @@ import { Button, LinkButton } from '../ui/button.js';
 import { Answered } from '../ui/states.js';
 import { Differences } from '../ui/text.js';
 import { spanText } from '../ui/words.js';
-import { Told } from './row.js';
 import { periodText, secondText } from './times.js';
+import { Told } from './told.js';
 
 export function Details({ happening }: { happening: Happening }) {
   const { time, until, tone, parts, leftOut } = happening;

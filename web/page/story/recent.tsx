@@ -28,7 +28,7 @@ export function RecentCard({ title, subject = '', most = 6 }: { title: string; s
           ) : (
             <ul class="story">
               {happenings.map((happening) => (
-                <Row key={happening.id} happening={happening} time={<Ago time={happening.until} />} />
+                <Row key={happening.id} happening={happening} time={<Ago time={happening.time} />} />
               ))}
             </ul>
           )

@@ -7,7 +7,7 @@ import { placeOf, Ticks, Track, useWidth, type Axis } from '../charts/axis.js';
 import { MarkTip } from '../charts/mark-tip.js';
 import { clustersOf, nearest, type Cluster, type Mark } from '../charts/marks.js';
 import type { Period } from '../charts/period.js';
-import { toneOf } from '../story/look.js';
+import { toneOf } from '../story/tone.js';
 import { byUrgency } from '../ui/standing.js';
 import type { Attention } from './attention.js';
 

@@ -1,6 +1,7 @@
 /** Changes, failures and load on one time axis, and below it the same as sentences. */
 import './timeline.css';
 import { useMemo } from 'preact/hooks';
+import { DAY } from '../../../lib/time-zone.js';
 import type { Kind } from '../../protocol/timeline.js';
 import { param, setParams } from '../address.js';
 import { InvalidRange, RangeChoice, rangeInAddress, rangeText, Ticks, useAxis, type Axis } from '../charts/axis.js';
@@ -61,11 +62,7 @@ export function TimelineView() {
 /** Returns the shortest range that holds all of the last day, so that a young cluster is not pressed against the edge. */
 function fitted(story: Story | undefined): Range {
   const age = now.peek() - (story?.happenings.at(-1)?.time ?? 0);
-  const [since = USUAL.since] =
-    SPANS.slice(
-      0,
-      SPANS.findIndex(([each]) => each === USUAL.since),
-    ).find(([, span]) => age < 0.9 * span) ?? [];
+  const [since = USUAL.since] = SPANS.find(([, span]) => age < 0.9 * span && span < DAY) ?? [];
   return { since, until: '' };
 }
 

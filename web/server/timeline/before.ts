@@ -19,9 +19,8 @@ export async function suspectsOf(
   await mirror.loaded(call.signal);
   const service = [...mirror.state.services.values()].find(({ spec }) => spec.name === failure.service);
   const around = surroundingsOf(failure, service?.spec);
-  const near = Object.values({ ...around })
-    .flat()
-    .filter((name) => name !== '');
+  const { secrets, configs, dependencies } = around;
+  const near = [failure.service, failure.stack, failure.node, ...secrets, ...configs, ...dependencies].filter(Boolean);
   const until = rfc3339(failure.time + CLOCKS_DIFFER);
   const since = rfc3339(failure.time - RECENT);
   const ask = (subjects: string[], since: string) =>

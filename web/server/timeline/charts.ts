@@ -62,6 +62,7 @@ function ofOne(series: UsageSeries | undefined): Chart[] {
 function heaviest(all: readonly UsageSeries[]): Chart[] {
   return ALWAYS.map(({ measure, ...chart }) => ({
     ...chart,
+    title: `Most ${measure === 'cpu' ? chart.title : measure}`,
     lines: all
       .flatMap(({ name, lines }) =>
         lines

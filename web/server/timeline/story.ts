@@ -9,7 +9,7 @@ import { Story, type Item } from '../../../model/timeline/story.js';
 import { budgetOf, type TimelineEntry } from '../../../model/timeline/types.js';
 import type { StoryChange, StoryRequest } from '../../protocol/timeline.js';
 import type { Context } from '../context.js';
-import type { Channel } from '../row.js';
+import { drained, type Channel } from '../row.js';
 import { happeningOf } from './happening.js';
 import { read, readPast, timeOf, type Past, type Query } from './reading.js';
 
@@ -20,9 +20,7 @@ const ENTRIES_PER_ITEM = 40;
 
 export async function tellStory(request: StoryRequest, context: Context, channel: Channel<StoryChange>): Promise<void> {
   // A story only grows, so it is read anew when it is full. The manager has folded the repeats by then.
-  let outcome;
-  do outcome = await tellUntilFull(request, context, channel);
-  while (outcome === 'full');
+  while ((await tellUntilFull(request, context, channel)) === 'full') await drained(channel);
 }
 
 async function tellUntilFull(

@@ -1,0 +1,11 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { momentOf } from './moment.js';
+
+test('moment: a day must exist in its month', () => {
+  for (const text of ['2026-02-31', '2026-02-29T10:00:00Z', '2026-04-31T00:00:00+02:00', '2026-2-30', '2026-13-01'])
+    assert.equal(momentOf(text, 0), undefined, text);
+  assert.equal(momentOf('2028-02-29T10:00:00Z', 0), Date.UTC(2028, 1, 29, 10));
+  assert.equal(momentOf('2026-03-01T00:30:00+02:00', 0), Date.UTC(2026, 1, 28, 22, 30));
+  assert.equal(momentOf('2026-02', 0), Date.UTC(2026, 1));
+});

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Chart } from '../../protocol/timeline.js';
+import { summaryOf, topOf } from './scale.js';
+
+const MIB = 2 ** 20;
+const memory = (peak: number, limit: number): Chart => ({
+  title: 'Memory',
+  unit: 'bytes',
+  lines: [{ name: '', means: [null, peak / 2], peaks: [null, peak], mean: peak / 2, peak }],
+  limit: { name: 'limit', values: [limit, null] },
+});
+
+test('scale: a chart reaches up to its limit, unless that would press the line flat', () => {
+  assert.equal(topOf(memory(100 * MIB, 536_900_000)), 512 * MIB);
+  assert.equal(topOf(memory(10 * MIB, 512 * MIB)), 12 * MIB);
+  assert.equal(topOf({ title: 'CPU', unit: 'cpus', lines: [] }), 0.01);
+});
+
+test('scale: the summary has the mean, the peak and the last limit', () => {
+  assert.match(summaryOf(memory(10 * MIB, 512 * MIB)), /^Memory: mean 5\sMiB, peak 10\sMiB; limit 512\sMiB$/);
+});
