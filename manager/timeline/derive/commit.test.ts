@@ -182,7 +182,15 @@ test('entries: the loss and the return of a node are found under the services th
   const { put, all } = await setUp();
   const node = (state: string) => makeNode({ id: 'n', description: { hostname: 'h1' }, status: { state } as object });
   const task = (service_name: string, status: object, node_id = 'n') =>
-    makeTask({ id: service_name, service_name, service_labels: { [STACK_LABEL]: 'shop' }, node_id, status });
+    makeTask({
+      id: service_name,
+      service_id: 's',
+      service_name,
+      service_labels: { [STACK_LABEL]: 'shop' },
+      node_id,
+      status,
+    });
+  await put('service', makeService({ id: 's', spec: { name: 'any' } }));
   await put('node', node('ready'));
   await put('task', task('web', { state: 'running' }));
   await put('task', task('ended', { state: 'shutdown' }));

@@ -38,7 +38,7 @@ export function periodOf({ since, until }: Range, now: Millis): Period | undefin
 /** A period that reaches the present follows it. One that would reach the future is moved back. */
 export function rangeOf({ from, to }: Period, now: Millis): Range {
   const span = Math.min(LONGEST, Math.max(SHORTEST, to - from));
-  const end = (from + to + span) / 2;
+  const end = Math.max(to, (from + to + span) / 2);
   if (end < now - span / 100) return { since: secondOf(end - span), until: secondOf(end) };
   const [since] = SPANS.find(([, length]) => length === span) ?? [
     span < 10 * MINUTE ? `${Math.round(span / 1000)}s` : `${Math.round(span / MINUTE)}m`,
@@ -84,6 +84,7 @@ export function ticksOf({ from, to }: Period, most: number): Tick[] {
   const ticks: Tick[] = [];
   for (let local = Math.ceil((from - behind(from)) / step) * step; local <= to - behind(to); local += step) {
     const at = local + behind(local + behind(local));
+    if (at === ticks.at(-1)?.at) continue; // the clocks have skipped this hour
     ticks.push({ at, text: (local % DAY === 0 ? dateText : step < MINUTE ? secondText : minuteText)(at) });
   }
   return ticks;

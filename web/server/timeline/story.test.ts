@@ -74,7 +74,7 @@ test('story: a deploy is one row that grows, and a repeat changes its row and no
     ['plain', 'shop_web', 'image: web:1 → web:2'],
   );
 
-  await note(crash(), { ...shop, type: 'deploy.failed', facts: { message: 'it crashes' } }, crash());
+  await note(crash('at the start'), { ...shop, type: 'deploy.failed', facts: { message: 'it crashes' } }, crash());
   const [deploy, ...others] = await tab.next();
   assert.deepEqual(
     [deploy?.tone, deploy?.note, deploy?.parts.length],
