@@ -108,7 +108,7 @@ export const placeOf = (period: Period, { from, to }: Period) => ({
   right: percent(1 - shareOf(period, to)),
 });
 
-const TICK_PIXELS = 76;
+const TICK_PIXELS = 60;
 /** A text at the very edge would be cut. */
 const EDGE_PIXELS = 18;
 

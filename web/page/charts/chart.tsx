@@ -19,14 +19,17 @@ interface ChartProps {
   marks: readonly Mark[];
 }
 
-const COLOURS = 6;
+/** Neighbours differ most. */
+const COLOURS = [1, 4, 2, 5, 6, 3].map((number) => `series-${number}`);
+/** The last point is this late at most. An older one does not stand for the end of the range. */
+const LATE: Millis = 180_000;
 
 /** A service has the same colour in all charts, as long as there are enough colours. */
 function coloursOf({ charts }: Charts, { lines }: Chart): string[] {
   const first = charts[0]?.lines.map(({ name }) => name) ?? [];
   const kept = lines.map(({ name }) => first.indexOf(name));
-  const free = [...Array(COLOURS).keys()].filter((colour) => !kept.includes(colour));
-  return kept.map((colour) => `series-${1 + (colour >= 0 ? colour : (free.shift() ?? 0))}`);
+  const free = [...COLOURS.keys()].filter((colour) => !kept.includes(colour));
+  return kept.map((colour) => COLOURS[colour >= 0 ? colour : (free.shift() ?? 0)] ?? 'series-1');
 }
 
 export function ChartView({ axis, all, chart, marks }: ChartProps) {
@@ -51,11 +54,11 @@ export function ChartView({ axis, all, chart, marks }: ChartProps) {
 
 const indexAt = ({ start, step }: Charts, at: Millis): number => Math.floor((at - start) / step);
 
-/** Returns the time and the values at the cursor. Without a cursor: the last values. */
-function readingOf({ cursor }: Axis, all: Charts, { unit, lines, limit }: Chart) {
+/** Returns the time and the values at the cursor. Without a cursor: those at the end of the range. */
+function readingOf({ cursor, period }: Axis, all: Charts, { unit, lines, limit }: Chart) {
   const at = cursor.value;
   const last = Math.max(...lines.map(({ means }) => means.findLastIndex((value) => value !== null)));
-  const index = at === undefined ? last : indexAt(all, at);
+  const index = at === undefined ? Math.max(last, indexAt(all, period.to - LATE) - 1) : indexAt(all, at);
   const text = (values: Values = []): string =>
     typeof values[index] === 'number' ? amountText(unit, values[index]) : '';
   const begin = all.start + index * all.step;

@@ -55,13 +55,13 @@ const Evidence = ({ happening: { differences, logLines } }: { happening: Happeni
   </>
 );
 
-const Part = ({ happening, time }: { happening: Happening; time: string }) => (
+const Part = ({ happening, time, isBrief = false }: { happening: Happening; time: string; isBrief?: boolean }) => (
   <li>
     <div class="story-line">
-      <Told happening={happening} hasNote={false} />
+      <Told happening={happening} hasNote={isBrief} />
       <span class="story-time">{time}</span>
     </div>
-    <Evidence happening={happening} />
+    {!isBrief && <Evidence happening={happening} />}
   </li>
 );
 
@@ -118,6 +118,7 @@ function Before({ failure: { id, time, service, stack, node } }: { failure: Happ
                     <Part
                       key={change.id}
                       happening={change}
+                      isBrief={relation === 'stack' || relation === 'other'}
                       time={`${spanText(Math.max(0, time - change.time))} before`}
                     />
                   ))}
