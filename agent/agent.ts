@@ -71,6 +71,8 @@ export interface AgentOptions {
   dockerApi?: string | undefined;
   /** Where this host serves that API over the network as a manager, as "address:port". Undefined: nowhere. */
   apiAt?: string | undefined;
+  /** See NodeDescription.page. */
+  pageAt?: string | undefined;
   /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
   allowed: readonly string[];
   /** Returns what this host lacks to be a node, one line for each. */
@@ -132,7 +134,7 @@ export class Agent {
    */
   async start(): Promise<void> {
     const { nodeId, engine, clock, random, log, stateDir, transport, managers } = this.#options;
-    const { allowed, apiAt = '', commands, databases, disk, meter, owner } = this.#options;
+    const { allowed, apiAt = '', pageAt = '', commands, databases, disk, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
     const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
     await this.#tidy('cannot remove the files of tasks that have ended', () => this.#folder.sweep(live));
@@ -263,7 +265,7 @@ export class Agent {
       const { tlsInfo, notice = '' } = owner?.describe() ?? {};
       const dataPathAddr = dataPath.known.announced;
       const { wireguardKey, problems } = networks;
-      const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, notice };
+      const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, notice };
       sessions.describe(describeNode(info(), { ...own, shortcomings: shortcomings?.known ?? [] }));
     };
     const onInfo = (told: EngineInfo): void => {

@@ -26,6 +26,7 @@ const HEALTHY = {
   shortcomings: [],
   notice: '',
   apiAt: '',
+  pageAt: '',
   problems: { networks: '', encryption: '' },
 };
 

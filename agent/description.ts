@@ -25,6 +25,8 @@ export interface OwnFacts {
   tlsInfo?: TlsInfoInput | undefined;
   /** See NodeDescription.docker_api. */
   apiAt: string;
+  /** See NodeDescription.page. */
+  pageAt: string;
 }
 
 export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
@@ -57,5 +59,6 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     network_problem: cut(networks, limits.status_text_bytes_max),
     encryption_problem: cut(encryption, limits.status_text_bytes_max),
     docker_api: own.apiAt,
+    page: own.pageAt,
   });
 }

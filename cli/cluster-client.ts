@@ -3,6 +3,7 @@ import type { ClientReadableStream } from '@grpc/grpc-js';
 import { shellQuote } from '../lib/shell-quote.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import type { Call, ClusterApi, Sink } from '../model/cluster-api.js';
+import { makeGrant } from '../proto/access-objects.js';
 import { makeSilence } from '../proto/alert-objects.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import {
@@ -118,6 +119,10 @@ export function clusterClient(control: ControlClient): Pick<ClusterApi, PageMeth
       unary(control, 'SetSilence', request, { shownBy: 'swarm alert silences' }).then(makeSilence),
     endSilence: (request) =>
       unary(control, 'EndSilence', request, { shownBy: 'swarm alert silences' }).then(makeSilence),
+    listGrants: async (request) => ({ grants: (await unary(control, 'ListGrants', request)).grants.map(makeGrant) }),
+    revokeGrants: async (request) => ({
+      grants: (await unary(control, 'RevokeGrants', request, { shownBy: 'swarm ui ls' })).grants.map(makeGrant),
+    }),
 
     watch: async (request, call, sink) => {
       await pipe(control, 'Watch', control.Watch(request), call, sink);

@@ -60,9 +60,10 @@ async function possibleAfter(
   const [word, ...rest] = before;
   if (word === undefined) return [...verbs, ...nouns].map(({ name }) => name);
   const noun = nouns.find(({ name }) => name === word);
-  if (noun) return possibleAfter(app, noun, rest, isFlag);
-  const verb = verbs.find(({ name, aliases = [] }) => name === word || aliases.includes(word));
-  if (!verb) return [];
+  const isOwnFlag = rest[0]?.startsWith('-') ?? isFlag;
+  if (noun && !(noun.load && isOwnFlag)) return possibleAfter(app, noun, rest, isFlag);
+  const verb = noun ?? verbs.find(({ name, aliases = [] }) => name === word || aliases.includes(word));
+  if (!verb?.load) return [];
   const command = new Command(verb.name);
   (await verb.load())(command, app);
   if (isFlag) return [...command.options.filter(({ hidden }) => !hidden).map(({ long }) => long ?? ''), '--help'];

@@ -7,6 +7,7 @@ import { DEFAULT_ENGINE, engineOf } from '../engine/address.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import { ensureFolder } from '../lib/files.js';
 import { shellQuote } from '../lib/shell-quote.js';
+import { givenPageFlags, type PageFlags } from '../model/access/page-flags.js';
 import type { Io } from './app.js';
 import { backgroundDaemonAt, logOf, stopForRestart, type BackgroundDaemon, type Launch } from './background-daemon.js';
 import { inWords } from '../host/check.js';
@@ -33,7 +34,7 @@ const PROBE_MS = 50;
 const PROBES_PER_QUESTION = 20;
 const LOG_LINES_SHOWN = 15;
 
-export interface DaemonOptions {
+export interface DaemonOptions extends PageFlags {
   host: string;
   stateDir: string;
   /** Default: swarmd chooses it. */
@@ -70,7 +71,8 @@ export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<void
 /**
  * Warns about options without effect. For example, the daemon keeps running with its old options after `swarm leave`.
  */
-function warnOfIgnored(io: Io, { stateDir, engine, api, apiName, metrics, allow }: DaemonOptions): void {
+function warnOfIgnored(io: Io, options: DaemonOptions): void {
+  const { stateDir, engine, api, apiName, metrics, allow } = options;
   const given = {
     '--state-dir': stateDir !== DEFAULT_STATE_DIR,
     '--engine': engine !== undefined,
@@ -80,6 +82,7 @@ function warnOfIgnored(io: Io, { stateDir, engine, api, apiName, metrics, allow 
     '--allow': allow.length > 0,
   };
   const ignored = Object.entries(given).flatMap(([flag, isGiven]) => (isGiven ? [flag] : []));
+  ignored.push(...givenPageFlags(options).map(([flag]) => flag));
   if (ignored.length === 0) return;
   const flags = ignored.join(', ');
   io.err(
@@ -112,6 +115,14 @@ async function startAsService(io: Io, folder: string, options: DaemonOptions): P
 
 const unitAt = ({ unitFolder }: Io, host: string): Unit | undefined =>
   unitFolder === undefined ? undefined : serviceAt(unitFolder, host);
+
+/** Returns the sentence that tells the user how to give the daemon at `host` another flag. */
+export function howToAddFlag(io: Io, host: string, flag: string): string {
+  const unit = unitAt(io, host);
+  return unit
+    ? `Add "${flag}" to ExecStart in ${unit.path}, and run "swarm restart-daemon".`
+    : `Stop swarmd on this host, and start it with "${flag}" in addition to its other flags.`;
+}
 
 /** Whether `restartDaemon` knows how the daemon at `host` is started. */
 export const canRestartDaemon = (io: Io, host: string): boolean =>
@@ -185,7 +196,8 @@ async function startInBackground(io: Io, options: Launch): Promise<void> {
 }
 
 /** `backgroundDaemonAt` recognizes a daemon by the first two flags. */
-function daemonFlags({ host, stateDir, engine, allow, api, apiName, metrics }: DaemonOptions): string[] {
+function daemonFlags(options: DaemonOptions): string[] {
+  const { host, stateDir, engine, allow, api, apiName, metrics } = options;
   return [
     '--state-dir',
     resolve(stateDir),
@@ -196,6 +208,7 @@ function daemonFlags({ host, stateDir, engine, allow, api, apiName, metrics }: D
     ...(api === undefined ? [] : ['--api', api]),
     ...(apiName === undefined ? [] : ['--api-name', apiName]),
     ...(metrics === undefined ? [] : ['--metrics', metrics]),
+    ...givenPageFlags(options).flat(),
   ];
 }
 

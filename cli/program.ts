@@ -31,10 +31,11 @@ export async function run(argv: readonly string[], io: Io): Promise<ExitCode> {
 /** Returns the program with the operands and flags of all commands, for the reference in the docs. */
 export async function wholeProgram(app: App): Promise<Command> {
   const program = buildProgram(app);
-  const completeAll = async (parent: Command, { verbs, nouns }: Pick<Noun, 'verbs' | 'nouns'>): Promise<void> => {
+  const completeAll = async (parent: Command, { verbs, nouns = [] }: Pick<Noun, 'verbs' | 'nouns'>): Promise<void> => {
     for (const command of parent.commands) {
-      const group = nouns?.find(({ name }) => name === command.name());
-      await (group ? completeAll(command, group) : completeVerb(command, verbs, app));
+      await completeCommand(command, [...verbs, ...nouns], app);
+      const group = nouns.find(({ name }) => name === command.name());
+      if (group) await completeAll(command, group);
     }
   };
   await completeAll(program, { verbs: swarmVerbs, nouns });
@@ -74,7 +75,7 @@ function addCommands(
   onCall: (command: Command) => void,
 ): void {
   const complete = async (command: Command): Promise<void> => {
-    await completeVerb(command, verbs, app);
+    await completeCommand(command, [...verbs, ...nouns], app);
     onCall(command);
   };
   for (const { name, aliases = [], says } of verbs) parent.command(name).aliases(aliases).description(says);
@@ -85,11 +86,11 @@ function addCommands(
   parent.addCommand(helpCommand(parent, complete));
 }
 
-/** Adds the operands, flags and work of a command, if it is one of `verbs`. */
-async function completeVerb(command: Command, verbs: readonly Verb[], app: App): Promise<void> {
-  const verb = verbs.find(({ name }) => name === command.name());
-  if (!verb) return;
-  (await verb.load())(command, app);
+/** Adds the operands, flags and work of a command, if its row has any. */
+async function completeCommand(command: Command, rows: readonly (Verb | Noun)[], app: App): Promise<void> {
+  const load = rows.find(({ name }) => name === command.name())?.load;
+  if (!load) return;
+  (await load())(command, app);
   addWords(command);
 }
 

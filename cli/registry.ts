@@ -19,7 +19,6 @@ export const swarmVerbs: readonly Verb[] = [
   verb('join', 'Join a swarm as a node and/or manager', () => import('./commands/swarm/join.js')),
   verb('join-token', 'Manage join tokens', () => import('./commands/swarm/join-token.js')),
   verb('leave', 'Leave the swarm', () => import('./commands/swarm/leave.js')),
-  verb('ui', 'Show the swarm in a browser', () => import('./commands/swarm/ui.js')),
   verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js')),
   verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js')),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),
@@ -249,6 +248,15 @@ const apiVerbs: readonly Verb[] = [
   verb('revoke', 'Revoke all certificates for the Docker API', () => import('./commands/api/revoke.js')),
 ];
 
+const ui: Noun = {
+  ...verb('ui', 'Show the swarm in a browser', () => import('./commands/ui/serve.js')),
+  verbs: [
+    verb('token', "Create a link that signs somebody in to the team's page", () => import('./commands/ui/token.js')),
+    verb('ls', "List the sign-ins to the team's page", () => import('./commands/ui/ls.js'), 'list'),
+    verb('revoke', "End sign-ins to the team's page", () => import('./commands/ui/revoke.js')),
+  ],
+};
+
 const imageVerbs: readonly Verb[] = [
   verb('prune', 'Remove unused images from all nodes', () => import('./commands/image/prune.js')),
   verb('push', 'Copy images from this host to all nodes, without a registry', () => import('./commands/image/push.js')),
@@ -304,6 +312,7 @@ function payloadVerbs(word: PayloadKind['word']): Verb[] {
 }
 
 export const nouns: readonly Noun[] = [
+  ui,
   { name: 'node', says: 'Manage Swarm nodes', verbs: nodeVerbs },
   { name: 'service', says: 'Manage Swarm services', verbs: serviceVerbs },
   { name: 'stack', says: 'Manage Swarm stacks', verbs: stackVerbs },

@@ -12,6 +12,8 @@ export interface Noun {
   name: string;
   says: string;
   verbs: readonly Verb[];
+  /** What it does without a verb. Default: it shows its help. */
+  load?: Verb['load'];
   /** Groups within the group, such as `volume target`. */
   nouns?: readonly Noun[];
 }

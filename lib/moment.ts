@@ -14,9 +14,14 @@ export function momentOf(text: string, now: Millis): Millis | undefined {
 function unchecked(text: string, now: Millis): Millis {
   if (/^\d{4}-/.test(text)) return parseWrittenTime(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;
+  return now - (spanOf(text) ?? NaN);
+}
+
+/** Parses a duration that may begin with days, and is not negative. Returns undefined for invalid text. */
+export function spanOf(text: string): Millis | undefined {
   const [, days, rest = text] = /^(\d+)d(.*)$/.exec(text) ?? []; // Go's durations have no days
-  const before = days !== undefined && rest === '' ? 0 : parseDuration(rest);
-  return before !== undefined && before >= 0 ? now - Number(days ?? 0) * DAY - before / 1e6 : NaN;
+  const nanos = days !== undefined && rest === '' ? 0 : parseDuration(rest);
+  return nanos !== undefined && nanos >= 0 ? Number(days ?? 0) * DAY + nanos / 1e6 : undefined;
 }
 
 /** Like `parseTime`, but NaN for a day that its month does not have. `Date` takes February 31 for a day in March. */

@@ -11,7 +11,7 @@ test('open files: the soft limit counts, and 1024 is assumed without one', () =>
 
 test('open files: clients without credentials leave half of them, and have limits however many there are', () => {
   for (const files of [256, 1024, 4096, 65_536, 1_048_576]) {
-    const single = (['handshakes', 'strangers', 'apiHandshakes', 'metrics', 'readOnlyIdle'] as const)
+    const single = (['handshakes', 'strangers', 'apiHandshakes', 'metrics', 'pageStrangers', 'readOnlyIdle'] as const)
       .map((kind) => connectionsMax(kind, files))
       .reduce((sum, one) => sum + one);
     const taken = single + 2 * connectionsMax('readOnlyRequests', files) + 3 * connectionsMax('readerTaskLogs', files);

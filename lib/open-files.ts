@@ -17,6 +17,7 @@ const SHARES = {
   strangers: [limits.strangers_max, 1 / 32],
   apiHandshakes: [limits.api_handshakes_max, 1 / 32],
   metrics: [limits.metrics_connections_max, 1 / 64],
+  pageStrangers: [limits.page_strangers_max, 1 / 64],
   readOnlyIdle: [limits.read_only_idle_max, 1 / 32],
   /** Each may need a second file, for its connection to the engine. */
   readOnlyRequests: [limits.read_only_requests_max, 1 / 16],
@@ -28,6 +29,7 @@ const SHARES = {
 
   nodes: [limits.connections_max, 1 / 2],
   administrators: [limits.admin_connections_max, 1 / 4],
+  pageTabs: [limits.page_tabs_max, 1 / 16],
 } as const;
 
 let ofProcess: number | undefined;

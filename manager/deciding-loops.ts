@@ -1,4 +1,5 @@
 import { Allocator } from './allocator/allocator.js';
+import { GrantRemover } from './cleanup/grant-remover.js';
 import { NetworkRemover } from './cleanup/network-remover.js';
 import { PayloadRemover } from './cleanup/payload-remover.js';
 import { Deployer } from './deploys/deployer.js';
@@ -22,6 +23,7 @@ export const decidingLoops = (options: LoopOptions): LeaderLoop[] => [
   new Allocator(options),
   new NetworkRemover(options),
   new PayloadRemover(options),
+  new GrantRemover(options),
   new Evictor(options),
   new TaskReaper(options),
   new VolumeTracker(options),

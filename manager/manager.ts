@@ -72,6 +72,9 @@ import { untilExpelled } from './members/standing.js';
 import type { ManagerOptions, Standing } from './options.js';
 import { patientProposer } from './proposer.js';
 import { backupOf } from './recovery/backup.js';
+import type { SignIns } from '../model/access/sign-ins.js';
+import { PageCertificates } from './access/page-certificates.js';
+import { StoredSignIns } from './access/stored-sign-ins.js';
 import { isReader } from '../model/node/readers.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { ApplyResult, Store } from './store/types.js';
@@ -105,6 +108,9 @@ export class Manager {
   readonly usage: UsageHistory;
   /** What its metrics read. */
   readonly probe: Probe;
+  /** What the page needs besides the control API. Both work without a majority. */
+  readonly signIns: SignIns;
+  readonly pageCertificates: PageCertificates;
   readonly #options: ManagerOptions;
   readonly #raft: RaftNode<ApplyResult>;
   readonly #transport: GrpcRaftTransport;
@@ -305,6 +311,8 @@ export class Manager {
       useOf,
     });
     this.control = controlHandlers(this.api);
+    this.signIns = new StoredSignIns(ca);
+    this.pageCertificates = new PageCertificates(ca);
     this.renewCertificate = (csr) => renewOwnCertificate(ca, self, csr);
     // A manager's host is the one it advertises. The source address of its agent's connections varies:
     // loopback to the manager on the same host, perhaps another interface to other leaders.

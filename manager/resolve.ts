@@ -1,6 +1,16 @@
 import { swarmError } from '../lib/errors.js';
 import { idSuggestion, nameSuggestion } from '../lib/suggestion.js';
-import type { AlertChannel, BackupTarget, Config, Network, Node, Secret, Service, Task } from '../proto/types.js';
+import type {
+  AlertChannel,
+  BackupTarget,
+  Config,
+  Grant,
+  Network,
+  Node,
+  Secret,
+  Service,
+  Task,
+} from '../proto/types.js';
 import { containerName, taskName } from '../model/task/name.js';
 import { isRemoved } from './store/references.js';
 import type { StoreView, Table } from './store/types.js';
@@ -69,6 +79,13 @@ export const resolveAlertChannel = (view: StoreView, ref: string): AlertChannel 
   resolveNamed('alert channel', view.alertChannels, ref);
 export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget =>
   resolveNamed('backup target', view.backupTargets, ref);
+
+/** A name means all of its grants. */
+export function resolveGrants(grants: readonly Grant[], ref: string): Grant[] {
+  const byId = grants.find(({ id }) => id === ref);
+  const named = grants.filter(({ name }) => name === ref);
+  return !byId && named.length > 0 ? named : [resolve('sign-in', ref, byId, grants, ({ name }) => name)];
+}
 
 /** Also finds a node by its hostname if it has another name, since clients of Docker know it by the hostname. */
 export function resolveNode(view: StoreView, ref: string): Node {

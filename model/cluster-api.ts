@@ -21,6 +21,9 @@ import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequ
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequest } from '../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { DrainPreview } from '../proto/gen/swarm/v1/DrainPreview.js';
+import type { CreateGrantRequest } from '../proto/gen/swarm/v1/CreateGrantRequest.js';
+import type { ListGrantsRequest } from '../proto/gen/swarm/v1/ListGrantsRequest.js';
+import type { RevokeGrantsRequest } from '../proto/gen/swarm/v1/RevokeGrantsRequest.js';
 import type { EndSilenceRequest } from '../proto/gen/swarm/v1/EndSilenceRequest.js';
 import type { Health } from '../proto/gen/swarm/v1/Health.js';
 import type { SetSilenceRequest } from '../proto/gen/swarm/v1/SetSilenceRequest.js';
@@ -77,6 +80,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Grant,
   Network,
   Node,
   Secret,
@@ -227,6 +231,10 @@ export interface ClusterApi {
   setSilence: Method<SetSilenceRequest, Silence>;
   listSilences: Method<object, { silences: Silence[] }>;
   endSilence: Method<EndSilenceRequest, Silence>;
+
+  createGrant: Method<CreateGrantRequest, { grant: Grant; token: string }>;
+  listGrants: Method<ListGrantsRequest, { grants: Grant[] }>;
+  revokeGrants: Method<RevokeGrantsRequest, { grants: Grant[] }>;
 
   createBackupTarget: Method<CreateBackupTargetRequest, BackupTargetResponse>;
   listBackupTargets: Method<object, { targets: BackupTarget[] }>;

@@ -5,12 +5,14 @@
  * Never: stops a container because it stops.
  */
 import type { StopReason } from '../agent/agent.js';
+import { publicAddress } from '../model/access/page-flags.js';
 import { AddressFollower } from './daemon/address-follower.js';
 import { ControlSocket } from './daemon/control-socket.js';
 import { dockerApiServer, dockerSocketFolders } from './daemon/docker-api.js';
 import type { LocalNodeApi } from './daemon/local-service.js';
 import { metricsServer } from './daemon/metrics.js';
 import type { DaemonOptions } from './daemon/options.js';
+import { pageServer } from './daemon/page.js';
 import { statusOf } from './daemon/status.js';
 import { membershipCommands } from './membership/commands.js';
 import { Membership } from './membership/membership.js';
@@ -30,12 +32,13 @@ export class Daemon {
   }
 
   private constructor(options: DaemonOptions) {
-    const { dockerApi, version } = options;
+    const { dockerApi, page, version } = options;
     const membership = new Membership({
       ...options,
       engineAddr: dockerApi?.engine,
       dockerSocket: dockerApi?.socket,
       apiAt: dockerApi?.at,
+      pageAt: page && publicAddress(page),
     });
     const address = new AddressFollower(membership);
     const host: LocalNodeApi = {
@@ -53,6 +56,7 @@ export class Daemon {
       { start: () => control.listen() }, // after the member, so that no command finds the host inactive
       dockerApiServer(options, membership, host),
       metricsServer(options, membership),
+      pageServer(options, membership),
       address,
     ]);
   }

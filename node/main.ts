@@ -24,6 +24,7 @@ import { SystemRandom } from '../lib/random.js';
 import { isRestartMarked } from '../host/restart-mark.js';
 import { isShuttingDown, staysUp, SYSTEMD_ANSWER, systemState } from '../lib/systemd.js';
 import { BUILD } from '../lib/version.js';
+import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../model/access/page-flags.js';
 import { ALLOW_HELP, parseAllow, type OptIn } from '../model/service/opt-ins.js';
 import { checkApiName, parseListenAddr, parseNames, type HostPort } from '../proto/rpc/address.js';
 import { interfaceAddresses } from './address/interfaces.js';
@@ -31,7 +32,7 @@ import { Daemon } from './daemon.js';
 import { LOG_NAME, ownLog } from './own-log.js';
 import { resolvesWithin } from '../lib/within.js';
 
-interface Flags {
+interface Flags extends PageFlags {
   stateDir: string;
   host: string;
   engine?: string;
@@ -77,10 +78,12 @@ const command = new Command('swarmd')
   .addOption(new Option('--log-level <level>', 'lowest level to log').choices(LOG_LEVELS).default('info'))
   .allowExcessArguments(false)
   .action(run);
+for (const { flag, value, says } of Object.values(PAGE_FLAGS)) command.option(`${flag} <${value}>`, says);
 
 /** Exits with 0 after SIGTERM or SIGINT, and with 1 if it cannot start or continue. */
 async function run(flags: Flags): Promise<void> {
   checkApiName(flags.apiName?.join(), flags.api !== undefined);
+  const page = pageSettingsOf(flags);
   ensureFolder(flags.stateDir);
   const log = createLog(flags.logLevel, ownLog(join(flags.stateDir, LOG_NAME), 2));
   const die = (error: unknown): never => {
@@ -114,6 +117,7 @@ async function run(flags: Flags): Promise<void> {
       ...(flags.apiName && { names: flags.apiName }),
     },
     ...(flags.metrics && { metricsAt: flags.metrics }),
+    page,
     engine: new DockerEngine({ addr: engine, clock, unit }),
     tasksDir: tasksFolder(flags.stateDir),
     allowed: flags.allow,

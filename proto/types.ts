@@ -21,6 +21,7 @@ import type { Incident as IncidentMessage } from './gen/swarm/v1/Incident.js';
 import type { Notice as NoticeMessage } from './gen/swarm/v1/Notice.js';
 import type { Silence as SilenceMessage } from './gen/swarm/v1/Silence.js';
 import type { AlertChannel as AlertChannelMessage } from './gen/swarm/v1/AlertChannel.js';
+import type { Grant as GrantMessage } from './gen/swarm/v1/Grant.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
 import type { Platform } from './gen/swarm/v1/Platform.js';
 import type { EngineDescription } from './gen/swarm/v1/EngineDescription.js';
@@ -59,6 +60,7 @@ export type Incident = Always<IncidentMessage, 'version'>;
 export type Notice = Always<NoticeMessage, 'version'>;
 export type Silence = Always<SilenceMessage, 'version'>;
 export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec' | 'status'>;
+export type Grant = Always<GrantMessage, 'version'>;
 
 export type { ContainerSpec, Resources, Platform, EngineDescription };
 export type { ConfigReference } from './gen/swarm/v1/ConfigReference.js';

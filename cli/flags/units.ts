@@ -1,6 +1,7 @@
-import { rfc3339, type Clock, type Nanos } from '../../lib/clock.js';
+import { rfc3339, type Clock, type Millis, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { MOMENT_FORMS, momentOf } from '../../lib/moment.js';
+import { MOMENT_FORMS, momentOf, spanOf } from '../../lib/moment.js';
+import { DAY } from '../../lib/time-zone.js';
 import * as units from '../../lib/units.js';
 
 /**
@@ -85,4 +86,11 @@ export function parseMoment(flag: string, text: string, clock: Clock): string {
   const at = momentOf(text, clock.now());
   if (at !== undefined) return rfc3339(at);
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: MOMENT_FORMS });
+}
+
+/** Parses a duration that may begin with days. It is above zero, and its nanoseconds fit into a field of 64 bits. */
+export function parseSpan(flag: string, text: string): Millis {
+  const span = spanOf(text);
+  if (span && span <= 100 * 365 * DAY) return span;
+  throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: 'a duration such as 30m, 12h or 7d' });
 }

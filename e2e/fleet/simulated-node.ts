@@ -64,7 +64,15 @@ export class SimulatedNode {
       },
     });
     this.#outbox = new SampleOutbox(this.#sessions, clock);
-    const own = { allowed: [], dataPathAddr: '', shortcomings: [], notice: '', wireguardKey: '', apiAt: '' };
+    const own = {
+      allowed: [],
+      dataPathAddr: '',
+      shortcomings: [],
+      notice: '',
+      wireguardKey: '',
+      apiAt: '',
+      pageAt: '',
+    };
     const more = { problems: { networks: '', encryption: '' }, tlsInfo: tlsInfoOf(identity.current) };
     this.#sessions.describe(
       describeNode({ ...new FakeEngine({ clock }).facts, ...MACHINE, hostname }, { ...own, ...more }),

@@ -7,8 +7,27 @@ export const page = {
     'this needs the role {needed}, and you are signed in with the role {role}',
     'PERMISSION_DENIED',
   ),
-  PAGE_HOST_REFUSED: row('the page is not served under the name "{name}"', 'PERMISSION_DENIED'),
-  PAGE_ORIGIN_REFUSED: row('a page of {origin} may not use this one', 'PERMISSION_DENIED'),
+  PAGE_HOST_REFUSED: row('the page is not served under the name "{name}". {remedy}', 'PERMISSION_DENIED'),
+  PAGE_ORIGIN_REFUSED: row('a page of {origin} may not use the one of {own}', 'PERMISSION_DENIED'),
+  PAGE_PROXY_REFUSED: row(
+    'the page is served only through its proxy, and {address} is not in --ui-proxy of swarmd',
+    'PERMISSION_DENIED',
+  ),
+  PAGE_NEEDS_TLS: row('the page is served with TLS: begin its address with https://', 'INVALID_ARGUMENT'),
+  PAGE_UNAVAILABLE: row('this host cannot serve the page now: {why}', 'UNAVAILABLE', true),
+  PAGE_CERTIFICATE: row('no certificate for the page: {why}', 'FAILED_PRECONDITION'),
+  PAGE_NOT_SERVED: row(
+    'no manager serves the page to a team. {remedy} For a page of your own, run "swarm ui".',
+    'FAILED_PRECONDITION',
+  ),
+  PAGE_PORT_REFUSED: row(
+    'cannot serve the page on port {port}: {detail}. Choose another with --port, or 0 for any free one',
+    'FAILED_PRECONDITION',
+  ),
+  PAGE_DAEMON_TOO_OLD: row(
+    'swarmd on this host is too old for the page. Run "swarm restart-daemon", so that it has the version of this command',
+    'UNIMPLEMENTED',
+  ),
   PAGE_PLAN_CHANGED: row('the cluster has changed since the plan was made, so nothing was done', 'ABORTED'),
   NO_SHELL: row(
     'no shell starts in {task}: its image needs "sh" for a terminal. "swarm exec" runs the programs that it has ({detail})',

@@ -25,4 +25,13 @@ export const page = {
   /** Items of the timeline that one view holds, and the entries that one reading takes to make them. */
   page_happenings_max: 1_000,
   page_entries_max: 5_000,
+  /** Connections to the page that have shown no sign-in. A browser opens up to six for the page's files. */
+  page_strangers_max: 256,
+  /** The time for a TLS handshake, and then for a request. */
+  page_request_ms: 10_000,
+  /** How long a sign-in lasts, unless its link says otherwise. */
+  sign_in_ms: 30 * 24 * 3_600_000,
+  sign_in_ms_max: 90 * 24 * 3_600_000,
+  /** Sign-ins and unused links. */
+  grants_max: 500,
 } as const;

@@ -52,6 +52,7 @@ export class AddressTable {
       case 'notice':
       case 'silence':
       case 'alert_channel':
+      case 'grant':
         return false;
     }
   }

@@ -148,6 +148,7 @@ export class Allocator extends KeyedLoop {
       case 'notice':
       case 'silence':
       case 'alert_channel':
+      case 'grant':
       case 'secret':
       case 'config':
         return;

@@ -3,6 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
+import { checkHolder } from '../../model/access/grants.js';
 import type { IssueApiCertificateRequest } from '../../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponse } from '../../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
 import { makeCluster } from '../../proto/objects.js';
@@ -12,7 +13,6 @@ import type { Store } from '../store/types.js';
 
 const DAYS_MAX = 3650;
 const DAY: Millis = 24 * 3_600_000;
-const NAME = /^[\w@.-]{1,64}$/;
 
 interface Options {
   store: Store;
@@ -50,12 +50,7 @@ export async function issueApiCertificate(
 }
 
 async function check({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
-  if (!NAME.test(name))
-    throw swarmError('INVALID_FIELD', {
-      field: 'name',
-      value: name.slice(0, 100),
-      expected: 'up to 64 letters, digits and any of @ . _ -',
-    });
+  checkHolder(name);
   if (days < 1 || days > DAYS_MAX)
     throw swarmError('INVALID_FIELD', { field: 'days', value: days, expected: `1 to ${DAYS_MAX}` });
   if (hosts.length > limits.api_hosts_max)

@@ -21,6 +21,7 @@ import { issueApiCertificate } from './api-certificates.js';
 import { BackupTargetApi } from './backup-targets.js';
 import { BackupApi } from './backups.js';
 import { whileAllowed, whyRefused, type Audience } from './callers.js';
+import { GrantApi } from './grants.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { resolveImage } from './images.js';
 import { NetworkApi } from './networks.js';
@@ -94,6 +95,7 @@ function methodsOn(options: Options): ClusterApi {
   const configs = configApi(options);
   const targets = new BackupTargetApi(options);
   const silences = new SilenceApi(options);
+  const grants = new GrantApi(options);
   const channels = new AlertChannelApi(options);
   const backups = new BackupApi(options);
   const networks = new NetworkApi(options);
@@ -105,6 +107,7 @@ function methodsOn(options: Options): ClusterApi {
     const refusal = whyRefused(store.view, caller, audience);
     if (refusal) throw refusal;
   };
+  const barrierFor = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
   const methodFor =
     (audience: Audience) =>
     <Request extends object, Answer>(
@@ -207,6 +210,13 @@ function methodsOn(options: Options): ClusterApi {
     listSilences: method('ListSilences', () => ({ silences: silences.list() })),
     endSilence: method('EndSilence', ({ target }, { author }) => silences.end(target, author)),
 
+    createGrant: method('CreateGrant', (request, { author }) => grants.create(request, author)),
+    listGrants: async (request, call) => {
+      await upToDate(call, 'managers', barrierFor(request));
+      return { grants: grants.list() };
+    },
+    revokeGrants: method('RevokeGrants', async ({ ref }) => ({ grants: await grants.revoke(ref) })),
+
     createBackupTarget: method('CreateBackupTarget', (request, { signal }) => targets.create(request, signal)),
     listBackupTargets: method('ListBackupTargets', () => ({ targets: targets.list() })),
     getBackupTarget: method('GetBackupTarget', ({ ref }) => targets.get(ref)),
@@ -229,7 +239,7 @@ function methodsOn(options: Options): ClusterApi {
     cancelVolumeOperation: method('CancelVolumeOperation', ({ ref }) => volumes.cancel(ref)),
 
     watch: async (request, call, sink) => {
-      const source = { store, clock, barrier: request.own_copy ? () => Promise.resolve() : barrier };
+      const source = { store, clock, barrier: barrierFor(request) };
       await upToDate(call, 'readers', source.barrier);
       await whileAllowed(store, call, (signal) => serveWatch(source, request, sink, signal));
     },

@@ -7,6 +7,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Grant,
   Secret,
   Service,
   ServiceRevision,
@@ -30,6 +31,8 @@ export const shownTarget = (target: BackupTarget): BackupTarget => ({
   ...target,
   spec: { ...target.spec, credentials: null },
 });
+
+export const shownGrant = (grant: Grant): Grant => ({ ...grant, hash: '' });
 
 export const shownChannel = (channel: AlertChannel): AlertChannel => ({
   ...channel,

@@ -199,6 +199,7 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
     case 'notice':
     case 'silence':
     case 'alert_channel':
+    case 'grant':
       return undefined;
   }
 }

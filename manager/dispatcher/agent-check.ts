@@ -130,6 +130,7 @@ const description = fields<NodeDescription>({
   network_problem: sentence,
   encryption_problem: sentence,
   docker_api: all(word, orEmpty(listenAddr)),
+  page: all(word, orEmpty(listenAddr)),
 });
 
 const status = fields<TaskStatus>({

@@ -105,6 +105,7 @@ export class Orchestrator extends KeyedLoop {
       case 'notice':
       case 'silence':
       case 'alert_channel':
+      case 'grant':
         return;
     }
   }

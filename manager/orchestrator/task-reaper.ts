@@ -74,6 +74,7 @@ export class TaskReaper extends KeyedLoop {
       case 'notice':
       case 'silence':
       case 'alert_channel':
+      case 'grant':
         return;
     }
   }

@@ -89,6 +89,7 @@ export class Draft implements StoreView {
   readonly notices: StoreView['notices'];
   readonly silences: StoreView['silences'];
   readonly alertChannels: StoreView['alertChannels'];
+  readonly grants: StoreView['grants'];
   readonly #cluster: Cluster | undefined;
 
   constructor(view: StoreView) {
@@ -108,6 +109,7 @@ export class Draft implements StoreView {
     this.notices = view.notices;
     this.silences = view.silences;
     this.alertChannels = view.alertChannels;
+    this.grants = view.grants;
     this.#cluster = view.cluster();
   }
   cluster(): Cluster | undefined {

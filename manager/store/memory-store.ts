@@ -18,6 +18,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Grant,
   Incident,
   Network,
   Node,
@@ -149,7 +150,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   snapshot(): Uint8Array {
     const { index, clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
     const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
-    const { incidents, notices, silences, alertChannels } = this.#tables;
+    const { incidents, notices, silences, alertChannels, grants } = this.#tables;
     return snapshotCodec.encode({
       index,
       clusters: [...clusters.values()],
@@ -167,6 +168,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
       notices: [...notices.values()],
       silences: [...silences.values()],
       alert_channels: [...alertChannels.values()],
+      grants: [...grants.values()],
     });
   }
   restore(index: number, snapshot: Uint8Array): void {
@@ -174,7 +176,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     assert(stored.index <= index, `a snapshot of index ${stored.index} restored as ${index}`);
     const { clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
     const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
-    const { incidents, notices, silences, alertChannels } = this.#tables;
+    const { incidents, notices, silences, alertChannels, grants } = this.#tables;
     this.#tables.clear();
     this.#tables.index = stored.index;
     // Only complete objects were ever stored, see proto/objects.ts.
@@ -193,6 +195,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     for (const notice of stored.notices) notices.put(frozen(notice as Notice));
     for (const silence of stored.silences) silences.put(frozen(silence as Silence));
     for (const channel of stored.alert_channels) alertChannels.put(frozen(channel as AlertChannel));
+    for (const grant of stored.grants) grants.put(frozen(grant as Grant));
     this.#emit({ index: stored.index, events: [], reset: true });
   }
 
@@ -231,6 +234,8 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
         return write(tables.silences, change, index);
       case 'alert_channel':
         return write(tables.alertChannels, change, index);
+      case 'grant':
+        return write(tables.grants, change, index);
     }
   }
   #emit(commit: Commit): void {

@@ -5,6 +5,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Grant,
   Incident,
   Network,
   Node,
@@ -239,6 +240,7 @@ export class Tables implements StoreView {
   readonly notices = new ObjectTable<Notice>();
   readonly silences = new ObjectTable<Silence>();
   readonly alertChannels = new NamedTable<AlertChannel>();
+  readonly grants = new ObjectTable<Grant>();
 
   cluster(): Cluster | undefined {
     for (const cluster of this.clusters.values()) return cluster;

@@ -36,6 +36,7 @@ const KINDS = [
   'notice',
   'silence',
   'alert_channel',
+  'grant',
 ] as const satisfies readonly Kind[];
 
 /**
@@ -207,6 +208,7 @@ const tables: { [P in Kind]: (view: StoreView) => Pick<ObjectTable<ObjectOf[P]>,
   notice: (view) => view.notices,
   silence: (view) => view.silences,
   alert_channel: (view) => view.alertChannels,
+  grant: (view) => view.grants,
 };
 
 export function tableOf<K extends Kind>(view: StoreView, kind: K): Pick<ObjectTable<ObjectOf[K]>, 'get'> {

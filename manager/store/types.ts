@@ -7,6 +7,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Grant,
   Incident,
   Network,
   Node,
@@ -37,6 +38,7 @@ export interface ObjectOf {
   notice: Notice;
   silence: Silence;
   alert_channel: AlertChannel;
+  grant: Grant;
 }
 export type Kind = keyof ObjectOf;
 
@@ -121,6 +123,7 @@ export interface StoreView {
   readonly notices: Table<Notice>;
   readonly silences: Table<Silence>;
   readonly alertChannels: Table<AlertChannel> & { byName(name: string): AlertChannel | undefined };
+  readonly grants: Table<Grant>;
   /** Returns the only cluster object, or undefined before there is one. */
   cluster(): Cluster | undefined;
 }

@@ -34,6 +34,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the timeline', level: 3, marks: ['Cluster.recovered_at'] },
   { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
   { name: 'the setting --alert-delay', level: 3, marks: ['ClusterSpec.alert_delay'] },
+  { name: 'sign-ins to the page', level: 4, marks: ['Change.grant'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -122,6 +122,10 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'alert_channel.removed': (e) => did(e, 'removed'),
   'alert.sent': (e) => `a message was sent to ${name(e)}: ${fact(e, 'title')}`,
 
+  'grant.created': (e) => `${did(e, 'invited', name(e))} to the page, with the role ${fact(e, 'role')}`,
+  'grant.used': (e) => `${name(e)} signed in to the page, with the role ${fact(e, 'role')}`,
+  'grant.removed': grantRemoved,
+
   touched: (e) => did(e, 'written'),
   gap,
 };
@@ -170,6 +174,11 @@ function failed(e: TimelineEntry): string {
   const verb = fact(e, 'state') === 'rejected' ? 'was rejected' : 'failed';
   const cause = fact(e, 'error').replace(/^task: /, '');
   return `${e.repeats > 0 ? e.service : name(e)} ${verb}${times(e)}${onNode(e)}${cause && `: ${cause}`}`;
+}
+
+function grantRemoved(e: TimelineEntry): string {
+  const what = fact(e, 'credential') === 'link' ? `the unused link for ${name(e)}` : `a sign-in of ${name(e)}`;
+  return e.author ? did(e, 'ended', what) : `${what} expired`;
 }
 
 /** By the actions of engine/audited-calls.ts. */

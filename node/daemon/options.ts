@@ -4,6 +4,7 @@ import type { Meter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
+import type { PageSettings } from '../../model/access/page-flags.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
@@ -23,6 +24,8 @@ export interface DaemonOptions {
   };
   /** Where metrics are served. Default: nowhere. */
   metricsAt?: HostPort;
+  /** Where and how the page is served to a team. Default: nowhere. */
+  page?: PageSettings | undefined;
   engine: Engine;
   /** Folder for the files of tasks' secrets and configs. */
   tasksDir: string;

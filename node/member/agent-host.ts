@@ -63,6 +63,7 @@ export class AgentHost implements Part, AgentOwner {
       tasksDir: options.tasksDir,
       dockerApi: options.dockerSocket,
       apiAt: options.apiAt && formatAddr(options.apiAt),
+      pageAt: options.pageAt && formatAddr(options.pageAt),
       allowed: options.allowed,
       commands: options.commands,
       shortcomings: options.shortcomings,

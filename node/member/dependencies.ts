@@ -20,6 +20,8 @@ export interface MemberDependencies {
   dockerSocket?: string | undefined;
   /** Where this host serves that API over the network as a manager. */
   apiAt?: HostPort | undefined;
+  /** Where browsers reach this host's page. */
+  pageAt?: HostPort | undefined;
   /** For the agent: folder in memory for the files of tasks, and what tasks may do here (model/service/opt-ins.ts). */
   tasksDir: string;
   allowed: readonly string[];

@@ -13,6 +13,7 @@ import { messageOf } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { freePort } from '../../lib/testing/free-port.js';
+import type { PageSettings } from '../../model/access/page-flags.js';
 import type { BackupResponse } from '../../proto/gen/swarm/v1/BackupResponse.js';
 import type { RestoreResponse } from '../../proto/gen/swarm/v1/RestoreResponse.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
@@ -65,10 +66,11 @@ export class Host {
     return join(this.dir, 'docker.sock');
   }
   /** `dockerApi`: also serves the Docker API, in front of an engine that has nothing. */
-  async start({ dockerApi = false } = {}): Promise<this> {
+  async start({ dockerApi = false, page }: { dockerApi?: boolean; page?: PageSettings } = {}): Promise<this> {
     const sockets = { socket: this.dockerSocket, readOnlySocket: join(this.dir, 'read-only.sock') };
     this.#daemon = await Daemon.start({
       ...(dockerApi && { dockerApi: { ...sockets, engine: await (this.#emptyEngine ??= this.#serveEmptyEngine()) } }),
+      page,
       stateDir: this.stateDir,
       tasksDir: join(this.stateDir, 'run'),
       allowed: [],

@@ -41,6 +41,8 @@ import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerS
 import type { ControlClient as _swarm_v1_ControlClient, ControlDefinition as _swarm_v1_ControlDefinition } from './swarm/v1/Control.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from './swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from './swarm/v1/CreateConfigRequest.js';
+import type { CreateGrantRequestInput as _swarm_v1_CreateGrantRequestInput, CreateGrantRequest as _swarm_v1_CreateGrantRequest } from './swarm/v1/CreateGrantRequest.js';
+import type { CreateGrantResponseInput as _swarm_v1_CreateGrantResponseInput, CreateGrantResponse as _swarm_v1_CreateGrantResponse } from './swarm/v1/CreateGrantResponse.js';
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from './swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from './swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from './swarm/v1/CreateServiceRequest.js';
@@ -86,6 +88,8 @@ import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRe
 import type { GetUsageResponseInput as _swarm_v1_GetUsageResponseInput, GetUsageResponse as _swarm_v1_GetUsageResponse } from './swarm/v1/GetUsageResponse.js';
 import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1_GlobalJob } from './swarm/v1/GlobalJob.js';
 import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService as _swarm_v1_GlobalService } from './swarm/v1/GlobalService.js';
+import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from './swarm/v1/Grant.js';
+import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants } from './swarm/v1/Grants.js';
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from './swarm/v1/Health.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from './swarm/v1/Heartbeat.js';
@@ -103,6 +107,7 @@ import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsRespo
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from './swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponseInput as _swarm_v1_ListBackupsResponseInput, ListBackupsResponse as _swarm_v1_ListBackupsResponse } from './swarm/v1/ListBackupsResponse.js';
 import type { ListConfigsResponseInput as _swarm_v1_ListConfigsResponseInput, ListConfigsResponse as _swarm_v1_ListConfigsResponse } from './swarm/v1/ListConfigsResponse.js';
+import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGrantsRequest as _swarm_v1_ListGrantsRequest } from './swarm/v1/ListGrantsRequest.js';
 import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, ListNetworksResponse as _swarm_v1_ListNetworksResponse } from './swarm/v1/ListNetworksResponse.js';
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from './swarm/v1/ListNodesResponse.js';
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from './swarm/v1/ListRequest.js';
@@ -209,6 +214,7 @@ import type { RestartPolicyInput as _swarm_v1_RestartPolicyInput, RestartPolicy 
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from './swarm/v1/RestoreVolumeRequest.js';
 import type { RevisionNeedsInput as _swarm_v1_RevisionNeedsInput, RevisionNeeds as _swarm_v1_RevisionNeeds } from './swarm/v1/RevisionNeeds.js';
 import type { RevisionNumbersInput as _swarm_v1_RevisionNumbersInput, RevisionNumbers as _swarm_v1_RevisionNumbers } from './swarm/v1/RevisionNumbers.js';
+import type { RevokeGrantsRequestInput as _swarm_v1_RevokeGrantsRequestInput, RevokeGrantsRequest as _swarm_v1_RevokeGrantsRequest } from './swarm/v1/RevokeGrantsRequest.js';
 import type { RootCaInput as _swarm_v1_RootCaInput, RootCa as _swarm_v1_RootCa } from './swarm/v1/RootCa.js';
 import type { RootRotationInput as _swarm_v1_RootRotationInput, RootRotation as _swarm_v1_RootRotation } from './swarm/v1/RootRotation.js';
 import type { RuntimeTargetInput as _swarm_v1_RuntimeTargetInput, RuntimeTarget as _swarm_v1_RuntimeTarget } from './swarm/v1/RuntimeTarget.js';
@@ -343,6 +349,8 @@ export interface ProtoGrpcType {
       Control: SubtypeConstructor<typeof grpc.Client, _swarm_v1_ControlClient> & { service: _swarm_v1_ControlDefinition }
       CreateBackupTargetRequest: MessageTypeDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_CreateBackupTargetRequest>
       CreateConfigRequest: MessageTypeDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_CreateConfigRequest>
+      CreateGrantRequest: MessageTypeDefinition<_swarm_v1_CreateGrantRequestInput, _swarm_v1_CreateGrantRequest>
+      CreateGrantResponse: MessageTypeDefinition<_swarm_v1_CreateGrantResponseInput, _swarm_v1_CreateGrantResponse>
       CreateNetworkRequest: MessageTypeDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_CreateNetworkRequest>
       CreateSecretRequest: MessageTypeDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_CreateSecretRequest>
       CreateServiceRequest: MessageTypeDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_CreateServiceRequest>
@@ -388,6 +396,8 @@ export interface ProtoGrpcType {
       GetUsageResponse: MessageTypeDefinition<_swarm_v1_GetUsageResponseInput, _swarm_v1_GetUsageResponse>
       GlobalJob: MessageTypeDefinition<_swarm_v1_GlobalJobInput, _swarm_v1_GlobalJob>
       GlobalService: MessageTypeDefinition<_swarm_v1_GlobalServiceInput, _swarm_v1_GlobalService>
+      Grant: MessageTypeDefinition<_swarm_v1_GrantInput, _swarm_v1_Grant>
+      Grants: MessageTypeDefinition<_swarm_v1_GrantsInput, _swarm_v1_Grants>
       Health: MessageTypeDefinition<_swarm_v1_HealthInput, _swarm_v1_Health>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
       Heartbeat: MessageTypeDefinition<_swarm_v1_HeartbeatInput, _swarm_v1_Heartbeat>
@@ -405,6 +415,7 @@ export interface ProtoGrpcType {
       ListBackupsRequest: MessageTypeDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsRequest>
       ListBackupsResponse: MessageTypeDefinition<_swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsResponse>
       ListConfigsResponse: MessageTypeDefinition<_swarm_v1_ListConfigsResponseInput, _swarm_v1_ListConfigsResponse>
+      ListGrantsRequest: MessageTypeDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_ListGrantsRequest>
       ListNetworksResponse: MessageTypeDefinition<_swarm_v1_ListNetworksResponseInput, _swarm_v1_ListNetworksResponse>
       ListNodesResponse: MessageTypeDefinition<_swarm_v1_ListNodesResponseInput, _swarm_v1_ListNodesResponse>
       ListRequest: MessageTypeDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListRequest>
@@ -512,6 +523,7 @@ export interface ProtoGrpcType {
       RestoreVolumeRequest: MessageTypeDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestoreVolumeRequest>
       RevisionNeeds: MessageTypeDefinition<_swarm_v1_RevisionNeedsInput, _swarm_v1_RevisionNeeds>
       RevisionNumbers: MessageTypeDefinition<_swarm_v1_RevisionNumbersInput, _swarm_v1_RevisionNumbers>
+      RevokeGrantsRequest: MessageTypeDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_RevokeGrantsRequest>
       RootCa: MessageTypeDefinition<_swarm_v1_RootCaInput, _swarm_v1_RootCa>
       RootRotation: MessageTypeDefinition<_swarm_v1_RootRotationInput, _swarm_v1_RootRotation>
       RuntimeTarget: MessageTypeDefinition<_swarm_v1_RuntimeTargetInput, _swarm_v1_RuntimeTarget>

@@ -1041,6 +1041,10 @@ export const schema: object = {
         "emulation": {
          "type": "Emulation",
          "id": 18
+        },
+        "page": {
+         "type": "string",
+         "id": 19
         }
        },
        "reserved": [
@@ -3512,6 +3516,125 @@ export const schema: object = {
         }
        }
       },
+      "Grant": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "name": {
+         "type": "string",
+         "id": 5
+        },
+        "role": {
+         "type": "Role",
+         "id": 6
+        },
+        "credential": {
+         "type": "Credential",
+         "id": 7
+        },
+        "hash": {
+         "type": "string",
+         "id": 8
+        },
+        "until": {
+         "type": "string",
+         "id": 9
+        },
+        "lifetime": {
+         "type": "int64",
+         "id": 10
+        },
+        "author": {
+         "type": "string",
+         "id": 11
+        },
+        "epoch": {
+         "type": "string",
+         "id": 12
+        }
+       },
+       "nested": {
+        "Role": {
+         "values": {
+          "view": 0,
+          "operate": 1
+         }
+        },
+        "Credential": {
+         "values": {
+          "link": 0,
+          "sign_in": 1
+         }
+        }
+       }
+      },
+      "CreateGrantRequest": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "role": {
+         "type": "Grant.Role",
+         "id": 2
+        },
+        "lifetime": {
+         "type": "int64",
+         "id": 3
+        }
+       }
+      },
+      "CreateGrantResponse": {
+       "fields": {
+        "grant": {
+         "type": "Grant",
+         "id": 1
+        },
+        "token": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ListGrantsRequest": {
+       "fields": {
+        "own_copy": {
+         "type": "bool",
+         "id": 1
+        }
+       }
+      },
+      "RevokeGrantsRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "Grants": {
+       "fields": {
+        "grants": {
+         "rule": "repeated",
+         "type": "Grant",
+         "id": 1
+        }
+       }
+      },
       "Incident": {
        "fields": {
         "id": {
@@ -4970,6 +5093,18 @@ export const schema: object = {
         "EndSilence": {
          "requestType": "EndSilenceRequest",
          "responseType": "Silence"
+        },
+        "CreateGrant": {
+         "requestType": "CreateGrantRequest",
+         "responseType": "CreateGrantResponse"
+        },
+        "ListGrants": {
+         "requestType": "ListGrantsRequest",
+         "responseType": "Grants"
+        },
+        "RevokeGrants": {
+         "requestType": "RevokeGrantsRequest",
+         "responseType": "Grants"
         },
         "CreateBackupTarget": {
          "requestType": "CreateBackupTargetRequest",
@@ -8049,7 +8184,8 @@ export const schema: object = {
           "incident",
           "notice",
           "silence",
-          "alert_channel"
+          "alert_channel",
+          "grant"
          ]
         }
        },
@@ -8125,6 +8261,10 @@ export const schema: object = {
         "alert_channel": {
          "type": "AlertChannel",
          "id": 18
+        },
+        "grant": {
+         "type": "Grant",
+         "id": 19
         }
        },
        "nested": {
@@ -8235,6 +8375,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "AlertChannel",
          "id": 16
+        },
+        "grants": {
+         "rule": "repeated",
+         "type": "Grant",
+         "id": 17
         }
        }
       }

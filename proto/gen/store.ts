@@ -30,6 +30,8 @@ import type { ConfigReferenceInput as _swarm_v1_ConfigReferenceInput, ConfigRefe
 import type { ConfigSpecInput as _swarm_v1_ConfigSpecInput, ConfigSpec as _swarm_v1_ConfigSpec } from './swarm/v1/ConfigSpec.js';
 import type { ContainerSpecInput as _swarm_v1_ContainerSpecInput, ContainerSpec as _swarm_v1_ContainerSpec } from './swarm/v1/ContainerSpec.js';
 import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerStatus as _swarm_v1_ContainerStatus } from './swarm/v1/ContainerStatus.js';
+import type { CreateGrantRequestInput as _swarm_v1_CreateGrantRequestInput, CreateGrantRequest as _swarm_v1_CreateGrantRequest } from './swarm/v1/CreateGrantRequest.js';
+import type { CreateGrantResponseInput as _swarm_v1_CreateGrantResponseInput, CreateGrantResponse as _swarm_v1_CreateGrantResponse } from './swarm/v1/CreateGrantResponse.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceInput, DiscreteGenericResource as _swarm_v1_DiscreteGenericResource } from './swarm/v1/DiscreteGenericResource.js';
@@ -50,6 +52,8 @@ import type { GetOutageRequestInput as _swarm_v1_GetOutageRequestInput, GetOutag
 import type { GetOutageResponseInput as _swarm_v1_GetOutageResponseInput, GetOutageResponse as _swarm_v1_GetOutageResponse } from './swarm/v1/GetOutageResponse.js';
 import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1_GlobalJob } from './swarm/v1/GlobalJob.js';
 import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService as _swarm_v1_GlobalService } from './swarm/v1/GlobalService.js';
+import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from './swarm/v1/Grant.js';
+import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants } from './swarm/v1/Grants.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
 import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from './swarm/v1/Incident.js';
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from './swarm/v1/IpamConfig.js';
@@ -57,6 +61,7 @@ import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _sw
 import type { JobStatusInput as _swarm_v1_JobStatusInput, JobStatus as _swarm_v1_JobStatus } from './swarm/v1/JobStatus.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from './swarm/v1/ListAlertChannelsRequest.js';
 import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from './swarm/v1/ListAlertChannelsResponse.js';
+import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGrantsRequest as _swarm_v1_ListGrantsRequest } from './swarm/v1/ListGrantsRequest.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
 import type { NamedGenericResourceInput as _swarm_v1_NamedGenericResourceInput, NamedGenericResource as _swarm_v1_NamedGenericResource } from './swarm/v1/NamedGenericResource.js';
@@ -90,6 +95,7 @@ import type { ReplicatedServiceInput as _swarm_v1_ReplicatedServiceInput, Replic
 import type { ResourceRequirementsInput as _swarm_v1_ResourceRequirementsInput, ResourceRequirements as _swarm_v1_ResourceRequirements } from './swarm/v1/ResourceRequirements.js';
 import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1_Resources } from './swarm/v1/Resources.js';
 import type { RestartPolicyInput as _swarm_v1_RestartPolicyInput, RestartPolicy as _swarm_v1_RestartPolicy } from './swarm/v1/RestartPolicy.js';
+import type { RevokeGrantsRequestInput as _swarm_v1_RevokeGrantsRequestInput, RevokeGrantsRequest as _swarm_v1_RevokeGrantsRequest } from './swarm/v1/RevokeGrantsRequest.js';
 import type { RootCaInput as _swarm_v1_RootCaInput, RootCa as _swarm_v1_RootCa } from './swarm/v1/RootCa.js';
 import type { RootRotationInput as _swarm_v1_RootRotationInput, RootRotation as _swarm_v1_RootRotation } from './swarm/v1/RootRotation.js';
 import type { RuntimeTargetInput as _swarm_v1_RuntimeTargetInput, RuntimeTarget as _swarm_v1_RuntimeTarget } from './swarm/v1/RuntimeTarget.js';
@@ -173,6 +179,8 @@ export interface ProtoGrpcType {
       ConfigSpec: MessageTypeDefinition<_swarm_v1_ConfigSpecInput, _swarm_v1_ConfigSpec>
       ContainerSpec: MessageTypeDefinition<_swarm_v1_ContainerSpecInput, _swarm_v1_ContainerSpec>
       ContainerStatus: MessageTypeDefinition<_swarm_v1_ContainerStatusInput, _swarm_v1_ContainerStatus>
+      CreateGrantRequest: MessageTypeDefinition<_swarm_v1_CreateGrantRequestInput, _swarm_v1_CreateGrantRequest>
+      CreateGrantResponse: MessageTypeDefinition<_swarm_v1_CreateGrantResponseInput, _swarm_v1_CreateGrantResponse>
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DiscreteGenericResource: MessageTypeDefinition<_swarm_v1_DiscreteGenericResourceInput, _swarm_v1_DiscreteGenericResource>
@@ -193,6 +201,8 @@ export interface ProtoGrpcType {
       GetOutageResponse: MessageTypeDefinition<_swarm_v1_GetOutageResponseInput, _swarm_v1_GetOutageResponse>
       GlobalJob: MessageTypeDefinition<_swarm_v1_GlobalJobInput, _swarm_v1_GlobalJob>
       GlobalService: MessageTypeDefinition<_swarm_v1_GlobalServiceInput, _swarm_v1_GlobalService>
+      Grant: MessageTypeDefinition<_swarm_v1_GrantInput, _swarm_v1_Grant>
+      Grants: MessageTypeDefinition<_swarm_v1_GrantsInput, _swarm_v1_Grants>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
       Incident: MessageTypeDefinition<_swarm_v1_IncidentInput, _swarm_v1_Incident>
       IpamConfig: MessageTypeDefinition<_swarm_v1_IpamConfigInput, _swarm_v1_IpamConfig>
@@ -200,6 +210,7 @@ export interface ProtoGrpcType {
       JobStatus: MessageTypeDefinition<_swarm_v1_JobStatusInput, _swarm_v1_JobStatus>
       ListAlertChannelsRequest: MessageTypeDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsRequest>
       ListAlertChannelsResponse: MessageTypeDefinition<_swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsResponse>
+      ListGrantsRequest: MessageTypeDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_ListGrantsRequest>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
       NamedGenericResource: MessageTypeDefinition<_swarm_v1_NamedGenericResourceInput, _swarm_v1_NamedGenericResource>
@@ -234,6 +245,7 @@ export interface ProtoGrpcType {
       ResourceRequirements: MessageTypeDefinition<_swarm_v1_ResourceRequirementsInput, _swarm_v1_ResourceRequirements>
       Resources: MessageTypeDefinition<_swarm_v1_ResourcesInput, _swarm_v1_Resources>
       RestartPolicy: MessageTypeDefinition<_swarm_v1_RestartPolicyInput, _swarm_v1_RestartPolicy>
+      RevokeGrantsRequest: MessageTypeDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_RevokeGrantsRequest>
       RootCa: MessageTypeDefinition<_swarm_v1_RootCaInput, _swarm_v1_RootCa>
       RootRotation: MessageTypeDefinition<_swarm_v1_RootRotationInput, _swarm_v1_RootRotation>
       RuntimeTarget: MessageTypeDefinition<_swarm_v1_RuntimeTargetInput, _swarm_v1_RuntimeTarget>

@@ -54,9 +54,11 @@ function daemonHelp(): string {
 }
 
 const subcommands = ({ commands }: Command): Command[] => commands.filter((command) => command.name() !== 'help');
-/** Returns the commands of a group, and of the groups within it. */
-const leavesOf = (command: Command): Command[] =>
-  command.commands.length === 0 ? [command] : subcommands(command).flatMap(leavesOf);
+/** Returns the commands of a group, and of the groups within it. A group with flags of its own is a command too. */
+const leavesOf = (command: Command): Command[] => [
+  ...(command.commands.length === 0 || command.options.length > 0 ? [command] : []),
+  ...subcommands(command).flatMap(leavesOf),
+];
 const fullName = (command: Command): string =>
   command.parent ? `${fullName(command.parent)} ${command.name()}` : command.name();
 

@@ -23,12 +23,13 @@ export type Action =
   /** Without `receiver`, the URL shows what it is. No answer contains a part of the URL. */
   | { kind: 'add-channel'; url: string; name: string; receiver?: ChannelKind | undefined }
   | { kind: 'test-channel'; channel: string }
-  | { kind: 'remove-channel'; channel: string };
+  | { kind: 'remove-channel'; channel: string }
+  | { kind: 'end-sign-in'; id: string };
 
 export type ActionOf<Kind extends Action['kind']> = Extract<Action, { kind: Kind }>;
 
 export interface Plan {
-  /** The `swarm` command that does the same. */
+  /** The `swarm` command that does the same. "": there is none. */
   command: string;
   changes: Change[];
   /** Sentences about the action as a whole. */

@@ -1,4 +1,5 @@
 /** All calls of the page. The compiler demands a row with a role for each, in web/server/calls.ts. */
+import type { AccessCalls } from './access.js';
 import type { ActionCalls } from './actions.js';
 import type { AlertCalls } from './alerts.js';
 import type { DeployCalls } from './deploy.js';
@@ -15,6 +16,7 @@ import type { VolumeCalls } from './volumes.js';
 
 // prettier-ignore
 export type Calls =
+  & AccessCalls
   & ActionCalls
   & AlertCalls
   & DeployCalls

@@ -5,6 +5,7 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import type { DeployMethod } from '../../stackfiles/deploy/context.js';
+import type { LocalSignIns } from './access/local-sign-ins.js';
 
 /** The methods of `ClusterApi` that the page calls. None of them returns a key or the data of a secret. */
 export type PageMethod =
@@ -18,6 +19,8 @@ export type PageMethod =
   | 'explainTask'
   | 'listServiceRevisions'
   | 'listBackups'
+  | 'listGrants'
+  | 'revokeGrants'
   | 'moveVolume'
   | 'cancelVolumeOperation'
   | `preview${'Drain' | 'Move'}`
@@ -37,6 +40,8 @@ export interface Backend {
    * server's own fixed requests, and never one that a tab has written.
    */
   docker: Pick<EngineClient, 'addr' | 'get' | 'post' | 'stream' | 'upgrade'>;
+  /** Only `swarm ui` has sign-ins of its own. */
+  localSignIns?: Pick<LocalSignIns, 'list' | 'end'>;
   clock: Clock;
   random: Random;
   log: Log;

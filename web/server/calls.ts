@@ -6,6 +6,7 @@ import { deployRows } from './deploy/rows.js';
 import { logRows } from './logs/rows.js';
 import { networkRows } from './networks.js';
 import { nodeRows } from './nodes/rows.js';
+import { accessRows } from './access/rows.js';
 import { pictureRows } from './picture/rows.js';
 import type { Rows } from './row.js';
 import { serviceRows } from './services/rows.js';
@@ -22,6 +23,7 @@ export const rows: Rows<Calls> = {
   ...logRows,
   ...networkRows,
   ...nodeRows,
+  ...accessRows,
   ...pictureRows,
   ...serviceRows,
   ...stackRows,

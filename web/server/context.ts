@@ -7,6 +7,8 @@ import type { Picture } from './picture/picture.js';
 
 /** Who is signed in. */
 export interface User {
+  /** Of the sign-in. */
+  id: string;
   name: string;
   role: Role;
 }

@@ -6,20 +6,21 @@ import { swarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { storedNode } from '../../../proto/objects.js';
-import { isLoopback } from '../../../model/network/reach.js';
-import { formatAddr, parseAddr, parseListenAddr } from '../../../proto/rpc/address.js';
+import { servedAt } from '../../../model/node/served-at.js';
+import { formatAddr, parseAddr } from '../../../proto/rpc/address.js';
 import type { Node } from '../../../proto/types.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
+import { howToAddFlag } from '../../daemon.js';
 import { parseCount } from '../../flags/units.js';
 import { writePrivateFile } from '../../private-file.js';
 import { exact } from '../../render/visible.js';
-import { serviceAt } from '../../system-service.js';
 import type { AddCommand } from '../shared.js';
 
 /** Docker's default port with TLS. All examples for --api use it. */
 const USUAL_PORT = 2376;
+const API_FLAG = `--api 0.0.0.0:${USUAL_PORT}`;
 const DAY: Millis = 24 * 3_600_000;
 
 interface Options {
@@ -56,14 +57,16 @@ export const addCommand: AddCommand = (command, app) => {
         const end = rfc3339(app.io.clock.now() + lifetime * DAY).slice(0, 10);
         const { node_id: here, advertise_addr: addr } = await unary(app.local, 'GetStatus', {});
         const nodes = (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode);
-        const served = servedAt(nodes, here);
+        const [served] = servedAt(nodes, 'docker_api', here).map(formatAddr);
         const usual = addr ? formatAddr({ ...parseAddr(addr), port: USUAL_PORT }) : `MANAGER:${USUAL_PORT}`;
         const manager = served ?? usual;
         const isMissing = served === undefined && areUpToDate(nodes, app);
         app.io.out(exact(`${folder}\n`));
         app.io.err(
           `These files give root on every node: keep them secret. They are valid until ${end}.\n` +
-            (isMissing ? `No manager serves the Docker API over the network yet. ${howToServe(app)}\n` : '') +
+            (isMissing
+              ? `No manager serves the Docker API over the network yet. ${howToAddFlag(app.io, app.host, API_FLAG)}\n`
+              : '') +
             'To use the files on another machine, copy the folder to it, and run this beside the folder:\n' +
             `    docker context create ${shellQuote(name)} --docker ${endpointOf(manager, basename(folder))}\n`,
         );
@@ -81,26 +84,6 @@ function endpointOf(manager: string, folder: string): string {
 /** Whether all managers say where they serve the API. Those of earlier versions do not, nor pass it on. */
 const areUpToDate = (nodes: readonly Node[], { io }: App): boolean =>
   nodes.every(({ manager_status, description }) => !manager_status || description?.swarm_version === io.version);
-
-/** Returns the address of a manager that serves the API to other hosts, if possible of this host. */
-function servedAt(nodes: readonly Node[], here: string): string | undefined {
-  const listeners = nodes.flatMap(({ id, status, manager_status: manager, description }) => {
-    if (!manager || !description?.docker_api || status.state !== 'ready') return [];
-    const { host, port } = parseListenAddr(description.docker_api, 'docker_api', USUAL_PORT);
-    if (isLoopback(host) && id !== here) return [];
-    const isEverywhere = ['', '0.0.0.0', '::'].includes(host);
-    return [{ id, addr: formatAddr({ host: isEverywhere ? parseAddr(manager.addr).host : host, port }) }];
-  });
-  return (listeners.find(({ id }) => id === here) ?? listeners[0])?.addr;
-}
-
-function howToServe({ io, host }: App): string {
-  const flag = `--api 0.0.0.0:${USUAL_PORT}`;
-  const unit = io.unitFolder === undefined ? undefined : serviceAt(io.unitFolder, host);
-  return unit
-    ? `Add "${flag}" to ExecStart in ${unit.path}, and run "swarm restart-daemon".`
-    : `Stop swarmd on this host, and start it with "${flag}" in addition to its other flags.`;
-}
 
 /** Refuses to replace files of another swarm: they may be the user's only access to it. Throws FILE_UNWRITABLE. */
 function refuseForeign(folder: string, files: readonly string[], root: Uint8Array): void {

@@ -1,11 +1,13 @@
+import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
+import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../../../model/access/page-flags.js';
 import { ALLOW_HELP, parseAllow, type OptIn } from '../../../model/service/opt-ins.js';
 import { CLUSTER_ON_LOSS } from '../../../model/volume/policy.js';
 import { makeRaftConfig } from '../../../proto/blank.js';
 import { checkApiName, parseListenAddr, parseNames } from '../../../proto/rpc/address.js';
 import type { ClusterSpec } from '../../../proto/types.js';
-import type { App } from '../../app.js';
+import type { App, Io } from '../../app.js';
 import { DEFAULT_STATE_DIR, ensureDaemon } from '../../daemon.js';
 import { bool, text, type Flag } from '../../flags/define.js';
 import { parseSubnet } from '../../flags/ipam.js';
@@ -16,7 +18,7 @@ export const ENTER_TIMEOUT_MS = 120_000;
 
 const MASK_LENGTH_MAX = 29; // Docker's limit
 
-export interface DaemonFlags {
+export interface DaemonFlags extends PageFlags {
   stateDir: string;
   engine?: string;
   allow?: OptIn[];
@@ -51,6 +53,8 @@ export const addressesOf = (flags: AddressFlags) => ({
 
 /** Adds the options for the daemon, which these commands start if none answers. */
 export function addDaemonOptions(command: Command): Command {
+  for (const { flag, value, says } of Object.values(PAGE_FLAGS))
+    command.option(`${flag} <${value}>`, `If this command starts swarmd: ${says}`);
   return command
     .option('--state-dir <dir>', 'If this command starts swarmd: folder for its state', DEFAULT_STATE_DIR)
     .option('--engine <addr>', 'If this command starts swarmd: address of the container engine')
@@ -122,7 +126,15 @@ export function parseMaskLength(text = '0'): number {
 
 export function startDaemon({ io, host }: App, flags: DaemonFlags): Promise<void> {
   checkApiName(flags.apiName, flags.api !== undefined);
-  return ensureDaemon(io, { allow: [], ...flags, host });
+  const { tls } = pageSettingsOf(flags) ?? {};
+  const files = tls?.by === 'files' && { uiCert: readablePath(io, tls.cert), uiKey: readablePath(io, tls.key) };
+  return ensureDaemon(io, { allow: [], ...flags, ...files, host });
+}
+
+/** Returns a path for swarmd, which runs in another folder, and would only log a wrong one. Throws FILE_UNREADABLE. */
+function readablePath(io: Io, path: string): string {
+  io.readBytes(path, 1);
+  return resolve(io.cwd, path);
 }
 
 export const CERT_EXPIRY = [

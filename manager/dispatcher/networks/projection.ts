@@ -133,6 +133,7 @@ export class NetworkProjection {
       case 'notice':
       case 'silence':
       case 'alert_channel':
+      case 'grant':
         return;
     }
   }

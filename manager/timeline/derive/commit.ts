@@ -7,6 +7,7 @@ import type { TimelineEntryInput } from '../../../proto/gen/swarm/v1/TimelineEnt
 import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
 import { makeEntry } from '../entry.js';
 import { keyAt, type Position } from '../keys.js';
+import { ofGrant } from './access.js';
 import { ofChannel, ofIncident, ofSilence } from './alerts.js';
 import { ofCluster } from './cluster.js';
 import { dockerEventOf } from './docker-events.js';
@@ -67,6 +68,8 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
       return ofSilence(event);
     case 'alert_channel':
       return ofChannel(event);
+    case 'grant':
+      return ofGrant(event);
     case 'service_revision':
     case 'notice':
       return [];

@@ -87,6 +87,7 @@ const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
     button: () => 'End the silence',
     watch: alerts,
   },
+  'end-sign-in': { title: () => 'End a sign-in', button: () => 'End it', watch: () => '/access' },
   'add-channel': { title: () => 'Add a channel', button: () => 'Test and add', watch: alerts, Fields: ChannelFields },
   'test-channel': {
     title: ({ channel }) => `Test channel ${channel}`,

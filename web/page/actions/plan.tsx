@@ -44,10 +44,12 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command 
         <Sentence text={text} />
       </Notice>
     ))}
-    <div class="plan-command">
-      <span class="soft small">The same in a shell</span>
-      <Command text={command} />
-    </div>
+    {command !== '' && (
+      <div class="plan-command">
+        <span class="soft small">The same in a shell</span>
+        <Command text={command} />
+      </div>
+    )}
   </div>
 );
 

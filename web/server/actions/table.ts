@@ -6,6 +6,7 @@ import { nodeKinds } from './nodes.js';
 import { promotionKinds } from './promotions.js';
 import { rollbackKinds } from './rollbacks.js';
 import { serviceKinds } from './services.js';
+import { signInKinds } from './sign-ins.js';
 import { silenceKinds } from './silences.js';
 import { volumeKinds } from './volumes.js';
 
@@ -17,4 +18,5 @@ export const KINDS: Kinds<Action['kind']> = {
   ...volumeKinds,
   ...silenceKinds,
   ...channelKinds,
+  ...signInKinds,
 };

@@ -1,21 +1,19 @@
-/** Serves the page on an HTTP server: its files, the sign-in, and the WebSocket of each tab. */
-import { STATUS_CODES, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+/** What the page's port serves: its files, the sign-in, and the WebSocket of each tab. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
-import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import type { SignIn, SignIns } from '../../../model/access/sign-ins.js';
 import { SIGN_IN_PATH, SOCKET_PATH, SUBPROTOCOL, TOKEN_PREFIX, type SignedIn } from '../../protocol/messages.js';
 import type { Backend } from '../backend.js';
-import type { SignIns } from '../sign-ins.js';
 import { Tabs } from '../tabs.js';
-import { Files, sendFile } from './files.js';
-import { checkRequest, GUARD_HEADERS } from './guards.js';
+import { sendFile, type Files } from './files.js';
 
 export interface PageOptions {
   backend: Backend;
   signIns: SignIns;
-  /** Returns the names under which browsers may ask for the page, in lower case. */
-  names: () => readonly string[];
+  files: Files;
   /** The name of this host, and the version of this program. */
   host: string;
   version: string;
@@ -23,7 +21,6 @@ export interface PageOptions {
 
 export class PageServer {
   readonly #options: PageOptions;
-  readonly #files: Files;
   readonly #tabs: Tabs;
   readonly #sockets = new WebSocketServer({
     noServer: true,
@@ -33,52 +30,47 @@ export class PageServer {
     perMessageDeflate: { serverNoContextTakeover: true, clientNoContextTakeover: true, threshold: 8192 },
   });
 
-  private constructor(options: PageOptions, files: Files) {
+  constructor(options: PageOptions) {
+    const { backend, host, version, files } = options;
     this.#options = options;
-    this.#files = files;
-    this.#tabs = new Tabs(options.backend, { host: options.host, version: options.version, build: files.build });
+    this.#tabs = new Tabs(backend, { host, version, build: files.build });
   }
 
-  static async create(options: PageOptions): Promise<PageServer> {
-    return new PageServer(options, await Files.load());
+  /** Answers all but the request for a WebSocket. Throws before it has written anything. */
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const path = pathOf(request);
+    if (path === SIGN_IN_PATH) return this.#answerSignIn(request, response);
+    const file = request.method === 'GET' || request.method === 'HEAD' ? this.#options.files.at(path) : undefined;
+    if (!file) throw noRoute(request);
+    sendFile(file, request, response);
   }
 
-  serveOn(server: Server): void {
-    server.on('request', (request, response) => {
-      response.setHeaders(GUARD_HEADERS);
-      this.#answer(request, response).catch((error: unknown) => {
-        const { httpStatus, message } = this.#refusalOf(error);
-        response.writeHead(httpStatus, { 'content-type': 'text/plain; charset=utf-8' }).end(`${message}\n`);
-      });
+  /** Returns who asks for a WebSocket. Throws SIGN_IN_REFUSED. */
+  async signInOf(request: IncomingMessage): Promise<SignIn> {
+    if (pathOf(request) !== SOCKET_PATH) throw noRoute(request);
+    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim());
+    const token = offered.find((each) => each.startsWith(TOKEN_PREFIX))?.slice(TOKEN_PREFIX.length) ?? '';
+    return this.#options.signIns.find(token);
+  }
+
+  /** Serves the WebSocket until it closes, or the sign-in ends. */
+  openTab(signIn: SignIn, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    this.#sockets.handleUpgrade(request, socket, head, (tab) => {
+      this.#tabs.serve(tab, signIn);
+      const cancel = this.#options.signIns.onEnd(signIn.id, () => tab.terminate());
+      tab.on('close', cancel);
     });
-    server.on('upgrade', (request, socket, head) => {
-      socket.on('error', () => socket.destroy());
-      this.#upgrade(request, socket, head).catch((error: unknown) => {
-        const { httpStatus } = this.#refusalOf(error);
-        const answer = `HTTP/1.1 ${httpStatus} ${STATUS_CODES[httpStatus]}\r\nconnection: close\r\n\r\n`;
-        socket.end(answer, () => socket.destroy());
-      });
-    });
   }
 
-  /** Ends the connections of all tabs. */
+  /** Ends the connections of all tabs, and opens no more. */
   close(): void {
     this.#sockets.close();
     this.#tabs.close();
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    checkRequest(request, this.#options.names());
-    const { method = '' } = request;
-    const path = pathOf(request);
-    if (path === SIGN_IN_PATH) return this.#answerSignIn(request, response);
-    const file = method === 'GET' || method === 'HEAD' ? this.#files.at(path) : undefined;
-    if (!file) throw swarmError('NOT_FOUND', { kind: 'route', ref: `${method} ${path}` });
-    sendFile(file, request, response);
-  }
-
-  async #answerSignIn({ method = '', headers }: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #answerSignIn(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { signIns } = this.#options;
+    const { method, headers } = request;
     const token = /^Bearer (\S+)$/.exec(headers.authorization ?? '')?.[1] ?? '';
     response.setHeader('cache-control', 'no-store');
     if (method === 'POST') {
@@ -88,32 +80,11 @@ export class PageServer {
       const { id } = await signIns.find(token);
       if (method === 'DELETE') await signIns.end(id);
       response.writeHead(204).end();
-    } else throw swarmError('NOT_FOUND', { kind: 'route', ref: `${method} ${SIGN_IN_PATH}` });
-  }
-
-  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const { signIns, names } = this.#options;
-    checkRequest(request, names());
-    if (pathOf(request) !== SOCKET_PATH) throw swarmError('NOT_FOUND', { kind: 'route', ref: pathOf(request) });
-    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim());
-    const token = offered.find((each) => each.startsWith(TOKEN_PREFIX))?.slice(TOKEN_PREFIX.length) ?? '';
-    const signIn = await signIns.find(token);
-    if (this.#tabs.size >= limits.page_tabs_max)
-      throw swarmError('LIMIT_REACHED', { what: 'the number of open tabs', limit: limits.page_tabs_max });
-    this.#sockets.handleUpgrade(request, socket, head, (tab) => {
-      this.#tabs.serve(tab, signIn);
-      tab.on(
-        'close',
-        signIns.onEnd(signIn.id, () => tab.terminate()),
-      );
-    });
-  }
-
-  #refusalOf(error: unknown): SwarmError {
-    if (error instanceof SwarmError) return error;
-    this.#options.backend.log.error({ err: error }, 'a request for the page has failed');
-    return swarmError('INTERNAL', { detail: "see the server's log" });
+    } else throw noRoute(request);
   }
 }
 
 const pathOf = ({ url = '' }: IncomingMessage): string => url.replace(/\?.*/s, '');
+
+const noRoute = (request: IncomingMessage): SwarmError =>
+  swarmError('NOT_FOUND', { kind: 'route', ref: `${request.method} ${pathOf(request)}` });

@@ -30,7 +30,7 @@ export function tabsOn(t: TestContext, backend: Backend): (role?: Role) => Promi
   return async (role = 'operate') => {
     const { client, server } = await socketPair();
     const tab = new TestTab(client);
-    tabs.serve(server, { name: 'ana', role });
+    tabs.serve(server, { id: 'test', name: 'ana', role });
     return tab;
   };
 }

@@ -15,6 +15,7 @@ import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_In
 import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from '../../swarm/v1/Notice.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
+import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -54,7 +55,8 @@ export interface ChangeInput {
   'notice'?: (_swarm_v1_NoticeInput | null);
   'silence'?: (_swarm_v1_SilenceInput | null);
   'alert_channel'?: (_swarm_v1_AlertChannelInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel";
+  'grant'?: (_swarm_v1_GrantInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant";
 }
 
 export interface Change {
@@ -76,4 +78,5 @@ export interface Change {
   'notice'?: (_swarm_v1_Notice | null);
   'silence'?: (_swarm_v1_Silence | null);
   'alert_channel'?: (_swarm_v1_AlertChannel | null);
+  'grant'?: (_swarm_v1_Grant | null);
 }

@@ -12,6 +12,8 @@ import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Clust
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from '../../swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from '../../swarm/v1/CreateConfigRequest.js';
+import type { CreateGrantRequestInput as _swarm_v1_CreateGrantRequestInput, CreateGrantRequest as _swarm_v1_CreateGrantRequest } from '../../swarm/v1/CreateGrantRequest.js';
+import type { CreateGrantResponseInput as _swarm_v1_CreateGrantResponseInput, CreateGrantResponse as _swarm_v1_CreateGrantResponse } from '../../swarm/v1/CreateGrantResponse.js';
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from '../../swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
@@ -31,6 +33,7 @@ import type { GetUnlockKeyRequestInput as _swarm_v1_GetUnlockKeyRequestInput, Ge
 import type { GetUnlockKeyResponseInput as _swarm_v1_GetUnlockKeyResponseInput, GetUnlockKeyResponse as _swarm_v1_GetUnlockKeyResponse } from '../../swarm/v1/GetUnlockKeyResponse.js';
 import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRequest as _swarm_v1_GetUsageRequest } from '../../swarm/v1/GetUsageRequest.js';
 import type { GetUsageResponseInput as _swarm_v1_GetUsageResponseInput, GetUsageResponse as _swarm_v1_GetUsageResponse } from '../../swarm/v1/GetUsageResponse.js';
+import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants } from '../../swarm/v1/Grants.js';
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from '../../swarm/v1/Health.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
@@ -41,6 +44,7 @@ import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsRespo
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from '../../swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponseInput as _swarm_v1_ListBackupsResponseInput, ListBackupsResponse as _swarm_v1_ListBackupsResponse } from '../../swarm/v1/ListBackupsResponse.js';
 import type { ListConfigsResponseInput as _swarm_v1_ListConfigsResponseInput, ListConfigsResponse as _swarm_v1_ListConfigsResponse } from '../../swarm/v1/ListConfigsResponse.js';
+import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGrantsRequest as _swarm_v1_ListGrantsRequest } from '../../swarm/v1/ListGrantsRequest.js';
 import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, ListNetworksResponse as _swarm_v1_ListNetworksResponse } from '../../swarm/v1/ListNetworksResponse.js';
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from '../../swarm/v1/ListNodesResponse.js';
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from '../../swarm/v1/ListRequest.js';
@@ -86,6 +90,7 @@ import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, Re
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from '../../swarm/v1/RestoreVolumeRequest.js';
 import type { RevisionNeedsInput as _swarm_v1_RevisionNeedsInput, RevisionNeeds as _swarm_v1_RevisionNeeds } from '../../swarm/v1/RevisionNeeds.js';
+import type { RevokeGrantsRequestInput as _swarm_v1_RevokeGrantsRequestInput, RevokeGrantsRequest as _swarm_v1_RevokeGrantsRequest } from '../../swarm/v1/RevokeGrantsRequest.js';
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from '../../swarm/v1/Secret.js';
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from '../../swarm/v1/ServiceLogsRequest.js';
@@ -166,6 +171,15 @@ export interface ControlClient extends grpc.Client {
   createConfig(argument: _swarm_v1_CreateConfigRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   createConfig(argument: _swarm_v1_CreateConfigRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   createConfig(argument: _swarm_v1_CreateConfigRequestInput, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
+  
+  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  createGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  createGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  createGrant(argument: _swarm_v1_CreateGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
+  createGrant(argument: _swarm_v1_CreateGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
   
   CreateNetwork(argument: _swarm_v1_CreateNetworkRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Network>): grpc.ClientUnaryCall;
   CreateNetwork(argument: _swarm_v1_CreateNetworkRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Network>): grpc.ClientUnaryCall;
@@ -400,6 +414,15 @@ export interface ControlClient extends grpc.Client {
   listConfigs(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListConfigsResponse>): grpc.ClientUnaryCall;
   listConfigs(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListConfigsResponse>): grpc.ClientUnaryCall;
   listConfigs(argument: _swarm_v1_ListRequestInput, callback: grpc.requestCallback<_swarm_v1_ListConfigsResponse>): grpc.ClientUnaryCall;
+  
+  ListGrants(argument: _swarm_v1_ListGrantsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  ListGrants(argument: _swarm_v1_ListGrantsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  ListGrants(argument: _swarm_v1_ListGrantsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  ListGrants(argument: _swarm_v1_ListGrantsRequestInput, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  listGrants(argument: _swarm_v1_ListGrantsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  listGrants(argument: _swarm_v1_ListGrantsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  listGrants(argument: _swarm_v1_ListGrantsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  listGrants(argument: _swarm_v1_ListGrantsRequestInput, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
   
   ListNetworks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListNetworksResponse>): grpc.ClientUnaryCall;
   ListNetworks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListNetworksResponse>): grpc.ClientUnaryCall;
@@ -653,6 +676,15 @@ export interface ControlClient extends grpc.Client {
   restoreVolume(argument: _swarm_v1_RestoreVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   restoreVolume(argument: _swarm_v1_RestoreVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   
+  RevokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  RevokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  RevokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  RevokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  revokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  revokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  revokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  revokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
+  
   ServiceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   ServiceLogs(argument: _swarm_v1_ServiceLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
@@ -812,6 +844,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CreateConfig: grpc.handleUnaryCall<_swarm_v1_CreateConfigRequest, _swarm_v1_ConfigInput>;
   
+  CreateGrant: grpc.handleUnaryCall<_swarm_v1_CreateGrantRequest, _swarm_v1_CreateGrantResponseInput>;
+  
   CreateNetwork: grpc.handleUnaryCall<_swarm_v1_CreateNetworkRequest, _swarm_v1_NetworkInput>;
   
   CreateSecret: grpc.handleUnaryCall<_swarm_v1_CreateSecretRequest, _swarm_v1_SecretInput>;
@@ -863,6 +897,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ListBackups: grpc.handleUnaryCall<_swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponseInput>;
   
   ListConfigs: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListConfigsResponseInput>;
+  
+  ListGrants: grpc.handleUnaryCall<_swarm_v1_ListGrantsRequest, _swarm_v1_GrantsInput>;
   
   ListNetworks: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListNetworksResponseInput>;
   
@@ -920,6 +956,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RestoreVolume: grpc.handleUnaryCall<_swarm_v1_RestoreVolumeRequest, _swarm_v1_VolumeInput>;
   
+  RevokeGrants: grpc.handleUnaryCall<_swarm_v1_RevokeGrantsRequest, _swarm_v1_GrantsInput>;
+  
   ServiceLogs: grpc.handleServerStreamingCall<_swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponseInput>;
   
   SetSilence: grpc.handleUnaryCall<_swarm_v1_SetSilenceRequest, _swarm_v1_SilenceInput>;
@@ -969,6 +1007,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateConfig: MethodDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_CreateConfigRequest, _swarm_v1_Config>
+  CreateGrant: MethodDefinition<_swarm_v1_CreateGrantRequestInput, _swarm_v1_CreateGrantResponseInput, _swarm_v1_CreateGrantRequest, _swarm_v1_CreateGrantResponse>
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
   CreateSecret: MethodDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_CreateSecretRequest, _swarm_v1_Secret>
   CreateService: MethodDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_CreateServiceRequest, _swarm_v1_Service>
@@ -995,6 +1034,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListBackupTargets: MethodDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsResponseInput, _swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponse>
   ListBackups: MethodDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponse>
   ListConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
+  ListGrants: MethodDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_ListGrantsRequest, _swarm_v1_Grants>
   ListNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
   ListNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>
   ListSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
@@ -1023,6 +1063,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveVolumeCopy: MethodDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyRequest, _swarm_v1_RemoveVolumeCopyResponse>
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>
+  RevokeGrants: MethodDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_RevokeGrantsRequest, _swarm_v1_Grants>
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
   SetSilence: MethodDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_SetSilenceRequest, _swarm_v1_Silence>
   SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>

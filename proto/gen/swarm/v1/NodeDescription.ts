@@ -24,6 +24,7 @@ export interface NodeDescriptionInput {
   'docker_api'?: (string);
   'feature_level'?: (number);
   'emulation'?: (_swarm_v1_EmulationInput | null);
+  'page'?: (string);
 }
 
 export interface NodeDescription {
@@ -44,4 +45,5 @@ export interface NodeDescription {
   'docker_api': (string);
   'feature_level': (number);
   'emulation': (_swarm_v1_Emulation | null);
+  'page': (string);
 }

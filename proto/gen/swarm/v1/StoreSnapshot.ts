@@ -15,6 +15,7 @@ import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_In
 import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from '../../swarm/v1/Notice.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
+import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -34,6 +35,7 @@ export interface StoreSnapshotInput {
   'notices'?: (_swarm_v1_NoticeInput)[];
   'silences'?: (_swarm_v1_SilenceInput)[];
   'alert_channels'?: (_swarm_v1_AlertChannelInput)[];
+  'grants'?: (_swarm_v1_GrantInput)[];
 }
 
 export interface StoreSnapshot {
@@ -53,4 +55,5 @@ export interface StoreSnapshot {
   'notices': (_swarm_v1_Notice)[];
   'silences': (_swarm_v1_Silence)[];
   'alert_channels': (_swarm_v1_AlertChannel)[];
+  'grants': (_swarm_v1_Grant)[];
 }

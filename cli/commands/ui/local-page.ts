@@ -1,0 +1,84 @@
+/** The work of `swarm ui`: the page on loopback, for the user who runs the command. */
+import { once } from 'node:events';
+import type { AddressInfo, Server } from 'node:net';
+import { hostname } from 'node:os';
+import { dockerSocketOf } from '../../../engine/address.js';
+import { EngineClient } from '../../../engine/client.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { createLog } from '../../../lib/log.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { linkTo } from '../../../model/access/page-address.js';
+import type { Role } from '../../../web/protocol/messages.js';
+import { LocalSignIns } from '../../../web/server/access/local-sign-ins.js';
+import { Files } from '../../../web/server/http/files.js';
+import { Front } from '../../../web/server/http/front.js';
+import { LOOPBACK } from '../../../web/server/http/guards.js';
+import { PageServer } from '../../../web/server/http/page-server.js';
+import type { App, Io } from '../../app.js';
+import { authorOf, userOf } from '../../author.js';
+import { unary } from '../../call.js';
+import { connectControl } from '../../clients.js';
+import { clusterClient } from '../../cluster-client.js';
+import { socketPath } from '../../connect.js';
+import { onEnter } from './enter.js';
+
+const ADDRESS = '127.0.0.1';
+
+/** Serves on the first of `ports` that is free, until the command is stopped. */
+export async function serveLocally(app: App, { ports, role }: { ports: readonly number[]; role: Role }): Promise<void> {
+  const { io, host } = app;
+  const [files] = await Promise.all([Files.load(), checkManager(app)]);
+  // The page itself shows when the daemon is slow. Notices about each call would fill the terminal.
+  const control = connectControl(host, { ...io, err: () => undefined });
+  const docker = new EngineClient(`unix://${dockerSocketOf(socketPath(host))}`, { keepAlive: false });
+  const log = createLog('error', { write: (line) => io.err(line) });
+  const signIns = new LocalSignIns(io);
+  const { clock, random, version } = io;
+  const backend = { cluster: clusterClient(control), docker, localSignIns: signIns, clock, random, log };
+  const page = new PageServer({ backend, signIns, files, host: hostname(), version });
+  const front = new Front({ entrance: LOOPBACK, page: () => page, log });
+  try {
+    const port = await listen(front.server, ports);
+    const printLink = (): void =>
+      io.out(`${linkTo(`http://${ADDRESS}:${port}`, signIns.invite({ name: authorOf(io.env), role }))}\n`);
+    const terminal = await io.terminal();
+    const stopped = new Promise<void>((resolve) => io.onStop(resolve));
+    io.err(`Open this link in a browser. It works once, within 10 minutes, and has the role ${role}.\n\n`);
+    printLink();
+    io.err(
+      `\nIf the browser is on another machine, first run there:\n    ${sshCommand(io, port)}\n` +
+        'Enter prints a new link. Ctrl-C ends the page and its sign-ins.\n',
+    );
+    await stopped.finally(onEnter(terminal, printLink));
+  } finally {
+    page.close();
+    await front.close();
+    control.close();
+  }
+}
+
+/** Throws why this host has no manager, or DAEMON_TOO_OLD. Unlike most calls, this one needs no majority. */
+async function checkManager({ control, io }: App): Promise<void> {
+  const { is_own_copy } = await unary(control, 'GetHealth', {}).catch((error: unknown) => {
+    throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
+  });
+  if (is_own_copy) io.err("Warning: the managers have no majority. The page shows this manager's own copy.\n");
+}
+
+/** Returns the port. Throws PAGE_PORT_REFUSED. */
+async function listen(server: Server, [port = 0, ...others]: readonly number[]): Promise<number> {
+  try {
+    await once(server.listen(port, ADDRESS), 'listening');
+    return (server.address() as AddressInfo).port;
+  } catch (error) {
+    if (others.length > 0) return listen(server, others);
+    throw swarmError('PAGE_PORT_REFUSED', { port, detail: messageOf(error) }, { cause: error });
+  }
+}
+
+/** In a session of SSH, the user has reached this host at the address and port in $SSH_CONNECTION. */
+function sshCommand({ env }: Io, port: number): string {
+  const [, , address = hostname(), sshPort = '22'] = env['SSH_CONNECTION']?.split(' ') ?? [];
+  const words = ['ssh', '-N', '-L', `${port}:${ADDRESS}:${port}`, ...(sshPort === '22' ? [] : ['-p', sshPort])];
+  return [...words, `${userOf(env)}@${address}`].map(shellQuote).join(' ');
+}

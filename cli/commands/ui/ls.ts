@@ -1,0 +1,34 @@
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { humanDuration, naturalOrder } from '../../../lib/human.js';
+import type { Grant } from '../../../proto/gen/swarm/v1/Grant.js';
+import { unary } from '../../call.js';
+import { renderList, type Column } from '../../render/list.js';
+import { exact } from '../../render/visible.js';
+import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
+
+export const SHOWN_BY = { shownBy: 'swarm ui ls' };
+
+const columnsAt = (now: Millis): Column<Grant>[] => [
+  { key: 'ID', header: 'ID', value: ({ id }) => id },
+  { key: 'Name', header: 'NAME', value: ({ name }) => name },
+  { key: 'Role', header: 'ROLE', value: ({ role }) => role },
+  { key: 'State', header: 'STATE', value: ({ credential }) => (credential === 'link' ? 'Invited' : 'Signed in') },
+  { key: 'Since', header: 'SINCE', value: ({ updated_at }) => `${humanDuration(now - parseTime(updated_at))} ago` },
+  { key: 'EndsIn', header: 'ENDS IN', value: ({ until }) => humanDuration(parseTime(until) - now) },
+  { key: 'Until', header: 'UNTIL', value: ({ until }) => until, extra: true },
+  { key: 'Author', header: 'INVITED BY', value: ({ author }) => author },
+];
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .option('--format <format>', 'Format output: "table", "json", or a Go template')
+    .option('-q, --quiet', 'Only display IDs')
+    .addHelpText('after', '\nThe sign-ins of a running "swarm ui" are not listed: they end with that command.')
+    .action(
+      app.action<ListOptions>(async (_, options) => {
+        const { grants } = await unary(app.control, 'ListGrants', {});
+        grants.sort((a, b) => naturalOrder(a.name, b.name) || parseTime(a.created_at) - parseTime(b.created_at));
+        app.io.out(exact(renderList(grants, columnsAt(app.io.clock.now()), listFormat(options))));
+      }),
+    );
+};

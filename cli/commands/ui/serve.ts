@@ -1,0 +1,40 @@
+import { swarmError } from '../../../lib/errors.js';
+import { ROLES } from '../../../model/access/grants.js';
+import { parseCount, parseWord } from '../../flags/units.js';
+import type { AddCommand } from '../shared.js';
+
+/** Between the port of the cluster and that of etcd. */
+const USUAL_PORT = 2378;
+const PORT_MAX = 65_535;
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .option('--port <port>', `Port on 127.0.0.1, or 0 for any free one (default: ${USUAL_PORT} if it is free)`)
+    .option('--role <role>', 'What its links allow: "view" or "operate"', 'operate')
+    .allowExcessArguments()
+    .addHelpText(
+      'after',
+      `
+Without a command, it serves the page on this manager's loopback address until you press Ctrl-C, and prints a link.
+The link signs in one browser, within 10 minutes. Enter prints another. It also works without a majority.
+The commands are for a page that the managers serve to a team, with "swarmd --ui".
+
+Example:
+  swarm ui --role view`,
+    )
+    .action(
+      app.action<{ port?: string; role: string }>(async ([unknown], { port, role }) => {
+        if (unknown !== undefined) command.error(`error: unknown command '${unknown}'`);
+        const ports = port === undefined ? [USUAL_PORT, 0] : [parsePort(port)];
+        const settings = { ports, role: parseWord('--role', role, ROLES) };
+        // `swarm ui ls` and the completion of words load this file too.
+        await (await import('./local-page.js')).serveLocally(app, settings);
+      }),
+    );
+};
+
+function parsePort(text: string): number {
+  const port = parseCount('--port', text);
+  if (port <= PORT_MAX) return port;
+  throw swarmError('INVALID_FIELD', { field: '--port', value: text, expected: `0 to ${PORT_MAX}` });
+}

@@ -1,0 +1,8 @@
+import { renderUnicodeCompact } from 'uqr';
+
+/** Draws white on black whatever the terminal's colours are, since the blocks stand for the light parts. */
+export const qrCode = (text: string): string =>
+  renderUnicodeCompact(text, { border: 2 })
+    .split('\n')
+    .map((line) => `\x1b[97;40m${line}\x1b[0m\n`)
+    .join('');

@@ -1,0 +1,30 @@
+/**
+ * The grant remover: deletes links and sign-ins that have ended.
+ *
+ * - Owns: nothing. Every manager refuses such a grant, whether it is deleted or not.
+ * - Watches: grants.
+ * - Writes: removals of grants.
+ */
+import { timeLeft } from '../../model/access/grants.js';
+import { KeyedLoop } from '../keyed-loop.js';
+import type { StoreEvent } from '../store/types.js';
+
+export class GrantRemover extends KeyedLoop {
+  readonly name = 'grant-remover';
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock } = this.options;
+    await store.update((view) => {
+      const object = view.grants.get(id);
+      return object && timeLeft(view, object, clock.now()) === 0 ? [{ action: 'remove', kind: 'grant', object }] : [];
+    });
+    const grant = store.view.grants.get(id);
+    if (grant) this.markAfter(id, timeLeft(store.view, grant, clock.now()));
+  }
+  protected markAll(): void {
+    for (const { id } of this.options.store.view.grants.values()) this.mark(id);
+  }
+  protected take({ kind, object }: StoreEvent): void {
+    if (kind === 'grant') this.mark(object.id);
+  }
+}

@@ -1,0 +1,97 @@
+/** The flags with which swarmd serves the page. `swarm init`, `join` and `restore` check them and pass them on. */
+import { isIP } from 'node:net';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { parseListenAddr, parseNames, type HostPort } from '../../proto/rpc/address.js';
+import { isEveryAddress } from '../node/served-at.js';
+
+const USUAL_PORT = 2443;
+const HTTPS_PORT = 443;
+export const USUAL_PAGE_FLAG = `--ui 0.0.0.0:${USUAL_PORT}`;
+
+/** By the names that commander gives them. */
+export const PAGE_FLAGS = {
+  ui: {
+    flag: '--ui',
+    value: 'addr',
+    says: `serve the page for a team at this address, such as 0.0.0.0:${USUAL_PORT}, with sign-ins from "swarm ui token"`,
+  },
+  uiName: {
+    flag: '--ui-name',
+    value: 'list',
+    says: "names and addresses that browsers use for the page, separated by commas. Links get the first. The host's own need no mention",
+  },
+  uiCert: {
+    flag: '--ui-cert',
+    value: 'file',
+    says: "certificate for the page, in PEM, instead of one from the swarm's root. It is read again when it changes",
+  },
+  uiKey: { flag: '--ui-key', value: 'file', says: 'key of --ui-cert, in PEM' },
+  uiProxy: {
+    flag: '--ui-proxy',
+    value: 'list',
+    says: 'serve the page without TLS, and only to a proxy with one of these addresses or subnets, separated by commas',
+  },
+} as const;
+
+export type PageFlags = Partial<Record<keyof typeof PAGE_FLAGS, string>>;
+
+export interface Subnet {
+  address: string;
+  prefix: number;
+}
+
+export interface PageSettings {
+  at: HostPort;
+  /** Besides the host's own. */
+  names: readonly string[];
+  /** Who provides TLS. */
+  tls: { by: 'swarm' } | { by: 'files'; cert: string; key: string } | { by: 'proxy'; subnets: readonly Subnet[] };
+}
+
+/** Returns the flags that are given, with their values. */
+export const givenPageFlags = (flags: PageFlags): [flag: string, value: string][] =>
+  Object.entries(PAGE_FLAGS).flatMap(([key, { flag }]) => {
+    const value = flags[key as keyof PageFlags];
+    return value === undefined ? [] : [[flag, value]];
+  });
+
+/** Returns undefined if the page is not served. Throws INVALID_FIELD. */
+export function pageSettingsOf(flags: PageFlags): PageSettings | undefined {
+  const { ui, uiName } = flags;
+  if (ui !== undefined) {
+    const names = uiName === undefined ? [] : parseNames(uiName, '--ui-name');
+    return { at: parseListenAddr(ui, '--ui', USUAL_PORT), names, tls: tlsOf(flags) };
+  }
+  const [unused] = givenPageFlags(flags);
+  if (unused) throw invalid(...unused, 'it has no effect without --ui');
+  return undefined;
+}
+
+/** Returns where browsers reach the page. A host of "" stands for the address that the manager advertises. */
+export function publicAddress({ at, names: [name], tls }: PageSettings): HostPort {
+  return { host: name ?? (isEveryAddress(at.host) ? '' : at.host), port: tls.by === 'proxy' ? HTTPS_PORT : at.port };
+}
+
+function tlsOf({ uiName, uiCert: cert, uiKey: key, uiProxy: proxy }: PageFlags): PageSettings['tls'] {
+  if (proxy !== undefined) {
+    if ((cert ?? key) !== undefined)
+      throw invalid('--ui-proxy', proxy, 'the proxy has the certificate, so leave out --ui-cert and --ui-key');
+    if (uiName === undefined) throw invalid('--ui-proxy', proxy, "it needs --ui-name, with the proxy's name");
+    return { by: 'proxy', subnets: proxy.split(',').map((text) => subnetOf(text.trim())) };
+  }
+  if (cert !== undefined && key !== undefined) return { by: 'files', cert, key };
+  if (cert !== undefined) throw invalid('--ui-cert', cert, 'it needs --ui-key');
+  if (key !== undefined) throw invalid('--ui-key', key, 'it needs --ui-cert');
+  return { by: 'swarm' };
+}
+
+function subnetOf(text: string): Subnet {
+  const [, address = '', length] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
+  const bits = isIP(address) === 4 ? 32 : 128;
+  const prefix = Number(length ?? bits);
+  if (isIP(address) !== 0 && prefix > 0 && prefix <= bits) return { address, prefix };
+  throw invalid('--ui-proxy', text, 'an IP address or a subnet, such as 10.0.0.5 or 172.18.0.0/16');
+}
+
+const invalid = (field: string, value: string, expected: string): SwarmError =>
+  swarmError('INVALID_FIELD', { field, value, expected });

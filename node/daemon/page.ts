@@ -1,0 +1,33 @@
+import type { Manager } from '../../manager/manager.js';
+import { clientNames } from '../address/interfaces.js';
+import type { Membership } from '../membership/membership.js';
+import type { TeamPage } from '../page/team-page.js';
+import type { Part } from '../parts.js';
+import type { DaemonOptions } from './options.js';
+
+/** Serves the page for a team, if `swarmd --ui` asks for it. Otherwise its code is not loaded. */
+export function pageServer(options: DaemonOptions, membership: Membership): Part {
+  const { page: settings, interfaces } = options;
+  if (!settings) return {};
+  let manager: Manager | undefined;
+  let page: TeamPage | undefined;
+  membership.watch({
+    onManager: (present) => {
+      manager = present;
+      page?.follow(manager);
+    },
+  });
+  return {
+    start: async () => {
+      const { TeamPage } = await import('../page/team-page.js');
+      page = await TeamPage.create({
+        ...options,
+        settings,
+        names: () => clientNames(settings.names, membership.member?.state.advertiseAddr, interfaces()),
+        whyNoManager: () => membership.whyNoManager(),
+      });
+      page.follow(manager);
+    },
+    stop: () => page?.close(),
+  };
+}

@@ -1,0 +1,45 @@
+/** Where the certificate of `swarmd --ui` comes from. */
+import { readFile } from 'node:fs/promises';
+import type { Clock, Millis } from '../../lib/clock.js';
+import { messageOf, swarmError } from '../../lib/errors.js';
+import type { Random } from '../../lib/random.js';
+import { standInCertificate, type KeyPair, type PageCertificates } from '../../manager/access/page-certificates.js';
+
+const RENEW_EVERY: Millis = 7 * 24 * 3_600_000;
+
+/** Calls `use` if there is a new certificate. If that throws, the next call offers it again. Throws PAGE_CERTIFICATE. */
+export type Renewal = (names: readonly string[], use: (pair: KeyPair) => void) => Promise<void>;
+
+/** Whoever renews them may replace one file before the other. Such a pair is refused, and the old one stays. */
+export function certificateFiles(paths: KeyPair): Renewal {
+  let used: KeyPair | undefined;
+  return async (_, use) => {
+    try {
+      const pair = { cert: await readFile(paths.cert, 'utf8'), key: await readFile(paths.key, 'utf8') };
+      if (pair.cert === used?.cert && pair.key === used.key) return;
+      if (pair.cert === '' || pair.key === '') throw new Error('a file is empty'); // TLS would take that for none
+      use(pair);
+      used = pair;
+    } catch (error) {
+      const why = `check ${paths.cert} and ${paths.key}: ${messageOf(error)}`;
+      throw swarmError('PAGE_CERTIFICATE', { why }, { cause: error });
+    }
+  };
+}
+
+/** A host that has lost its manager keeps its certificate, so that browsers can read why there is no page. */
+export function swarmCertificate(
+  source: () => Pick<PageCertificates, 'issuer' | 'issue'> | undefined,
+  surroundings: { clock: Clock; random: Random },
+): Renewal {
+  let used: { issuer: string | undefined; names: readonly string[]; at: Millis } | undefined;
+  return async (names, use) => {
+    const certificates = source();
+    const [issuer, at, last] = [certificates?.issuer, surroundings.clock.now(), used];
+    const isRecent = last !== undefined && Math.abs(at - last.at) < RENEW_EVERY;
+    const fits = issuer === last?.issuer && names.every((name) => last?.names.includes(name));
+    if (isRecent && (issuer === undefined || fits)) return;
+    use(await (certificates && issuer ? certificates.issue(names) : standInCertificate(names, surroundings)));
+    used = { issuer, names, at };
+  };
+}

@@ -1,0 +1,13 @@
+// Original file: proto/access.proto
+
+import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
+
+export interface CreateGrantResponseInput {
+  'grant'?: (_swarm_v1_GrantInput | null);
+  'token'?: (string);
+}
+
+export interface CreateGrantResponse {
+  'grant': (_swarm_v1_Grant | null);
+  'token': (string);
+}

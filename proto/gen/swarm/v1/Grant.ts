@@ -1,0 +1,64 @@
+// Original file: proto/access.proto
+
+import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
+import type { Long } from '@grpc/proto-loader';
+
+// Original file: proto/access.proto
+
+export const _swarm_v1_Grant_Credential = {
+  link: 'link',
+  sign_in: 'sign_in',
+} as const;
+
+export type _swarm_v1_Grant_CredentialInput =
+  | 'link'
+  | 0
+  | 'sign_in'
+  | 1
+
+export type _swarm_v1_Grant_Credential = typeof _swarm_v1_Grant_Credential[keyof typeof _swarm_v1_Grant_Credential]
+
+// Original file: proto/access.proto
+
+export const _swarm_v1_Grant_Role = {
+  view: 'view',
+  operate: 'operate',
+} as const;
+
+export type _swarm_v1_Grant_RoleInput =
+  | 'view'
+  | 0
+  | 'operate'
+  | 1
+
+export type _swarm_v1_Grant_Role = typeof _swarm_v1_Grant_Role[keyof typeof _swarm_v1_Grant_Role]
+
+export interface GrantInput {
+  'id'?: (string);
+  'version'?: (_swarm_v1_VersionInput | null);
+  'created_at'?: (string);
+  'updated_at'?: (string);
+  'name'?: (string);
+  'role'?: (_swarm_v1_Grant_RoleInput);
+  'credential'?: (_swarm_v1_Grant_CredentialInput);
+  'hash'?: (string);
+  'until'?: (string);
+  'lifetime'?: (number | string | Long);
+  'author'?: (string);
+  'epoch'?: (string);
+}
+
+export interface Grant {
+  'id': (string);
+  'version': (_swarm_v1_Version | null);
+  'created_at': (string);
+  'updated_at': (string);
+  'name': (string);
+  'role': (_swarm_v1_Grant_Role);
+  'credential': (_swarm_v1_Grant_Credential);
+  'hash': (string);
+  'until': (string);
+  'lifetime': (number);
+  'author': (string);
+  'epoch': (string);
+}

@@ -1,0 +1,10 @@
+// Original file: proto/access.proto
+
+
+export interface RevokeGrantsRequestInput {
+  'ref'?: (string);
+}
+
+export interface RevokeGrantsRequest {
+  'ref': (string);
+}

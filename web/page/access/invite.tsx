@@ -1,0 +1,78 @@
+/** Writes the command that invites somebody. The page makes no link itself: that takes the right to use `swarm`. */
+import { Fragment } from 'preact';
+import { useState } from 'preact/hooks';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import type { Access } from '../../protocol/access.js';
+import type { Role } from '../../protocol/messages.js';
+import { Choice } from '../ui/button.js';
+import { Card, Field } from '../ui/layout.js';
+import { Command } from '../ui/text.js';
+
+const ROLES = [
+  ['view', 'View'],
+  ['operate', 'Operate'],
+] as const;
+
+const MEANINGS: Record<Role, string> = {
+  view: 'Reads everything, logs included, but no values of the environment, configs or tokens. Has no terminal.',
+  operate: 'Changes everything, and opens terminals. That is as much as root on every node.',
+};
+
+export function Invite({ origins, isLocal }: Access) {
+  const [name, setName] = useState('');
+  const [role, setRole] = useState<Role>('view');
+  const isServed = origins.length > 0 || !isLocal;
+  return (
+    <Card title="Invite somebody">
+      <div class="column">
+        {!isServed && <NotServed />}
+        <div class="access-form">
+          <Field label="Name">
+            <input
+              type="text"
+              placeholder="ana"
+              autocomplete="off"
+              autocapitalize="off"
+              spellcheck={false}
+              maxLength={64}
+              value={name}
+              onInput={({ currentTarget }) => setName(currentTarget.value)}
+            />
+          </Field>
+          <Choice label="Role" value={role} options={ROLES} onChange={setRole} />
+        </div>
+        <p class="access-meaning soft small">{MEANINGS[role]}</p>
+        <div class="column tight">
+          <p>Run this on a manager. It prints a link that works once, within 10 minutes.</p>
+          <Command text={`swarm ui token ${shellQuote(name.trim() || 'NAME')} --role ${role}`} />
+        </div>
+        {origins.length > 0 && <Origins origins={origins} />}
+        {isLocal && (
+          <p class="soft small">
+            For another browser of your own, press Enter in the terminal that has printed your link.
+          </p>
+        )}
+      </div>
+    </Card>
+  );
+}
+
+const NotServed = () => (
+  <p>
+    No manager serves this page to a team yet. First start their daemons with{' '}
+    <code class="inline">--ui 0.0.0.0:2443</code>.
+  </p>
+);
+
+const Origins = ({ origins }: Pick<Access, 'origins'>) => (
+  <p class="access-origins soft small">
+    The team's page is at{' '}
+    {origins.map((origin, index) => (
+      <Fragment key={origin}>
+        {index > 0 && ', '}
+        <code class="inline">{origin}</code>
+      </Fragment>
+    ))}
+    .
+  </p>
+);

@@ -1,0 +1,30 @@
+/** `swarm ui revoke`, and the same for a sign-in of `swarm ui`, for which there is no command. */
+import * as v from 'valibot';
+import { localHolders, teamHolders } from '../access/holders.js';
+import { name } from '../row.js';
+import { change, needless, planOf, swarm, type Kinds } from './kind.js';
+
+export const signInKinds: Kinds<'end-sign-in'> = {
+  'end-sign-in': {
+    shape: v.object({ kind: v.literal('end-sign-in'), id: name }),
+    async prepare({ id }, context) {
+      const local = localHolders(context).find((holder) => holder.id === id);
+      const holder = local ?? (await teamHolders(context)).find((each) => each.id === id);
+      if (!holder) return needless('', 'this sign-in has ended already');
+      const isLink = holder.state === 'invited';
+      const kind = isLink ? 'link for' : 'sign-in of';
+      return {
+        plan: planOf(local ? '' : swarm('ui', 'revoke', id), [id, holder.state], {
+          changes: [change('remove', kind, holder.name, { why: `with the role ${holder.role}` })],
+          notes: [isLink ? 'the link will not work' : 'its open tabs and terminals close at once'],
+          warnings: holder.isOwn ? ['this browser is signed out, and needs a new link'] : [],
+        }),
+        async run() {
+          if (local) await context.localSignIns?.end(id);
+          else await context.cluster.revokeGrants({ ref: id }, context.call);
+          return { text: `the ${kind} ${holder.name} has ended` };
+        },
+      };
+    },
+  },
+};
