@@ -1,14 +1,17 @@
 import { parseArgs } from 'node:util';
 import { messageOf } from '../lib/errors.js';
 import { forward } from './demo/forward.js';
+import { DemoPage } from './demo/page.js';
 import { HOSTS, RESULT, say, STACK, STACK_FILE, Story, VOTE } from './demo/story.js';
+import { votingImages } from './images/voting-app.js';
 import { Lab } from './lab/lab.js';
 import { stopSignal } from './lab/signals.js';
 
 /*
- * `npm start`: creates a cluster of four hosts on this machine, runs the voting app on it and demonstrates it. Then the
- * cluster stays for experiments until Ctrl-C. `npm start -- --once` ends after the demonstration with exit code 0, or
- * with 1 if something fails or hangs. Removes everything that it created, and what a crashed run has left.
+ * `npm start`: creates a cluster of four hosts on this machine, runs the voting app on it and demonstrates it, also on
+ * the cluster's page. Then the cluster stays for experiments until Ctrl-C. `npm start -- --once` has no page and no drain,
+ * and ends after the demonstration with exit code 0, or with 1 if something fails or hangs. Removes everything that it
+ * created, and what a crashed run has left.
  */
 
 const { values: options } = parseArgs({
@@ -30,11 +33,14 @@ async function explain(lab: Lab): Promise<void> {
   }
 }
 
-function hints(lab: Lab, { registry, off }: Story, [vote = 0, result = 0]: readonly number[]): string {
+function hints(lab: Lab, { registry, off }: Story, [vote = 0, result = 0]: readonly number[], link: string): string {
   const npm = `npm run lab -- --lab ${lab.name}`;
   const on = (host: string, command: string): string => `  ${npm} exec ${host} -- ${command}`;
   return `The cluster is up. Vote at    http://127.0.0.1:${vote}
 and see how it stands at    http://127.0.0.1:${result}
+
+The cluster's page:  ${link}
+A link works once. Press Enter here for a new one.
 
 In another terminal, in this folder, try:
 
@@ -57,27 +63,39 @@ async function staying(stopped: Promise<unknown>): Promise<void> {
   clearInterval(alive);
 }
 
+/** `page`: undefined if nobody watches. */
+async function tell(story: Story, page: DemoPage | undefined): Promise<'told'> {
+  const [images] = await Promise.all([votingImages(), story.formCluster().then(() => page?.invite())]);
+  await story.deploy(images);
+  await story.vote();
+  await story.scaleAndRoll();
+  if (page) await story.drain();
+  await story.loseHost();
+  return 'told';
+}
+
 async function demo(stopped: Promise<unknown>): Promise<void> {
   say(`making ${HOSTS} hosts on this machine`);
   const lab = await Lab.up({ name: options.lab, hosts: HOSTS, owned: true, progress: (line) => console.error(line) });
+  const page = options.once ? undefined : new DemoPage(lab);
   try {
     const story = new Story(lab);
-    const work = story.tell().then(() => 'told' as const);
-    const outcome = await Promise.race([work, stopped]).catch(async (error: unknown) => {
+    const outcome = await Promise.race([tell(story, page), stopped]).catch(async (error: unknown) => {
       console.error(`\n${messageOf(error)}`);
       await explain(lab);
       throw error;
     });
     if (outcome !== 'told')
       process.exitCode = 130; // like a shell after Ctrl-C
-    else if (options.once) console.log('\nThe story is told.');
+    else if (!page) console.log('\nThe story is told.');
     else {
       const ports = await forward(lab, 'h1', [VOTE.port, RESULT.port]);
-      console.log(`\n${hints(lab, story, ports)}`);
+      console.log(`\n${hints(lab, story, ports, await page.offerLinks())}`);
       await staying(stopped);
     }
   } finally {
     say('removing everything');
+    await page?.close();
     await lab.down();
   }
 }

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { must } from '../../lib/assert.js';
 import type { Image } from '../images/image.js';
-import { votingImages } from '../images/voting-app.js';
 import type { Lab } from '../lab/lab.js';
 import { patiently } from '../lab/patience.js';
 import { Registry } from '../lab/registry.js';
@@ -9,7 +8,7 @@ import { until } from '../lab/run.js';
 import { Load, PATIENT, type LoadOptions } from '../load/load.js';
 import type { Summary } from '../load/report.js';
 
-/** The demonstration of `npm start`, step by step. */
+/** The steps of the demonstration of `npm start`. Each builds on those above it. */
 
 export const HOSTS = 4;
 export const STACK = 'voting';
@@ -45,16 +44,7 @@ export class Story {
     return this.#off;
   }
 
-  async tell(): Promise<void> {
-    const [images] = await Promise.all([votingImages(), this.#cluster()]);
-    await this.#fillRegistry(images);
-    await this.#deploy();
-    await this.#firstVotes();
-    await this.#scaleAndRoll();
-    await this.#loseHost();
-  }
-
-  async #cluster(): Promise<void> {
+  async formCluster(): Promise<void> {
     await Promise.all(this.#lab.hosts.map(({ name }) => this.#lab.startSwarmd(name)));
     const first = this.#lab.address('h1');
     await this.#show('h1', 'init', '--advertise-addr', first);
@@ -71,20 +61,17 @@ export class Story {
     await this.#show('h1', 'node', 'update', '--label-add', 'data=true', 'h1');
   }
 
-  async #fillRegistry(images: readonly Image[]): Promise<void> {
+  async deploy(images: readonly Image[]): Promise<void> {
     say('a registry on h1, and in it the images of the app, made of files of this machine');
     const registry = await Registry.start(this.#lab, 'h1', { login: false, port: REGISTRY_PORT });
     this.#registry = registry.addr;
     for (const name of await registry.add(images)) console.log(name);
-  }
-
-  async #deploy(): Promise<void> {
     await this.#run('h1', ['env', `REGISTRY=${this.#registry}`, 'swarm', 'stack', 'deploy', '-c', STACK_FILE, STACK]);
     await this.#show('h1', 'node', 'ls');
     await this.#show('h1', 'stack', 'ps', STACK);
   }
 
-  async #firstVotes(): Promise<void> {
+  async vote(): Promise<void> {
     say(`300 people vote at port ${VOTE.port} of h4; how it stands, at port ${RESULT.port} of h3`);
     const tea = await this.#people('h2', 'h4', 'a', { count: 200 });
     const coffee = await this.#people('h3', 'h4', 'b', { count: 100 });
@@ -93,7 +80,7 @@ export class Story {
     await this.#stands('h2', 'h3');
   }
 
-  async #scaleAndRoll(): Promise<void> {
+  async scaleAndRoll(): Promise<void> {
     say(`more people vote, ${RATE} a second at h3, all the while`);
     const load = await this.#people('h4', 'h3', 'b');
     await this.#show('h1', 'service', 'scale', `${VOTE.service}=3`);
@@ -103,7 +90,16 @@ export class Story {
     await this.#stands('h2', 'h4');
   }
 
-  async #loseHost(): Promise<void> {
+  async drain(): Promise<void> {
+    say('people vote on, at h3; h4 is emptied, as for maintenance, and then takes tasks again');
+    const load = await this.#people('h2', 'h3', 'a');
+    await this.#show('h1', 'node', 'update', '--availability', 'drain', '--wait', 'h4');
+    await this.#show('h1', 'node', 'update', '--availability', 'active', 'h4');
+    await load.more(1);
+    this.#told(await load.stop());
+  }
+
+  async loseHost(): Promise<void> {
     const hosts = await this.#hostsOf(VOTE.service);
     const victim = must(hosts.filter((host) => host !== 'h1').at(-1), 'a host with a task of vote beside h1');
     const [at = '', from = ''] = ['h2', 'h3', 'h4'].filter((host) => host !== victim);

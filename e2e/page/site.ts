@@ -2,7 +2,7 @@ import type { Browser, BrowserContextOptions } from 'playwright-core';
 import type { Role } from '../../web/protocol/messages.js';
 import { HIDDEN } from './shop.js';
 import { Tab, type TabOptions } from './tab.js';
-import { UiProcess } from './ui-process.js';
+import { AUTHOR, UiProcess } from './ui-process.js';
 
 type Options = Omit<TabOptions, 'origin' | 'hidden'>;
 type Storage = NonNullable<BrowserContextOptions['storageState']>;
@@ -15,7 +15,7 @@ export class Site {
   #signIn: Promise<{ origin: string; storageState: Storage }> | undefined;
 
   constructor(browser: Browser, socket: string, role: Role = 'operate') {
-    this.process = new UiProcess(socket, role);
+    this.process = new UiProcess(socket, { role, author: AUTHOR });
     this.#browser = browser;
     this.#role = role;
   }

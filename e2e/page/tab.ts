@@ -3,6 +3,10 @@ import assert from 'node:assert/strict';
 import axe from 'axe-core';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import type { Millis } from '../../lib/clock.js';
+import { PATIENCE_S } from '../lab/patience.js';
+
+/** For tests. A step must fail before its file counts as hung, or there would be no picture of it. */
+export const STEP_PATIENCE: Millis = (PATIENCE_S / 2) * 1000;
 
 export interface Look {
   width: 'wide' | 'narrow';

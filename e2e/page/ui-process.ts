@@ -7,9 +7,11 @@ import { patiently } from '../lab/patience.js';
 import { mainFile } from '../lab/programs.js';
 import { start } from '../lab/run.js';
 
-/** The name under which the page acts. */
+/** The name under which the page acts in tests and pictures. */
 export const AUTHOR = 'ana';
 
+/** No lab contains the process, so nothing else would end it after a crash. */
+const ENDS_WITH_PARENT = ['setpriv', '--pdeathsig', 'TERM', '--'];
 const LINK = /http:\/\/127\.0\.0\.1:\d+\/#token=[\w-]+/;
 
 /** A running `swarm ui`. It runs outside the lab, so that a browser of this machine reaches it. */
@@ -20,12 +22,13 @@ export class UiProcess {
   #hasLink = false;
   #errors = '';
 
-  /** `socket`: the control socket of a manager. */
-  constructor(socket: string, role: Role = 'operate') {
-    const flags = ['--port', '0', ...(role === 'view' ? ['--role', role] : [])];
-    this.#child = start([process.execPath, mainFile('cli'), '-H', `unix://${socket}`, 'ui', ...flags], {
-      env: { SWARM_AUTHOR: AUTHOR },
+  /** `socket`: the control socket of a manager. `author`: the name under which the page acts. */
+  constructor(socket: string, { role = 'operate', author }: { role?: Role; author?: string } = {}) {
+    const swarm = [process.execPath, mainFile('cli'), '-H', `unix://${socket}`];
+    this.#child = start([...ENDS_WITH_PARENT, ...swarm, 'ui', '--port', '0', '--role', role], {
+      env: author === undefined ? {} : { SWARM_AUTHOR: author },
     });
+    this.#child.stdin?.on('error', () => undefined); // it has ended, which `link` reports
     this.#ended = once(this.#child, 'close');
     this.#lines = createInterface({ input: must(this.#child.stdout, 'its output') })[Symbol.asyncIterator]();
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#errors += text));

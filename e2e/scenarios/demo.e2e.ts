@@ -10,6 +10,8 @@ import { CHECKOUT } from '../lab/programs.js';
 import { hear, patiently, show } from '../lab/patience.js';
 import { must, start } from '../lab/run.js';
 import { labDir } from '../lab/state.js';
+import { launchBrowser } from '../page/browser.js';
+import { STEP_PATIENCE, Tab } from '../page/tab.js';
 
 /** The program of `npm start`. */
 const DEMO = [process.execPath, join(CHECKOUT, 'dist/e2e/demo.js')];
@@ -50,14 +52,25 @@ class Demo {
     return `the demo said:\n${this.#said.stdout}\n${this.#said.stderr}`;
   }
 
-  /** Resolves when the output contains `text`. Returns all standard output. */
-  async until(text: string): Promise<string> {
+  /** Resolves when the output matches `text`. Returns all standard output. */
+  async until(text: RegExp): Promise<string> {
     const said = new Promise<void>((resolve, reject) => {
-      this.#onText = () => this.#all().includes(text) && resolve();
-      this.#exited.then(() => reject(new Error(`the demo ended before "${text}"\n${this.#all()}`)), reject);
+      this.#onText = () => text.test(this.#all()) && resolve();
+      this.#onText();
+      this.#exited.then(() => reject(new Error(`the demo ended before "${text.source}"\n${this.#all()}`)), reject);
     });
-    await patiently(`the demo says "${text}"`, said);
+    await patiently(`the demo says "${text.source}"`, said);
     return this.#said.stdout;
+  }
+
+  /** Waits for the link with this number, counted from 1. */
+  async link(number: number): Promise<string> {
+    const told = await this.until(new RegExp(`(#token=\\S+\\s[^]*){${number}}`));
+    return told.match(/http:\S+#token=\S+/g)?.[number - 1] ?? '';
+  }
+
+  pressEnter(): void {
+    this.#child.stdin?.write('\n');
   }
 
   /** Sends Ctrl-C. Returns the exit code. */
@@ -68,12 +81,32 @@ class Demo {
   }
 }
 
-test('demo: `npm start` runs to the end, stays until Ctrl-C, and its suggested commands work', async (t) => {
+test('demo: `npm start` runs to the end, stays until Ctrl-C, and its links and commands work', async (t) => {
   const lab = `demo-${process.pid}`;
   const demo = new Demo(t, '--lab', lab);
-  const told = await demo.until('Ctrl-C here removes everything');
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  const faults: Error[] = [];
+  const open = async (link: string): Promise<Tab> => {
+    const options = {
+      origin: new URL(link).origin,
+      patience: STEP_PATIENCE,
+      onFault: (fault: Error) => faults.push(fault),
+    };
+    const tab = await Tab.create(browser, options);
+    await tab.open(link);
+    return tab;
+  };
+  const watcher = await open(await demo.link(1));
+  const told = await demo.until(/Ctrl-C here removes everything/);
   assertStory(told);
-  const pages = told.match(/http:\/\/127\.0\.0\.1:\d+/g) ?? [];
+  demo.pressEnter();
+  for (const tab of [watcher, await open(await demo.link(2)), await open(await demo.link(3))]) {
+    await tab.sees('3 of 4 nodes');
+    await tab.close();
+  }
+  assert.deepEqual(faults, []);
+  const pages = told.match(/http:\/\/127\.0\.0\.1:\d+$/gm) ?? [];
   const texts = await Promise.all(pages.map(async (page) => (await fetch(page)).text()));
   assert.match(texts[0] ?? '', /<h1>Tea or Coffee\?<\/h1>/);
   assert.match(texts[1] ?? '', /votes so far/);
@@ -95,7 +128,7 @@ function assertStory(told: string): void {
   for (const task of ['db.1', 'redis.1', 'worker.1', 'vote.1', 'vote.2', 'result.1', 'result.2'])
     assert.match(told, new RegExp(`voting_${task} .* Running +Running`), told);
   // No vote fails, except while a host loses its power.
-  assert.ok((told.match(/^\d+ votes taken, 0 not; .*$/gm)?.length ?? 0) >= 3, told);
+  assert.ok((told.match(/^\d+ votes taken, 0 not; .*$/gm)?.length ?? 0) >= 4, told);
   times(/^\d+ votes taken, \d+ not.*; \d+ by version 1, \d+ by version 2; by [3-6] tasks$/gm, 1);
   times(/^every vote that was taken is counted/gm, 3);
 }
@@ -103,7 +136,7 @@ function assertStory(told: string): void {
 test('demo: Ctrl-C during the setup removes everything', async (t) => {
   const lab = `demo-stopped-${process.pid}`;
   const demo = new Demo(t, '--once', '--lab', lab);
-  await demo.until('swarm init');
+  await demo.until(/swarm init/);
   assert.equal(await demo.interrupt(), 130);
   assertGone(lab);
 });

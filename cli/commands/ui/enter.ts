@@ -4,7 +4,7 @@ import { trySystemCall } from '../../../lib/system-errors.js';
 import type { Terminal } from '../../terminal.js';
 
 /** Calls `listener` when a line of input ends. An input that ends or fails only causes no more calls. */
-export function onEnter({ input, isTyped }: Terminal, listener: () => void): Cancel {
+export function onEnter({ input, isTyped }: Pick<Terminal, 'input' | 'isTyped'>, listener: () => void): Cancel {
   if (isTyped && isInBackground()) return () => undefined;
   input.on('data', (chunk: Buffer) => chunk.includes('\n') && listener());
   input.on('error', () => undefined);
