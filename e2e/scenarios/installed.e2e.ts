@@ -15,6 +15,18 @@ services:
 networks: {front: , back: }
 `;
 
+/** The package contains the page, and the licences of the libraries in it. */
+async function assertServesPage(machine: Machine): Promise<void> {
+  await machine.must(['systemd-run', '--unit', 'page', '--setenv', 'PATH', 'swarm', 'ui', '--port', '2380']);
+  const get = (path: string): string[] => ['curl', '--silent', '--fail', `http://127.0.0.1:2380${path}`];
+  await until('swarm ui answers', async () => (await machine.exec(get('/'))).code === 0);
+  const script = /<script type="module" src="(.+?)"/.exec(await machine.must(get('/')))?.[1] ?? '';
+  assert.match(await machine.must(get(script)), /Sign in with a link/);
+  await machine.must(['systemctl', 'stop', 'page']);
+  const licences = await machine.must(['sh', '-c', 'cat "$(npm root --global)/swarm-ts/dist/bundle/licences.txt"']);
+  assert.match(licences, /^preact \S+ \(MIT\)\n\n.*MIT License/m);
+}
+
 test('installed: the package alone is enough on a machine with systemd, and all survives a reboot', async (t) => {
   const lab = await Lab.up({ name: `installed-${process.pid}`, hosts: 2, owned: true });
   t.after(() => lab.down());
@@ -33,6 +45,7 @@ test('installed: the package alone is enough on a machine with systemd, and all 
   await until('the service answers', async () => (await page()) === 'hello\n');
   const asMember = ['setpriv', '--reuid=65534', '--regid=docker', '--clear-groups', 'env', 'HOME=/tmp'];
   assert.match(await machine.must([...asMember, 'swarm', 'service', 'ls']), /shop_web/);
+  await assertServesPage(machine);
   const docker = ['env', 'DOCKER_HOST=unix:///run/swarm/docker.sock', 'docker'];
   const socket = ['--volume', '/var/run/docker.sock:/var/run/docker.sock'];
   const panel = [
