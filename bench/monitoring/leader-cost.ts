@@ -5,7 +5,7 @@ import { startFleet, untilRunning } from '../../e2e/fleet/fleet.js';
 import { nodeNames } from '../../e2e/fleet/workload.js';
 import { processesOf } from '../../e2e/lab/cgroups.js';
 import type { Lab } from '../../e2e/lab/lab.js';
-import { processTimes } from '../../e2e/lab/processes.js';
+import { processorSeconds, residentBytes } from '../../e2e/lab/processes.js';
 import { must } from '../../lib/assert.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
@@ -18,7 +18,6 @@ const LEADER = 'h1';
 const FLEET = 'h4';
 export const HOSTS = MANAGERS.length + 1;
 const REPLICAS = 10;
-const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
 /** How often, in seconds, Prometheus scrapes the leader, a task fails, and a service is updated. */
 const EVERY = { scrape: 15, failure: 20, update: 60 };
 
@@ -65,7 +64,7 @@ export async function leaderCost(lab: Lab, release: string | undefined, size: Si
     };
     const look = async () => ({
       ...(await fleet('count')),
-      ticks: must(processTimes(swarmd), 'the leader').own,
+      worked: processorSeconds(swarmd),
       at: performance.now(),
     });
     await work(size.settling);
@@ -75,7 +74,7 @@ export async function leaderCost(lab: Lab, release: string | undefined, size: Si
     if (after.sessionsBegun !== before.sessionsBegun || !(await leads(lab)))
       throw new Error('sessions ended, or the leader changed: repeat the benchmark on a quieter machine');
     return {
-      processor: (100 * (after.ticks - before.ticks)) / TICKS_PER_SECOND / ((after.at - before.at) / 1000),
+      processor: (100 * (after.worked - before.worked)) / ((after.at - before.at) / 1000),
       memory: memory.reduce((sum, bytes) => sum + bytes) / memory.length / 1e6,
       metricsBytes: after.metricsBytes,
     };
@@ -117,6 +116,3 @@ function pidOfLeader(lab: Lab): number {
     );
   return must([...processesOf(lab.name, LEADER)].find(isSwarmd), 'the process of swarmd');
 }
-
-const residentBytes = (process: string): number =>
-  1024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`${process}/status`, 'utf8'))?.[1]);

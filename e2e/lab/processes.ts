@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
 
+const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
+
 /** Identifies a process of this machine, even if its pid is used again later. */
 export interface ProcessId {
   pid: number;
@@ -34,6 +36,12 @@ export function processTimes(folder: string): { parent: number; own: number; chi
   const [user = 0, system = 0, ofChildren = 0, inChildren = 0] = fields.slice(11);
   return { parent: fields[1] ?? 0, own: user + system, children: ofChildren + inChildren };
 }
+
+/** Returns the processor time of a process that exists. */
+export const processorSeconds = (folder: string): number => must(processTimes(folder), folder).own / TICKS_PER_SECOND;
+
+export const residentBytes = (folder: string): number =>
+  1024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`${folder}/status`, 'utf8'))?.[1]);
 
 /** Returns the fields of /proc/pid/stat from the third on (proc(5)). */
 function statFields(folder: string): string[] | undefined {
