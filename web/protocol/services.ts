@@ -104,7 +104,7 @@ export interface EndedTask {
 /** An update that is under way, paused or has just ended, or the last run of a job. */
 export interface Progress {
   of: 'update' | 'rollback' | 'run';
-  /** `holding`: its canaries are up, and wait for their promotion. `failed`: it does not go on by itself. */
+  /** `holding`: its canaries are up, and wait for their promotion. `failed`: it does not continue by itself. */
   state: 'under_way' | 'holding' | 'failed' | 'completed';
   done: number;
   wanted: number;
