@@ -10,17 +10,17 @@ import { Waterfall } from './waterfall.js';
 
 const TITLES = { update: 'Update', rollback: 'Rollback', run: 'Last run' };
 
-function standingOf({ of, state }: Progress, isTroubled: boolean): Standing {
+function standingOf({ of, state }: Progress, trouble: Standing | undefined): Standing {
   if (state === 'under_way') return { tone: 'busy', word: 'Under way' };
   if (state === 'holding') return { tone: 'busy', word: 'Waits for promotion' };
-  if (state === 'failed') return of === 'run' ? { tone: 'bad', word: 'Failed' } : { tone: 'warn', word: 'Paused' };
+  if (state === 'failed') return { tone: trouble?.tone ?? 'warn', word: of === 'run' ? 'Failed' : 'Paused' };
   // Green would say that all is well, although its tasks may have crashed since.
-  return { tone: isTroubled ? 'idle' : 'good', word: 'Completed' };
+  return { tone: trouble ? 'idle' : 'good', word: 'Completed' };
 }
 
 export function ProgressCard({ service, progress }: { service: ServiceSummary; progress: Progress }) {
   const { of, state, done, wanted, count, sentences, since, until, bars } = progress;
-  const standing = standingOf(progress, troubleWith('service', service.name) !== undefined);
+  const standing = standingOf(progress, troubleWith('service', service.name));
   const isOver = state === 'completed';
   return (
     <Card

@@ -45,16 +45,12 @@ const Tasks = ({ service }: Of) => (
   </span>
 );
 
-/** The registry gives way first, since the name and the tag say more. */
-function Image({ service: { image } }: Of) {
-  const start = image.lastIndexOf('/') + 1;
-  return (
-    <div class="services-image code soft" title={image}>
-      <span class="clip">{image.slice(0, start)}</span>
-      <span class="clip">{image.slice(start)}</span>
-    </div>
-  );
-}
+/** The name and the tag say most, and a registry would push them out of the column. */
+const Image = ({ service: { image } }: Of) => (
+  <div class="code soft clip" title={image}>
+    {image.slice(image.lastIndexOf('/') + 1)}
+  </div>
+);
 
 function Ports({ service: { ports } }: Of) {
   const shown = ports.slice(0, PORTS_MAX).map((port) => port.replace(/\/tcp$/, ''));

@@ -63,8 +63,11 @@ function activityOf(service: Service): ServiceSummary['activity'] {
 
 /** Whether the task belongs into the picture. One that has failed stays wanted until it has a successor. */
 export function isPresent(task: Task, state: State): boolean {
-  return isWanted(task) || !(isTerminal(task.status.state) || isOnLostNode(task, state));
+  return isWanted(task) || !(isTerminal(task.status.state) || isOnLostNode(task, state) || isCalledOff(task));
 }
+
+/** Such a task never gets a node, so nothing ends it. */
+export const isCalledOff = (task: Task): boolean => !isWanted(task) && !isAtLeast(task.status.state, 'assigned');
 
 export function taskSummary(task: Task, state: State): TaskSummary {
   const { id, service_id, node_id, slot, spec, status } = task;

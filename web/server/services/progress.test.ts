@@ -68,8 +68,11 @@ test('after a rollback, the failure of the other version is not held against the
   const { w, progress, tasks, revisions } = await watched(t, { update_config: { failure_action: 'rollback' } });
   await w.live(image('bad'));
   assert.deepEqual([progress()?.of, progress()?.state], ['rollback', 'completed']);
-  const note = must(tasks().present[w.wanted(w.web.id)[0]?.id ?? ''], 'a note');
-  assert.equal(note.failure, undefined);
+  // The second attempt of the failed version was called off before it had a node.
+  assert.deepEqual(
+    Object.values(tasks().present).map(({ failure }) => failure),
+    [undefined],
+  );
   assert.deepEqual(
     revisions().map(({ number, isInForce }) => `${number} ${isInForce}`),
     ['3 true', '2 false', '1 true'],

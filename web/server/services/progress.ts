@@ -4,8 +4,9 @@ import { cut } from '../../../lib/cut.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { assess, slotErrors } from '../../../model/convergence/converge.js';
 import { emptyObserved, type Verdict } from '../../../model/convergence/observed.js';
+import { hasFailed } from '../../../model/health/slots.js';
 import { updateReason } from '../../../model/reasons.js';
-import { canaryPhase } from '../../../model/service/canary.js';
+import { canaryPhase, isOnTrial } from '../../../model/service/canary.js';
 import { isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import type { Service, Task } from '../../../proto/types.js';
@@ -36,9 +37,6 @@ function updateOf(service: Service, state: State, now: Millis): Progress | null 
   const [noun, verb] = verdict.ofCanaries
     ? [verdict.wanted === 1 ? 'canary' : 'canaries', 'up']
     : [verdict.wanted === 1 ? 'task' : 'tasks', `on the ${of === 'update' ? 'new' : 'earlier'} version`];
-  // Without canaries, these messages only say that it is in progress, or has completed.
-  const isPlain = updateReason(status) === 'in_progress' && (canaryPhase(service) ?? 'promoted') === 'promoted';
-  const message = isPlain || status.message === `${of} completed` ? '' : status.message;
   const own = all.filter(({ created_at }) => parseTime(created_at) >= since);
   return {
     of,
@@ -46,10 +44,21 @@ function updateOf(service: Service, state: State, now: Millis): Progress | null 
     done: verdict.running,
     wanted: verdict.wanted,
     count: `${verdict.running} of ${verdict.wanted} ${noun} ${verb}`,
-    sentences: sentencesOf(message, verdict.pause, ...(stands === 'completed' ? [] : obstaclesOf(verdict))),
+    sentences: sentencesOf(
+      newsOf(service, own),
+      verdict.pause,
+      ...(stands === 'completed' ? [] : obstaclesOf(verdict)),
+    ),
     since,
     ...waterfallOf(own, state, until),
   };
+}
+
+/** Returns the message of an update, unless it only says that it is in progress or has completed. */
+function newsOf(service: Service, tasks: readonly Task[]): string | undefined {
+  const reason = updateReason(service.update_status);
+  const isUsual = reason === 'in_progress' ? !isOnTrial(service) : reason === 'completed' && !tasks.some(hasFailed);
+  return isUsual ? undefined : service.update_status?.message;
 }
 
 function standingOf(service: Service): Pick<Progress, 'state' | 'until'> {
@@ -91,7 +100,9 @@ const obstaclesOf = (verdict: Verdict): string[] =>
   verdict.loop === undefined ? slotErrors(verdict).slice(0, ERRORS_MAX) : [verdict.loop];
 
 const sentencesOf = (...texts: (string | undefined)[]): string[] =>
-  [...new Set(texts)].flatMap((text) => (text ? [cut(text, SENTENCE_BYTES_MAX)] : []));
+  [...new Set(texts)].flatMap((text) =>
+    text ? [cut(text.replace(/^task: /, 'a task has failed: '), SENTENCE_BYTES_MAX)] : [],
+  );
 
 type Waterfall = Pick<Progress, 'until' | 'bars' | 'moreBars' | 'means'>;
 

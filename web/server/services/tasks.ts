@@ -11,16 +11,18 @@ import { isOwnEnd, isTerminal, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { EndedTask, ServiceTasks, TaskNote } from '../../protocol/services.js';
 import type { State } from '../mirror.js';
-import { isPresent } from '../picture/summaries.js';
+import { isCalledOff, isPresent } from '../picture/summaries.js';
 
 /** When a task has run this long, the failure before it is no longer mentioned. */
 const SETTLED: Millis = 5 * 60_000;
 const ENDED_MAX = 50;
 const ERROR_BYTES_MAX = 1_000;
 
-/** Returns the oldest first. */
+/** Returns the oldest first, without those that were called off before they had a node. */
 export const tasksOf = ({ id }: Service, state: State): Task[] =>
-  [...state.tasks.byService(id)].sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at) || a.slot - b.slot);
+  [...state.tasks.byService(id)]
+    .filter((task) => !isCalledOff(task))
+    .sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at) || a.slot - b.slot);
 
 export function serviceTasks(service: Service, state: State, now: Millis): Omit<ServiceTasks, 'progress'> {
   const all = tasksOf(service, state);
