@@ -17,6 +17,7 @@ export const tour: Tour = async (stage) => {
     const log = page.getByRole('log');
     await page.getByRole('link', { name: 'Whole stack' }).first().click();
     await tab.sees(/^tick \d+$/, log);
+    await tab.open(`/logs?stack=${SHOP.stack}&at=2000-01-01T00:00:00Z`); // the stack may have run for long
     const search = page.getByRole('searchbox');
     await search.fill('ONERROR');
     await tab.sees(HOSTILE.markup, log);

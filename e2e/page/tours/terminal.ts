@@ -63,7 +63,8 @@ export const tour: Tour = async (stage) => {
     await tab.seesNo('calm', drawer);
     await button('Show the terminals').click();
     await drawer.locator('textarea:focus').waitFor();
-    await run('exit 3', 'exit code 3');
+    await page.keyboard.type('exit 3\n');
+    await tab.sees('exit code 3', drawer);
     await tab.check();
   });
 
