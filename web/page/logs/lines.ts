@@ -62,8 +62,8 @@ export class Lines {
   hasOverflowed = false;
   #characters = 0;
 
-  /** Takes sorted lines, and returns how many were new. If there is no room, those at the side `spare` go. */
-  add(lines: readonly Line[], spare: 'start' | 'end'): number {
+  /** Takes sorted lines, and returns how many were new. If there is no room, it drops some at the side `dropAt`. */
+  add(lines: readonly Line[], dropAt: 'start' | 'end'): number {
     const inside = lines.filter(({ at }) => at >= (this.start ?? '') && (this.end === null || at < this.end));
     const first = inside[0];
     if (!first) return 0;
@@ -72,7 +72,7 @@ export class Lines {
     const fresh = inside.filter(({ at }) => !known.has(at));
     for (const line of later.concat(fresh).sort(byPosition)) this.all.push(line);
     for (const { text } of fresh) this.#characters += text.length;
-    this.#makeRoom(spare);
+    this.#makeRoom(dropAt);
     return fresh.length;
   }
 
@@ -83,13 +83,13 @@ export class Lines {
     return [...last].map(([task, at]) => ({ task, at }));
   }
 
-  #makeRoom(spare: 'start' | 'end'): void {
+  #makeRoom(dropAt: 'start' | 'end'): void {
     let count = 0;
     for (; this.all.length - count > LINES_MAX || this.#characters > CHARACTERS_MAX; count++)
-      this.#characters -= this.all.at(spare === 'start' ? count : -1 - count)?.text.length ?? 0;
+      this.#characters -= this.all.at(dropAt === 'start' ? count : -1 - count)?.text.length ?? 0;
     if (count === 0) return;
     this.hasOverflowed = true;
-    if (spare === 'end') this.end = this.all.splice(-count)[0]?.at ?? null;
+    if (dropAt === 'end') this.end = this.all.splice(-count)[0]?.at ?? null;
     else {
       this.all.splice(0, count);
       this.start = this.all[0]?.at ?? null;

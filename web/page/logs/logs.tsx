@@ -96,7 +96,7 @@ function Notices({ reader }: { reader: Reader }) {
     if (nodesUp !== undefined && lastUp !== undefined && nodesUp > lastUp) reader.followAgain();
     setLastUp(nodesUp);
   }, [nodesUp]);
-  // The page's banner tells of a lost connection.
+  // The page's banner reports a lost connection.
   const texts = [
     ...(failure && failure !== LOST ? [`the log cannot be read now: ${failure.message}`] : []),
     ...notices,

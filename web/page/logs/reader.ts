@@ -82,7 +82,7 @@ export class Reader {
     this.isPaused.value = false;
     this.unseen.value = 0;
   }
-  /** Gets the notices anew, as when a node is back. */
+  /** Gets the notices again, as when a node is back. */
   followAgain(): void {
     if (!this.#stopFollowing) return;
     this.#stopFollowing();
@@ -134,8 +134,8 @@ export class Reader {
     );
   }
 
-  #add(part: LogPart, spare: 'start' | 'end'): number {
-    const count = this.lines.add(this.#linesOf(part), spare);
+  #add(part: LogPart, dropAt: 'start' | 'end'): number {
+    const count = this.lines.add(this.#linesOf(part), dropAt);
     this.failure.value = undefined;
     if (part.notices) this.notices.value = part.notices;
     this.version.value++;

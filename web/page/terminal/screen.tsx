@@ -10,8 +10,7 @@ import { Button } from '../ui/button.js';
 import { ToneIcon, type Tone } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 import { connect, isLeaveKey, newTerminal, themeNow } from './emulator.js';
-import { openShell, type ShellState, type ShellTab } from './shells.js';
-import { mayHaveShell, targetOf } from './terminals.js';
+import { mayHaveShell, openShell, targetOf, type ShellState, type ShellTab } from './shells.js';
 
 /** It slows the terminal down, and a page cannot tell whether it is needed. */
 export const isForScreenReader = signal(false);

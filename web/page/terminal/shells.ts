@@ -1,5 +1,7 @@
 /** The tabs of the drawer. */
 import { batch, signal, type Signal } from '@preact/signals';
+import type { Phase, TaskSummary } from '../../protocol/picture.js';
+import { nameOfTask, nodes } from '../link/cluster.js';
 
 export type ShellState = { is: 'starting' | 'open' } | { is: 'exited'; code: number } | { is: 'failed'; why: string };
 
@@ -10,6 +12,18 @@ export interface Target {
   name: string;
   node: string;
 }
+
+/** A task whose health check has not passed yet is still starting, and that is when people need a shell. */
+const WITH_CONTAINER: readonly Phase[] = ['running', 'unready', 'starting'];
+
+export const mayHaveShell = ({ phase }: TaskSummary): boolean => WITH_CONTAINER.includes(phase);
+
+export const targetOf = (task: TaskSummary): Target => ({
+  taskId: task.id,
+  serviceId: task.serviceId,
+  name: nameOfTask(task),
+  node: nodes.get(task.nodeId)?.name ?? task.nodeId,
+});
 
 export interface ShellTab extends Target {
   id: number;

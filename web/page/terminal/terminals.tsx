@@ -1,24 +1,11 @@
 /** The entry to terminals. The drawer and its emulator are loaded with the first one. */
 import { SquareTerminal } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
-import type { Phase, TaskSummary } from '../../protocol/picture.js';
-import { nameOfTask, nodes } from '../link/cluster.js';
+import type { TaskSummary } from '../../protocol/picture.js';
 import { mayOperate } from '../link/connection.js';
 import { Button, type Look } from '../ui/button.js';
 import { lazy } from '../ui/lazy.js';
-import { openShell, shells, type Target } from './shells.js';
-
-/** A task whose health check has not passed yet is still starting, and that is when people need a shell. */
-const WITH_CONTAINER: readonly Phase[] = ['running', 'unready', 'starting'];
-
-export const mayHaveShell = ({ phase }: TaskSummary): boolean => WITH_CONTAINER.includes(phase);
-
-export const targetOf = (task: TaskSummary): Target => ({
-  taskId: task.id,
-  serviceId: task.serviceId,
-  name: nameOfTask(task),
-  node: nodes.get(task.nodeId)?.name ?? task.nodeId,
-});
+import { mayHaveShell, openShell, shells, targetOf } from './shells.js';
 
 /** Opens a terminal in a task. Shows nothing to a user who may not, or if the task does not run. */
 export function TerminalButton({ task, ...look }: Look & { task: TaskSummary }) {

@@ -48,9 +48,9 @@ export function readEvents(
     write({ entries }) {
       for (const entry of entries) {
         const at = `${positionAt(entry.time) ?? NO_TIME} #${entry.key}`;
-        const isSpare = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
+        const isNeedless = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
         if (entry.type !== 'gap')
-          take(at, isOf(source, entry) && !isSpare ? eventOf(at, entryFor(user.role, entry)) : undefined);
+          take(at, isOf(source, entry) && !isNeedless ? eventOf(at, entryFor(user.role, entry)) : undefined);
       }
       return true;
     },

@@ -51,6 +51,13 @@ test('log pages: long lines are cut and fill a page sooner, and bytes that are n
   );
 });
 
+test('log pages: a line that is many records for the engine does not hide the earlier ones', async () => {
+  const cluster = new LogCluster();
+  for (let ms = 0; ms < 1_500; ms++) cluster.print('a', ms, 'short');
+  cluster.print('a', 1_500, Buffer.alloc(1_000_000));
+  assert.equal((await pagesOf(cluster, 'earlier', null)).flat().length, 1_501);
+});
+
 test('log pages: kept lines stand in for tasks that cannot be read, and a silent node does not hold up the rest', async () => {
   const cluster = new LogCluster();
   for (const [ms, task] of ['fine', 'removed', 'silent'].entries()) {

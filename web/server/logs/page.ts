@@ -1,6 +1,7 @@
 /** Reads the entries before or after a position. Each task is read by itself, so each read can stop when it has enough. */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import type { LogOptions } from '../../../proto/gen/swarm/v1/LogOptions.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { Task } from '../../../proto/types.js';
@@ -17,6 +18,11 @@ const EVENTS_MAX = 200;
 const TAIL_GROWTH = 4;
 /** The first page does not wait longer for a node. The lines come with the new ones, if the node answers after all. */
 const PATIENCE: Millis = 4_000;
+
+/** Engines store a long line as several records, and `tail` counts those. Podman's are the smallest. */
+const RECORD_BYTES_MIN = 8_000;
+const recordsOf = (bytes: number): number =>
+  bytes >= limits.log_line_bytes_max ? Infinity : 1 + Math.floor(bytes / RECORD_BYTES_MIN);
 
 /** Throws NOT_FOUND if neither the state nor the timeline knows the source. */
 export async function readPage(request: LogPageRequest, context: Context): Promise<LogPage> {
@@ -66,14 +72,14 @@ class PageReading {
     let lastFirst: Position | undefined;
     for (let tail = this.#share; ; tail *= TAIL_GROWTH) {
       const seen: { first?: Position; useful: number; behind: number } = { useful: 0, behind: 0 };
-      const count = await this.#readTask(task, { tail, since: '' }, (line) => {
+      const records = await this.#readTask(task, { tail, since: '' }, (line) => {
         seen.first ??= line.at;
         this.#nearest.add(line);
         if (!this.#nearest.isAhead(line.at)) return ++seen.behind < this.#share;
         if (timeOf(line.at) !== timeOf(seen.first)) seen.useful++;
         return true;
       });
-      const isWhole = seen.behind < this.#share ? count < tail : seen.first === lastFirst;
+      const isWhole = seen.first === lastFirst || (seen.behind < this.#share && records < tail);
       if (isWhole || seen.first === undefined) return;
       // The tail may have begun among lines of the same time, and then their positions are wrong.
       if (seen.useful >= this.#share / 2 || this.#nearest.isBeyond(seen.first))
@@ -93,12 +99,12 @@ class PageReading {
     });
   }
 
-  /** Reads until `take` returns false. Returns the number of lines that it has taken. */
+  /** Reads until `take` returns false. Returns how many records of the engine these lines were at most. */
   async #readTask(task: Task, range: Pick<LogOptions, 'tail' | 'since'>, take: (line: LogLine) => boolean) {
     const { cluster, call, clock, mirror } = this.#context;
     const enough = new AbortController();
     const lines = new TaskLines();
-    let count = 0;
+    let records = 0;
     const fail = (notice: string): void => {
       this.#notices.add(notice);
       this.#read.delete(task.id);
@@ -115,7 +121,7 @@ class PageReading {
       if (notice !== '') fail(notice);
       for (const line of stored) {
         if (enough.signal.aborted) break;
-        count++;
+        records += recordsOf(line.data.length);
         if (!take(lines.next(line))) enough.abort();
       }
       return true;
@@ -133,7 +139,7 @@ class PageReading {
     } finally {
       stopWaiting?.();
     }
-    return count;
+    return records;
   }
 
   async #events(): Promise<void> {

@@ -13,6 +13,17 @@ export const timeAt = (ms: number): string => new Date(Date.UTC(2026, 0, 1) + ms
 
 const LINES_PER_MESSAGE = 500;
 
+const RECORD_BYTES = 16 * 1024;
+
+/** `tail` counts records, of which a long line has several. */
+function startOf(log: readonly LogLine[], tail: number): number {
+  let records = 0;
+  return Math.max(
+    0,
+    log.findLastIndex(({ data }) => (records += Math.ceil(data.length / RECORD_BYTES)) >= tail),
+  );
+}
+
 export class LogCluster {
   readonly clock = new SimClock();
   readonly stop = new AbortController();
@@ -78,7 +89,7 @@ export class LogCluster {
     const read = async ([task, log]: [string, LogLine[]]): Promise<void> => {
       const notice = this.troubles.get(task);
       if (notice !== undefined) return notice === '' ? until(() => undefined) : void sink.write({ notice });
-      for (let next = tail < 0 ? 0 : Math.max(0, log.length - tail); !signal.aborted;) {
+      for (let next = tail < 0 ? 0 : startOf(log, tail); !signal.aborted;) {
         const part = log.slice(next, next + LINES_PER_MESSAGE);
         next += part.length;
         if (part.length === 0 && !follow) return;
