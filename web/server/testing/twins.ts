@@ -91,7 +91,7 @@ export async function twins<W extends World>(t: TestContext, make: () => Promise
       for (const each of [world, twin]) await work(each);
     },
     /** Checks that a plan changes nothing, and that its run stores what its command does. `settle` follows both. */
-    async act(action: Action, settle?: (each: W) => Promise<unknown>): Promise<Plan & Outcome> {
+    act: async (action: Action, settle?: (each: W) => Promise<unknown>): Promise<Plan & Outcome> => {
       const { index } = world.store.view;
       const plan = await tab.ask('action.plan', action);
       assert.equal(world.store.view.index, index);
