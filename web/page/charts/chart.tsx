@@ -135,7 +135,7 @@ function Pointing({ axis, all, chart, clusters }: Omit<ChartProps, 'marks'> & { 
         />
       ))}
       {chart.lines.length === 0 && <span class="chart-nothing soft small">Not measured</span>}
-      {cluster && <MarkTip period={period} cluster={cluster} />}
+      {cluster && <MarkTip axis={axis} cluster={cluster} />}
       {pointed.value && !cluster && (
         <span class="chart-time" style={{ left: percent(share), translate: `-${percent(share)}` }}>
           {time}

@@ -1,13 +1,13 @@
 import { periodText } from '../story/times.js';
 import { Told } from '../story/told.js';
-import { Tip } from './axis.js';
+import { Tip, type Axis } from './axis.js';
 import type { Cluster } from './marks.js';
-import { shareOf, type Period } from './period.js';
+import { shareOf } from './period.js';
 
 const SHOWN_MAX = 3;
 
-export const MarkTip = ({ period, cluster: { from, to, marks } }: { period: Period; cluster: Cluster }) => (
-  <Tip share={shareOf(period, (from + to) / 2)}>
+export const MarkTip = ({ axis, cluster: { from, to, marks } }: { axis: Axis; cluster: Cluster }) => (
+  <Tip share={shareOf(axis.period, axis.cursor.value ?? from)}>
     <span class="soft">{periodText(from, to)}</span>
     {marks.slice(0, SHOWN_MAX).map(({ id, happening }) => (
       <span key={id} class="story-line">

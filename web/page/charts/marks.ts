@@ -7,7 +7,7 @@ import type { Period } from './period.js';
 export interface Mark extends Period {
   id: string;
   happening: Happening;
-  /** The rows that tell of it: its own or that of its deploy, and that of its end. */
+  /** The rows that show it: its own or that of its deploy, and that of its end. */
   rows: string[];
 }
 

@@ -9,6 +9,7 @@ import { clustersOf, nearest, type Cluster, type Mark } from '../charts/marks.js
 import type { Period } from '../charts/period.js';
 import { toneOf } from '../story/tone.js';
 import { byUrgency } from '../ui/standing.js';
+import type { Tone } from '../ui/status.js';
 import type { Attention } from './attention.js';
 
 export const LANES: readonly (readonly [Kind, string])[] = [
@@ -46,6 +47,11 @@ export function Lanes({ axis, marks, kind, cutAt, attention }: LanesProps) {
       <Ticks axis={axis} />
     </div>
   );
+}
+
+/** What has ended is not wrong now, even if its node has a new trouble. */
+function lookOf({ happening, to }: Mark): { tone: Tone } {
+  return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : toneOf(happening) };
 }
 
 type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'attention'> & { kind: Kind; unknown: Period[]; width: number };
@@ -86,13 +92,13 @@ function Lane({ axis, kind, marks, unknown, width, attention }: LaneProps) {
         <i
           key={cluster.marks[0].id}
           class="timeline-mark"
-          data-tone={cluster.marks.map(({ happening }) => ({ tone: toneOf(happening) })).sort(byUrgency)[0]?.tone}
+          data-tone={cluster.marks.map(lookOf).sort(byUrgency)[0]?.tone}
           data-many={cluster.marks.length > 1}
           data-pointed={cluster.marks.some(({ rows }) => rows.some((id) => pointed.has(id)))}
           style={placeOf(period, cluster)}
         />
       ))}
-      {under.value && <MarkTip period={period} cluster={under.value} />}
+      {under.value && <MarkTip axis={axis} cluster={under.value} />}
     </Track>
   );
 }

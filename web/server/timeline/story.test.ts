@@ -49,7 +49,6 @@ async function setUp(t: TestContext) {
       context as unknown as Context,
       { write, onDrain: (listener) => listener(), onInput: () => undefined },
     );
-    ended.catch(() => undefined); // `next` reports it
     let seen = 0;
     /** Returns the rows after the next change. */
     const next = async (): Promise<Happening[]> => {
@@ -114,7 +113,7 @@ test('story: without a range, it has old changes, and the failures of one day', 
   ]);
 });
 
-test('story: a tab keeps only the latest rows, and a full story is read anew without doubles', async (t) => {
+test('story: a tab keeps only the latest rows, and a full story is read again without doubles', async (t) => {
   const { open, note } = await setUp(t);
   const tab = open({ most: 2 });
   await tab.next();

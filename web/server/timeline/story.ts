@@ -19,7 +19,7 @@ const GATHERING: Millis = 200;
 const ENTRIES_PER_ITEM = 40;
 
 export async function tellStory(request: StoryRequest, context: Context, channel: Channel<StoryChange>): Promise<void> {
-  // A story only grows, so it is read anew when it is full. The manager has folded the repeats by then.
+  // A story only grows, so it is read again when it is full. The manager has folded the repeats by then.
   while ((await tellUntilFull(request, context, channel)) === 'full') await drained(channel);
 }
 
