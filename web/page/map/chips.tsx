@@ -19,7 +19,8 @@ export function Chips({ tasks }: { tasks: readonly TaskSummary[] }) {
   const first = useRef(new Set(tasks.map(({ id }) => id)));
   const shown = inOrder([...tasks, ...leaving]);
   return (
-    <ul class="map-chips">
+    // A chip that goes while it is under the pointer gets no event of its own.
+    <ul class="map-chips" onPointerLeave={() => pointAt()}>
       {shown.map((task) => (
         <li key={task.id} data-new={!first.current.has(task.id) || undefined} inert={leaving.includes(task)}>
           <Chip task={task} />
@@ -54,8 +55,7 @@ function Chip({ task }: { task: TaskSummary }) {
   const { id, serviceId, slot, phase, version, why } = task;
   const service = services.get(serviceId);
   const { tone, word } = PHASES[phase];
-  // Of an image, the part that an update changes.
-  const image = service?.image.split('@')[0]?.split('/').at(-1);
+  const image = service?.image.replace(/@.*/, '').replace(/.*\//, ''); // without digest and registry
   const note = phase === 'running' ? { current: image, old: 'earlier version', canary: 'canary' }[version] : word;
   return (
     <a

@@ -4,7 +4,8 @@ import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceSummary, TaskSummary } from '../../protocol/picture.js';
 import { services } from '../link/cluster.js';
 
-const COLOURS = 6;
+/** The series without the pink one, which would pass for a failure. */
+const COLOURS = [1, 2, 4, 3, 6];
 
 const everybody = computed(() =>
   services
@@ -22,7 +23,7 @@ export const roster = computed((): Pick<ServiceSummary, 'id' | 'stack' | 'name'>
 const ranks = computed(() => new Map(roster.value.map(({ id }, rank) => [id, rank])));
 
 export const colourOf = (serviceId: string): string =>
-  `var(--series-${((ranks.value.get(serviceId) ?? 0) % COLOURS) + 1})`;
+  `var(--series-${COLOURS[(ranks.value.get(serviceId) ?? 0) % COLOURS.length]})`;
 
 /** A task keeps its place among the others while its state changes. */
 export function inOrder(tasks: readonly TaskSummary[]): TaskSummary[] {

@@ -34,14 +34,7 @@ export const About = ({ node, details }: { node: NodeSummary; details: Answer<No
             ['Manager at', known.managerAddress],
             ['swarmd', node.version || <span class="soft">too old to say</span>],
             ['Engine', known.engineVersion],
-            [
-              'Certificate',
-              known.certificateEnd && (
-                <>
-                  expiry <Ago time={known.certificateEnd} />
-                </>
-              ),
-            ],
+            ['Certificate ends', known.certificateEnd && <Ago time={known.certificateEnd} />],
             ['Joined', <Ago time={known.joinedAt} />],
             ['Id', <code>{node.id}</code>],
           ]}

@@ -28,8 +28,8 @@ export function Gauge({ load, isShort = false }: { load: Load; isShort?: boolean
   );
 }
 
-/** The same, with all figures. `note` stands in the place of the reservations. */
-export const LargeGauge = ({ load, note }: { load: Load; note?: string }) => (
+/** The same, with all figures. */
+export const LargeGauge = ({ load }: { load: Load }) => (
   <div class="card node-large-gauge">
     <div class="row">
       <h2>{load.name}</h2>
@@ -40,7 +40,7 @@ export const LargeGauge = ({ load, note }: { load: Load; note?: string }) => (
       <span>
         {load.used === undefined && load.total > 0 ? `${load.text(load.total)}, ${NOT_MEASURED}` : usedText(load)}
       </span>
-      <span>{note ?? reservedText(load)}</span>
+      {load.reserved !== undefined && <span>{reservedText(load)}</span>}
     </div>
   </div>
 );

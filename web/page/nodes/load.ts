@@ -37,6 +37,6 @@ export function loadsOf(node: NodeSummary, last: NodeUse | undefined): Record<'c
       used: memory?.used,
       reserved: reserved('memory'),
     },
-    disk: { name: 'Disk', text: bytesText, total: disk?.total ?? 0, used: disk?.used },
+    disk: { name: 'Fullest disk', text: bytesText, total: disk?.total ?? 0, used: disk?.used },
   };
 }

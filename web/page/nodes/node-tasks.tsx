@@ -9,7 +9,7 @@ import { Choice } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
 import { Empty } from '../ui/states.js';
 import { Table, type Column } from '../ui/table.js';
-import { bytesText, cpusText } from '../ui/words.js';
+import { bytesText } from '../ui/words.js';
 
 const ORDERS = [
   ['', 'By name'],
@@ -18,8 +18,12 @@ const ORDERS = [
 ] as const;
 const ROWS_MAX = 20;
 
+/** Of one processor, as in `swarm stats`. */
+const percentText = (cpus: number): string => `${(100 * cpus).toFixed(1)}%`;
+
 export function NodeTasks({ node }: { node: NodeSummary }) {
-  const { data } = useAnswer('node.tasks.use', node.isUp ? { id: node.id } : null);
+  const { data, failure } = useAnswer('node.tasks.use', node.isUp ? { id: node.id } : null);
+  const isLoading = node.isUp && !data && !failure;
   const uses = new Map(data?.map((use) => [use.id, use]));
   const order = ORDERS.find(([value]) => value === param('sort'))?.[0] ?? '';
   const weightOf = ({ id }: TaskSummary): number => (order === '' ? 0 : (uses.get(id)?.[order] ?? -1));
@@ -33,10 +37,11 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
     class: measure === (order || 'memory') ? 'number node-figure' : 'number node-figure wide-only',
     cell: ({ id }) => {
       const amount = uses.get(id)?.[measure];
+      if (isLoading) return <span aria-busy="true" />;
       return amount === undefined ? <NotMeasured /> : text(amount);
     },
   });
-  const columns = [...TASK_COLUMNS, figure('CPU', 'cpu', cpusText), figure('Memory', 'memory', bytesText)];
+  const columns = [...TASK_COLUMNS, figure('CPU', 'cpu', percentText), figure('Memory', 'memory', bytesText)];
   return (
     <Card
       title="Tasks"
@@ -53,7 +58,8 @@ export function NodeTasks({ node }: { node: NodeSummary }) {
         <Empty title="No tasks">
           {node.isUp && node.availability === 'active' && (
             <p>
-              It gets some when a service needs new ones. <code class="inline">swarm service rebalance</code> moves tasks here.
+              It gets some when a service needs new ones. <code class="inline">swarm service rebalance</code> moves
+              tasks here.
             </p>
           )}
         </Empty>

@@ -71,9 +71,8 @@ function OneNode({ node }: { node: NodeSummary }) {
       <div class="node-gauges">
         <LargeGauge load={cpu} />
         <LargeGauge load={memory} />
-        <LargeGauge load={disk} note="its fullest one" />
+        <LargeGauge load={disk} />
       </div>
-      <UsageCard kind="node" name={refOfNode(node)} />
       <div class="node-parts">
         <div class="column">
           <NodeTasks node={node} />
@@ -85,6 +84,7 @@ function OneNode({ node }: { node: NodeSummary }) {
           <Shortcomings texts={details.data?.shortcomings ?? []} />
         </div>
       </div>
+      <UsageCard kind="node" name={refOfNode(node)} />
       <TaskDetails />
     </View>
   );
