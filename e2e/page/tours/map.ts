@@ -11,7 +11,9 @@ export const tour: Tour = async (stage) => {
   const chip = page.getByRole('link', { name: SHOP.db });
 
   await stage.step('choosing a service dims the tasks of the others, and is in the address', async () => {
-    await page.getByTitle(`${SHOP.web}: `).click();
+    // In a lab that others use too, there may be too many services for buttons.
+    const field = page.getByLabel('Light up a service or stack');
+    await ((await field.isVisible()) ? field.fill(SHOP.web) : page.getByTitle(`${SHOP.web}: `).click());
     await page.waitForURL(`**/map?service=${SHOP.web}`);
     await chip.and(page.locator('[data-dimmed]')).waitFor();
   });

@@ -14,6 +14,8 @@ import type { Place, Scale } from './arrange.js';
 import { Chips } from './chips.js';
 import { Field } from './field.js';
 
+const COLUMNS = 13;
+
 interface Props {
   node: NodeSummary;
   use: NodeUse | undefined;
@@ -45,7 +47,9 @@ function Drawn({ node, tasks, use, scale }: Props & { tasks: readonly TaskSummar
         )}
         {(!isDense || tone !== 'good') && <Status tone={tone} word={word} />}
       </div>
-      <div class="map-card-tasks">{scale === 'chips' ? <Chips tasks={tasks} /> : <Field tasks={tasks} />}</div>
+      <div class="map-card-tasks">
+        {scale === 'chips' ? <Chips tasks={tasks} /> : <Field tasks={tasks} columns={COLUMNS} />}
+      </div>
       <div class="map-card-loads">
         <span aria-hidden>CPU</span>
         <Gauge load={cpu} isShort={isDense} />

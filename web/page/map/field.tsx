@@ -4,58 +4,82 @@ import { useEffect } from 'preact/hooks';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { go } from '../address.js';
 import { nameOfTask, services, tasks as allTasks } from '../link/cluster.js';
-import { cellAttributes, phasesText } from '../ui/cells.js';
+import { phasesText } from '../ui/cells.js';
 import { PHASES } from '../ui/standing.js';
 import { Status } from '../ui/status.js';
+import { pathsOf, PITCH } from './field-paths.js';
 import { isDimmed, pointAt } from './light.js';
 import { inOrder } from './roster.js';
 import { addressOfTask } from './task-details.js';
 
-const tip = signal<{ id: string; cell: DOMRect } | undefined>(undefined);
+/** A cell, and where it is in the window. */
+interface Spot {
+  task: TaskSummary;
+  left: number;
+  top: number;
+  size: number;
+}
 
-export function Field({ tasks }: { tasks: readonly TaskSummary[] }) {
+const pointed = signal<Spot | undefined>(undefined);
+
+export function Field({ tasks, columns }: { tasks: readonly TaskSummary[]; columns: number }) {
   if (tasks.length === 0) return <p class="map-none">No tasks</p>;
   const shown = inOrder(tasks);
-  // One listener serves all cells.
-  const under = ({ target, currentTarget }: Event & { currentTarget: Element }): TaskSummary | undefined =>
-    shown[[...currentTarget.children].indexOf(target as Element)];
+  const under = ({ currentTarget, clientX, clientY }: MouseEvent & { currentTarget: Element }): Spot | undefined => {
+    const { left, top, width } = currentTarget.getBoundingClientRect();
+    const size = width / columns;
+    const [column, row] = [Math.floor((clientX - left) / size), Math.floor((clientY - top) / size)];
+    const task = column >= 0 && column < columns ? shown[row * columns + column] : undefined;
+    return task && { task, left: left + column * size, top: top + row * size, size };
+  };
   return (
-    <div
+    <svg
       class="map-field"
+      style={{ '--columns': columns }}
+      viewBox={`0 0 ${columns * PITCH} ${Math.ceil(shown.length / columns) * PITCH}`}
       role="img"
       aria-label={phasesText(tasks)}
-      onPointerOver={(event) => show(under(event), event.target as Element)}
+      onPointerMove={(event) => show(under(event))}
       onPointerLeave={() => show()}
       onClick={(event) => {
-        const task = under(event);
-        if (task) go(addressOfTask(task.id));
+        const spot = under(event);
+        if (spot) go(addressOfTask(spot.task.id));
+        show();
       }}
     >
-      {shown.map((task) => (
-        <i key={task.id} {...cellAttributes(task)} data-dimmed={isDimmed(task.serviceId) || undefined} />
+      {pathsOf(shown, columns, ({ serviceId }) => isDimmed(serviceId)).map((path) => (
+        <path
+          key={path.key}
+          d={path.outline}
+          data-tone={PHASES[path.phase].tone}
+          data-version={path.version}
+          data-dimmed={path.isDimmed || undefined}
+        />
       ))}
-    </div>
+    </svg>
   );
 }
 
-function show(task?: TaskSummary, cell?: Element): void {
-  const service = task && services.get(task.serviceId);
-  tip.value = task && cell && { id: task.id, cell: cell.getBoundingClientRect() };
+function show(spot?: Spot): void {
+  if (spot?.task.id === pointed.peek()?.task.id) return;
+  const service = spot && services.get(spot.task.serviceId);
+  pointed.value = spot;
   pointAt(service && { service: service.name });
 }
 
-/** Names the cell under the pointer. */
+/** Marks and names the cell under the pointer. */
 export function FieldTip() {
   useEffect(() => show, []);
-  const task = tip.value && allTasks.get(tip.value.id);
-  if (!tip.value || !task) return null;
-  const { top, left, right } = tip.value.cell;
-  const side = left < innerWidth / 2 ? { left: `${left - 8}px` } : { right: `${innerWidth - right - 8}px` };
+  const task = pointed.value && allTasks.get(pointed.value.task.id);
+  if (!pointed.value || !task) return null;
+  const { left, top, size } = pointed.value;
   return (
-    <div class="map-tip" aria-hidden style={{ top: `${top}px`, ...side }}>
-      <span class="name clip">{nameOfTask(task)}</span>
-      <Status {...PHASES[task.phase]} />
-      {task.why && <span class="soft">{task.why}</span>}
+    <div class="map-spot" aria-hidden style={{ left: `${left}px`, top: `${top}px`, width: `${size}px` }}>
+      <div class="map-tip" data-side={left < innerWidth / 2 ? 'right' : 'left'}>
+        <span class="name clip">{nameOfTask(task)}</span>
+        <Status {...PHASES[task.phase]} />
+        {task.why && <span class="soft">{task.why}</span>}
+      </div>
     </div>
   );
 }

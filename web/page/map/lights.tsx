@@ -1,4 +1,4 @@
-/** Where the user chooses a service or a stack. A few are buttons, and many are a list. */
+/** Where the user chooses a service or a stack. A few are buttons, and many are suggestions of a field. */
 import { groupBy } from '../../../lib/group-by.js';
 import { services } from '../link/cluster.js';
 import { standingOfService } from '../ui/standing.js';
@@ -65,27 +65,38 @@ function lighting({ service = '', stack = '' }: Partial<Target>) {
   } as const;
 }
 
-export function LightList() {
+const LIST_ID = 'map-lights';
+const STACK = 'stack ';
+
+/** Unlike a `select`, it finds one of 500 services by any part of its name. */
+export function LightField() {
   const { service, stack } = chosen();
-  const valueOf = (target: Partial<Target>): string => JSON.stringify(target);
   return (
-    <select
-      class="map-select"
-      aria-label="Light up the tasks of"
-      value={valueOf(service ? { service } : stack ? { stack } : {})}
-      onChange={({ currentTarget }) => choose(JSON.parse(currentTarget.value) as Partial<Target>)}
-    >
-      <option value={valueOf({})}>All services</option>
-      {stacks().map(([name, members]) => (
-        <optgroup key={name} label={name || 'Without a stack'}>
-          {name && <option value={valueOf({ stack: name })}>{name}: all services</option>}
-          {members.map((member) => (
-            <option key={member.id} value={valueOf({ service: member.name })}>
-              {member.name}
-            </option>
-          ))}
-        </optgroup>
-      ))}
-    </select>
+    <>
+      <input
+        class="map-control"
+        type="search"
+        list={LIST_ID}
+        aria-label="Light up a service or stack"
+        placeholder="Light up a service"
+        autocomplete="off"
+        spellcheck={false}
+        value={stack ? STACK + stack : service}
+        onInput={({ currentTarget: { value } }) =>
+          choose(value.startsWith(STACK) && value !== STACK ? { stack: value.slice(STACK.length) } : { service: value })
+        }
+      />
+      <Suggestions />
+    </>
   );
 }
+
+const Suggestions = () => (
+  <datalist id={LIST_ID}>
+    {stacks()
+      .flatMap(([stack, members]) => [...(stack ? [STACK + stack] : []), ...members.map(({ name }) => name)])
+      .map((text) => (
+        <option key={text} value={text} />
+      ))}
+  </datalist>
+);

@@ -1,8 +1,8 @@
 /** All nodes, with the tasks that each has. */
 import './map.css';
 import { Rocket, SearchX } from 'lucide-preact';
-import { useEffect, useRef } from 'preact/hooks';
-import { param, setParams, to } from '../address.js';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { addressWith, param, setParams, to } from '../address.js';
 import { nodes, services, tasks } from '../link/cluster.js';
 import { mayOperate } from '../link/connection.js';
 import { useNodesUse } from '../nodes/load.js';
@@ -19,12 +19,13 @@ import { NodeCard } from './card.js';
 import { FieldTip } from './field.js';
 import { Legend } from './legend.js';
 import { pointAt } from './light.js';
-import { hasLightButtons, LightButtons, LightList } from './lights.js';
+import { hasLightButtons, LightButtons, LightField } from './lights.js';
 import { inOrder, roster } from './roster.js';
 import { TaskDetails } from './task-details.js';
 import { TaskTable } from './task-table.js';
 import { Tray, TRAY_ID } from './tray.js';
 
+const CARDS_PER_FRAME = 18;
 const FORMS = [
   ['', 'Cards'],
   ['table', 'Table'],
@@ -40,7 +41,7 @@ export function MapView() {
       actions={
         <>
           <Filter label="Filter nodes and tasks" />
-          {!hasLightButtons() && <LightList />}
+          {!hasLightButtons() && <LightField />}
           {!isTable && <Grouping />}
           <Choice label="Show as" value={isTable ? 'table' : ''} options={FORMS} onChange={(as) => setParams({ as })} />
         </>
@@ -54,17 +55,26 @@ export function MapView() {
   );
 }
 
-const Counts = () => (
-  <>
-    <a href="/nodes">{countText(nodes.size, 'node')}</a>
-    <a href="/services">{countText(services.size, 'service')}</a>
-    <span>{countText(tasks.size, 'task')}</span>
-  </>
-);
+function Counts() {
+  const down = nodes.all().filter(({ isUp }) => !isUp).length;
+  return (
+    <>
+      <a href="/nodes">{countText(nodes.size, 'node')}</a>
+      {/* In a large cluster, they are out of sight. */}
+      {down > 0 && (
+        <a class="link" href={addressWith({ q: 'down' })}>
+          {down} down
+        </a>
+      )}
+      <a href="/services">{countText(services.size, 'service')}</a>
+      <span>{countText(tasks.size, 'task')}</span>
+    </>
+  );
+}
 
 const Grouping = () => (
   <select
-    class="map-select"
+    class="map-control"
     aria-label="Group the nodes"
     value={param('group')}
     onChange={({ currentTarget }) => setParams({ group: currentTarget.value })}
@@ -108,7 +118,7 @@ function Content({ isTable }: { isTable: boolean }) {
         {placeless.some(({ why }) => why !== '') && (
           <button type="button" class="map-jump" onClick={() => document.getElementById(TRAY_ID)?.focus()}>
             <ToneIcon tone="warn" />
-            {countText(placeless.length, 'task')} without a node
+            {placeless.length} without a node
           </button>
         )}
       </div>
@@ -120,24 +130,38 @@ function Cards({ places }: Pick<Arrangement, 'places'>) {
   const uses = useNodesUse();
   const last = useRef<Scale | undefined>(undefined);
   const scale = (last.current = scaleOf(places, last.current));
+  const most = useGrowing(places.length);
+  const groups = grouped(places, param('group'));
+  const shown = new Set(groups.flatMap(([, members]) => members).slice(0, most));
   return (
     <>
-      {grouped(places, param('group')).map(([title, members]) => (
+      {groups.map(([title, members]) => (
         <div key={title} class="map-group">
           {title && (
             <h2>
               <span class="name">{title}</span> <span class="soft small">{countText(members.length, 'node')}</span>
             </h2>
           )}
-          <ul class="map-cards" data-scale={scale} aria-label={title || 'Nodes'}>
-            {members.map(({ node, tasks }) => (
-              <NodeCard key={node.id} node={node} tasks={tasks} use={uses.get(node.id)} scale={scale} />
-            ))}
+          <ul class="map-cards" data-scale={scale} aria-busy={most < places.length} aria-label={title || 'Nodes'}>
+            {members
+              .filter((place) => shown.has(place))
+              .map(({ node, tasks }) => (
+                <NodeCard key={node.id} node={node} tasks={tasks} use={uses.get(node.id)} scale={scale} />
+              ))}
           </ul>
         </div>
       ))}
     </>
   );
+}
+
+/** Returns a number that grows with each frame until it reaches `count`, so that no frame must create all cards. */
+function useGrowing(count: number): number {
+  const [most, setMost] = useState(CARDS_PER_FRAME);
+  useEffect(() => {
+    if (most < count) setMost(most + CARDS_PER_FRAME);
+  }, [most, count]);
+  return most;
 }
 
 const FirstSteps = () => (

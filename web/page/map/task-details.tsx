@@ -68,7 +68,7 @@ function Body({ task }: { task: Details }) {
   const { id, phase, nodeId, version } = summary;
   const { tone, word } = PHASES[phase];
   const [isAsked, setAsked] = useState(false);
-  const isExplained = isAsked || nodeId === '' || phase === 'waiting' || phase === 'lost';
+  const isExplained = isAsked || phase === 'waiting' || phase === 'lost';
   return (
     <>
       <div class="row">

@@ -17,7 +17,7 @@ import { Verdicts } from './why.js';
 
 export const TRAY_ID = 'without-node';
 const SERVICES_MAX = 10;
-const CELLS_MAX = 24;
+const CELLS_MAX = 16;
 
 export function Tray({ tasks }: { tasks: readonly TaskSummary[] }) {
   const [isWhole, setWhole] = useState(false);
@@ -60,7 +60,7 @@ function Waiting({ serviceId, tasks }: { serviceId: string; tasks: readonly Task
             'removed service'
           )}
           <span class="soft small">{countText(tasks.length, 'task')}</span>
-          <Field tasks={tasks.slice(0, CELLS_MAX)} />
+          <Field tasks={tasks.slice(0, CELLS_MAX)} columns={Math.min(tasks.length, CELLS_MAX)} />
         </div>
         <p class="soft">
           <Sentence text={example?.why || 'waiting for the scheduler'} />

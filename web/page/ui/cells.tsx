@@ -4,17 +4,9 @@ import { groupBy } from '../../../lib/group-by.js';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { byUrgency, PHASES } from './standing.js';
 
-type CellProps = Pick<TaskSummary, 'phase'> & Partial<Pick<TaskSummary, 'version'>>;
-
-/** For an `<i>`, where there are thousands and a component for each would cost too much. */
-export const cellAttributes = ({ phase, version = 'current' }: CellProps) => ({
-  class: 'cell',
-  'data-tone': PHASES[phase].tone,
-  'data-phase': phase,
-  'data-version': version,
-});
-
-export const Cell = (task: CellProps) => <i {...cellAttributes(task)} />;
+export const Cell = ({ phase, version = 'current' }: Pick<TaskSummary, 'phase'> & Partial<TaskSummary>) => (
+  <i class="cell" data-tone={PHASES[phase].tone} data-phase={phase} data-version={version} />
+);
 
 /** Returns "3 running, 1 failed". */
 export function phasesText(tasks: readonly TaskSummary[]): string {
