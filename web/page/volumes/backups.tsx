@@ -92,7 +92,7 @@ const Unprotected = () => (
       <p>
         Create a place for them. Then give the volume <code class="inline">x-backup</code> in its stack file.
       </p>
-      <Command text="swarm backup-target create --help" />
+      <Command text="swarm volume target create --help" />
     </Empty>
   </Card>
 );
