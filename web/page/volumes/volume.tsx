@@ -108,7 +108,7 @@ function Data({ volume: { home, isShared, services, tasks, onLoss } }: { volume:
 }
 
 const COPY_STATES = {
-  stale: 'Another copy has replaced it. "swarm volume rm --stale" removes it',
+  stale: 'Another copy has replaced it. "swarm volume rm" can remove it',
   split: 'It may have data that the true copy lacks',
   copied: 'A user has put it there, and no task has run since',
 };

@@ -6,7 +6,7 @@ import { limits } from '../../../lib/limits.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import { convert } from '../../../stackfiles/convert/convert.js';
 import { examineStack, unsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
-import { placeOfWarning, type Position, type StackFile } from '../../../stackfiles/problems.js';
+import { formatProblem, placeOfWarning, type Position, type StackFile } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
 import type { Checked, Remark, Upload } from '../../protocol/deploy.js';
@@ -89,7 +89,10 @@ function remarksOf({ problems, unset, warnings }: ExaminedStack, files: Uploaded
   };
   const warning = (text: string): Remark => ({ severity: 'warning', text });
   return [
-    ...problems.map((problem) => ({ ...error(problem.message), ...placed(problem) })),
+    ...problems.map((problem) => {
+      const at = placed(problem);
+      return { ...error(at.place ? problem.message : formatProblem(problem)), ...at };
+    }),
     ...[...unset].map(([variable, at]) => ({ ...warning(unsetWarning(variable)), ...placed(at), variable })),
     ...warnings.map((text) => {
       const found = placeOfWarning(text);

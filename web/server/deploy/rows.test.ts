@@ -11,7 +11,7 @@ import { uploadOf } from '../testing/uploads.js';
 import { read } from './reader.js';
 
 const KEY = Buffer.from([0, 255, 13, 10]);
-const FILE = `services: {web: {image: "app:$TAG", network_mode: host, secrets: [key]}}\nsecrets: {key: {file: key}}`;
+const FILE = `services: {web: {image: "app:$TAG", pull_policy: never, network_mode: host, secrets: [key]}}\nsecrets: {key: {file: key}}`;
 const DEPLOYMENT = {
   upload: uploadOf({ 'my shop.yml': FILE, key: KEY }, { variables: 'TAG=2' }),
   prune: true,
@@ -49,7 +49,7 @@ test('deploy: a plan that is out of date is refused, and the new one is carried 
   await world.finish();
   const { author, state, rollback_on_failure } = world.revisions.at(-1)!;
   assert.deepEqual([author, state, rollback_on_failure], ['ana', 'succeeded', true]);
-  assert.match(world.images.join(), /^app:2@[^,]+$/);
+  assert.deepEqual(world.images, ['app:2']);
   assert.deepEqual(Buffer.from(world.store.view.secrets.byName('shop_key')!.spec.data), KEY);
 });
 

@@ -1,5 +1,5 @@
 /** The only file system that an uploaded stack sees. A path is just a key of the upload, wherever it points. */
-import { relative, resolve } from 'node:path';
+import { normalize, relative, resolve } from 'node:path';
 import { decodeText } from '../../../lib/decode-text.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { Checked, Upload } from '../../protocol/deploy.js';
@@ -49,9 +49,16 @@ export class UploadedFiles {
     throw swarmError('FILE_UNREADABLE', { path: named(path), detail: decoded.error });
   }
 
-  /** Returns the upload's path for the name of a file in a problem. The loader shortens those in the current folder. */
+  /**
+   * Returns the upload's path for the name of a file in a problem. The loader shortens paths in the current folder, and
+   * names an env file as it is written, wherever the file that names it is.
+   */
   pathOf(name: string): string | undefined {
-    return (this.#files.get(located(name)) ?? this.#files.get(resolve(name)))?.path;
+    const file = this.#files.get(located(name)) ?? this.#files.get(resolve(name));
+    if (file && this.#used.has(file.path)) return file.path;
+    const ending = `/${normalize(name)}`;
+    const [only, other] = [...this.#used].filter((path) => path.endsWith(ending));
+    return other === undefined ? only : undefined;
   }
 }
 
