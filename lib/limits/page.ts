@@ -18,8 +18,10 @@ export const page = {
    * The stack that these files describe. Its plan is made in the server's own process, which may be a manager's. Objects
    * are services, networks, secrets and configs. The bytes are those of their specifications, without data.
    */
-  page_stack_objects_max: 300,
-  page_stack_bytes_max: 512 * 1024,
+  page_stack_objects_max: 200,
+  page_stack_bytes_max: 256 * 1024,
+  /** The scheduler places each of them for the plan. */
+  page_stack_replicas_max: 5_000,
   /** How long the link for a sign-in works. */
   page_link_ms: 600_000,
   /** Items of the timeline that one view holds, and the entries that one reading takes to make them. */

@@ -116,6 +116,7 @@ test('upload: small files that stand for a huge stack are refused', () => {
   for (const [file, why] of [
     [`services:\n${many(limits.page_stack_objects_max + 1, '{image: a}')}`, /more than \d+ services/],
     [`x-a: &a {image: a, command: [${'x'.repeat(60_000)}]}\nservices:\n${many(10, '*a')}`, /its settings have more/],
+    [web(`    deploy: {replicas: ${limits.page_stack_replicas_max + 1}}`), /more than \d+ replicas/],
     [web(`configs:\n${many(10, '{file: big}')}`), /its secrets and configs have more/],
   ] as const) {
     const reading = readUpload(uploadOf({ 'compose.yml': file, big: 'x'.repeat(500_000) }));

@@ -107,8 +107,13 @@ function whyTooLarge({ services, networks, secrets, configs }: StackSpecs): stri
   const payloads = [...secrets, ...configs];
   if (services.length + networks.length + payloads.length > most)
     return `it has more than ${most} services, networks, secrets and configs`;
+  if (services.reduce((sum, { mode }) => sum + replicasOf(mode), 0) > limits.page_stack_replicas_max)
+    return `it has more than ${limits.page_stack_replicas_max} replicas`;
   if (payloads.reduce((sum, { data }) => sum + data.length, 0) > dataBytes)
     return `its secrets and configs have more than ${dataBytes} bytes`;
   const settings = JSON.stringify([services, networks, payloads.map((one) => ({ ...one, data: null }))]);
   return settings.length > bytes ? `its settings have more than ${bytes} bytes` : undefined;
 }
+
+const replicasOf = (mode: StackSpecs['services'][number]['mode']): number =>
+  Number(mode?.replicated?.replicas ?? mode?.replicated_job?.max_concurrent ?? 1);

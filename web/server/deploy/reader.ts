@@ -4,7 +4,7 @@
  */
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
-import type { Cancel, Clock } from '../../../lib/clock.js';
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { Turns } from '../../../lib/turns.js';
@@ -16,16 +16,21 @@ import type { ReaderAnswer } from './reader-main.js';
 /** scripts/bundle.ts puts it at the same place. */
 const PROGRAM = join(STATIC_FOLDER, '../server/deploy/reader-main.js');
 
+interface Budget {
+  ms: Millis;
+  mib: number;
+}
+const BUDGET: Budget = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
+
 /** One reader at a time, so that all tabs together take one processor at most. */
 const turns = new Turns();
 
 /** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` ends the reader. */
-export const read = (upload: Upload, clock: Clock, signal: AbortSignal): Promise<Reading> =>
-  turns.take(() => readApart(upload, clock, signal));
+export const read = (upload: Upload, clock: Clock, signal: AbortSignal, budget = BUDGET): Promise<Reading> =>
+  turns.take(() => readApart(upload, clock, signal, budget));
 
-async function readApart(upload: Upload, clock: Clock, signal: AbortSignal): Promise<Reading> {
+async function readApart(upload: Upload, clock: Clock, signal: AbortSignal, { ms, mib }: Budget): Promise<Reading> {
   signal.throwIfAborted();
-  const { page_reading_ms: ms, page_reading_mib: mib } = limits;
   const reader = fork(PROGRAM, {
     cwd: '/',
     env: {},

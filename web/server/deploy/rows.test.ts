@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import test from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { SimClock, SystemClock } from '../../../lib/clock.js';
+import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { DeployWorld, shop } from '../../../manager/testing/deploys.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
@@ -69,11 +69,5 @@ test('deploy: a reader that needs too much time or memory ends, and the server d
   await clock.advance(limits.page_reading_ms);
   await late;
 
-  // Each line doubles the value, to 400 MB.
-  const doubling = Array.from({ length: 22 }, () => 'A=$A$A').join('\n');
-  const bomb = uploadOf({
-    'compose.yml': 'services: {web: {image: "a$A"}}',
-    '.env': `A=${'x'.repeat(100)}\n${doubling}`,
-  });
-  await assert.rejects(read(bomb, new SystemClock(), signal), { code: 'PAGE_STACK_TOO_LARGE' });
+  await assert.rejects(read(DEPLOYMENT.upload, clock, signal, { ms: 1, mib: 4 }), /takes more than 4 MiB of memory/);
 });
