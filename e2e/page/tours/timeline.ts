@@ -7,7 +7,7 @@ const SCRIPT = '[ -z "$PASSWORD" ] && exec sleep 1d; echo "$0"; exit 3';
 
 export const tour: Tour = async (stage) => {
   const { cluster } = stage;
-  const service = stage.name('app');
+  const service = stage.name(String(process.pid)); // a lab that stays up remembers the services of earlier runs
   const flags = ['--detach', '--name', service, '--init', '--restart-condition', 'none'];
   await cluster.swarm('service', 'create', ...flags, 'busybox', 'sh', '-c', SCRIPT, HOSTILE.markup);
   const tab = await stage.open(`/timeline?subject=${service}&since=15m`, 'view');
