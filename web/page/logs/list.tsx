@@ -131,6 +131,7 @@ const FIXED = {
   estimateSize: () => ROW_HEIGHT,
   overscan: OVERSCAN,
   anchorTo: 'end', // the rows in sight stay there when others come or go
+  scrollEndThreshold: -1, // otherwise a row that is opened at the end would scroll, which ends the pause
   scrollToFn: elementScroll,
   observeElementRect,
   observeElementOffset,
