@@ -22,7 +22,7 @@ interface Props {
   scale: Scale;
 }
 
-/** The map is arranged anew after each change. With the same array as before, only the cards that have changed are drawn. */
+/** The map is arranged again after each change. With the same array as before, only the cards that have changed are drawn. */
 export function NodeCard({ tasks, ...props }: Props & Place) {
   const last = useRef(tasks);
   if (tasks.length !== last.current.length || tasks.some((task, i) => task !== last.current[i])) last.current = tasks;

@@ -89,8 +89,7 @@ export function taskSummary(task: Task, state: State): TaskSummary {
 export function phaseOf(task: Task, state: State): Phase {
   const { state: reached } = task.status;
   if (isTerminal(reached)) return reached === 'failed' || reached === 'rejected' ? 'failed' : 'done';
-  // No node ever reports the end of a task that was given up before it had one.
-  if (!isAtLeast(reached, 'assigned')) return isWanted(task) ? 'waiting' : 'done';
+  if (!isAtLeast(reached, 'assigned')) return isCalledOff(task) ? 'done' : 'waiting';
   if (isOnLostNode(task, state)) return 'lost';
   if (!isWanted(task)) return 'stopping';
   if (reached === 'running') return isUp(task) ? 'running' : 'unready';
