@@ -33,7 +33,7 @@ const COLUMNS: Column<Row>[] = [
       </a>
     ),
   },
-  { header: 'Standing', cell: ({ name, members, last }) => <Status {...standingOfStack(name, members, last)} /> },
+  { header: 'State', cell: ({ name, members, last }) => <Status {...standingOfStack(name, members, last)} /> },
   { header: 'Services', class: 'number wide-only', cell: ({ members }) => members.length },
   { header: 'Tasks', class: 'stacks-tasks', cell: ({ members }) => <Tasks members={members} /> },
   { header: 'Last deploy', class: 'stacks-last wide-only', cell: ({ last }) => last && <LastDeploy last={last} /> },
@@ -86,7 +86,7 @@ const DeployButton = () =>
 const Tasks = ({ members }: Pick<Row, 'members'>) => (
   <span class="row">
     <span class="wide-only">
-      <Cells tasks={members.flatMap(({ id }) => tasksOfService(id))} most={16} />
+      <Cells tasks={members.flatMap(({ id }) => tasksOfService(id))} most={10} />
     </span>
     <span class="soft small">{tasksText(members)}</span>
   </span>

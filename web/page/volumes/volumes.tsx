@@ -20,7 +20,7 @@ const COLUMNS: Column<VolumeSummary>[] = [
       </a>
     ),
   },
-  { header: 'Standing', cell: (volume) => <Status {...standingOfVolume(volume)} /> },
+  { header: 'State', cell: (volume) => <Status {...standingOfVolume(volume)} /> },
   {
     header: 'True copy',
     cell: ({ home, isShared }) =>
