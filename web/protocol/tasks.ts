@@ -28,7 +28,8 @@ export interface TaskDetails {
   hasRun: boolean;
   image: string;
   containerId: string;
-  addresses: { networkId: string; addresses: string[] }[];
+  /** `network` is "" if it is removed. */
+  addresses: { network: string; addresses: string[] }[];
   /** Those that it publishes on its node: "8080:80/tcp". */
   ports: string[];
   reservations: Amounts;
@@ -46,7 +47,5 @@ export interface Explanation {
 
 export interface TaskCalls {
   'task.details': Call<{ id: string }, TaskDetails>;
-  /** The names of networks, by id. Unlike the details, they need a majority of the managers. */
-  'task.networks': Call<{ ids: string[] }, { id: string; name: string }[]>;
   'task.why': Call<{ id: string }, Explanation>;
 }

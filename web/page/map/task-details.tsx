@@ -134,26 +134,20 @@ function Body({ task }: { task: Details }) {
 const amountsText = ({ cpus, memory }: Amounts): string =>
   [cpus && cpusText(cpus), memory && bytesText(memory)].filter(Boolean).join(' and ');
 
-function Addresses({ of }: { of: Details['addresses'] }) {
-  const { data: networks } = useAnswer('task.networks', { ids: of.map(({ networkId }) => networkId) });
-  return (
-    <ul>
-      {of.map(({ networkId, addresses }) => {
-        const name = networks?.find(({ id }) => id === networkId)?.name;
-        return (
-          <li key={networkId} class="row task-address">
-            <code>{addresses.join(', ')}</code>
-            {name && (
-              <a class="link" href={to.network(name)}>
-                {name}
-              </a>
-            )}
-          </li>
-        );
-      })}
-    </ul>
-  );
-}
+const Addresses = ({ of }: { of: Details['addresses'] }) => (
+  <ul>
+    {of.map(({ network, addresses }, index) => (
+      <li key={index} class="row task-address">
+        <code>{addresses.join(', ')}</code>
+        {network && (
+          <a class="link" href={to.network(network)}>
+            {network}
+          </a>
+        )}
+      </li>
+    ))}
+  </ul>
+);
 
 const Others = ({ others }: { others: Details['others'] }) => (
   <section class="column tight">

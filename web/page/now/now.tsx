@@ -1,9 +1,10 @@
 /** The first view: whether all is well, and what to do if not. */
 import './now.css';
-import { Rocket } from 'lucide-preact';
+import { ChevronsUp, Rocket } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { PictureChange, ServiceSummary } from '../../protocol/picture.js';
+import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
 import { health, services, tasksOfService } from '../link/cluster.js';
 import { mayOperate } from '../link/connection.js';
@@ -93,7 +94,22 @@ const UnderWay = ({ sentences }: { sentences: readonly string[] }) => (
       ))}
       {sentences.length > UNDER_WAY_MAX && <li class="soft">and {sentences.length - UNDER_WAY_MAX} more</li>}
     </ul>
+    <Promotions />
   </Card>
+);
+
+const Promotions = () => (
+  <div class="row promotions">
+    {services
+      .all()
+      .filter(({ activity }) => activity === 'canary')
+      .slice(0, UNDER_WAY_MAX)
+      .map(({ id, name }) => (
+        <ActionButton key={id} icon={ChevronsUp} action={{ kind: 'promote', service: name }}>
+          Promote {name}
+        </ActionButton>
+      ))}
+  </div>
 );
 
 /** In a large cluster, those that need attention. They keep their order, so that no row jumps under the pointer. */

@@ -1,11 +1,11 @@
 /** What is wrong, what was changed before, and what to do. */
 import './troubles.css';
-import { BellOff, History, ScrollText, Undo2 } from 'lucide-preact';
+import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { parseTime } from '../../../lib/clock.js';
 import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
-import { troublesOf, type Subject, type Trouble } from '../link/cluster.js';
+import { serviceNamed, tasksOfService, troublesOf, type Subject, type Trouble } from '../link/cluster.js';
 import { now } from '../link/time.js';
 import { Button, LinkButton } from './button.js';
 import { toneOfTrouble } from './standing.js';
@@ -113,6 +113,8 @@ function Others({ problems }: { problems: Trouble['problems'] }) {
 
 function Remedies({ trouble, kind, name }: { trouble: Trouble; kind: Subject; name: string }) {
   const { since, way_back: back, is_muted } = trouble;
+  const tasks = kind === 'service' ? tasksOfService(serviceNamed(name)?.id ?? '') : [];
+  const homeless = tasks.find(({ nodeId, why }) => nodeId === '' && why !== '');
   return (
     <div class="row">
       {back && (
@@ -127,6 +129,11 @@ function Remedies({ trouble, kind, name }: { trouble: Trouble; kind: Subject; na
         >
           {back.stack ? `Roll back stack ${back.stack}` : 'Roll back'}
         </ActionButton>
+      )}
+      {homeless && (
+        <LinkButton icon={MapPinOff} href={to.map({ task: homeless.id })}>
+          Why it has no node
+        </LinkButton>
       )}
       {(kind === 'service' || kind === 'stack') && (
         <LinkButton icon={ScrollText} href={to.logs({ [kind]: name, at: since })}>

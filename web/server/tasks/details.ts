@@ -30,7 +30,10 @@ export function taskDetails(id: string, state: State): TaskDetails {
     hasRun: ran,
     image: familiarImage(spec.container_spec.image),
     containerId: container?.container_id ?? '',
-    addresses: task.networks.map(({ network_id, addresses }) => ({ networkId: network_id, addresses })),
+    addresses: task.networks.map(({ network_id, addresses }) => ({
+      network: state.networks.get(network_id)?.spec.name ?? '',
+      addresses,
+    })),
     ports: status.port_status.map(portText),
     reservations: amounts(spec.resources?.reservations),
     limits: amounts(spec.resources?.limits),
