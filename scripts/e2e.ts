@@ -64,6 +64,7 @@ const LONG = [
   'never-stale',
   'overlay',
   'page-actions',
+  'page-team',
   'placement',
   'prometheus',
   'ready',
