@@ -1,6 +1,5 @@
-import { millisToNanos, nanosToMillis } from '../../../lib/clock.js';
+import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { humanDuration } from '../../../lib/human.js';
 import { ROLES } from '../../../model/access/grants.js';
 import { linkTo, pageOrigins } from '../../../model/access/page-address.js';
 import { USUAL_PAGE_FLAG } from '../../../model/access/page-flags.js';
@@ -45,9 +44,8 @@ Example:
         const link = linkTo(origin, token);
         if (io.hasColours) io.err(exact(`${qrCode(link)}\n`));
         io.out(`${link}\n`);
-        const lasts = humanDuration(nanosToMillis(lifetime)).toLowerCase();
         io.err(
-          `This link works once, within 10 minutes. It signs in ${name} for ${lasts}, with the role ${role}.\n` +
+          `This link works once, within 10 minutes. It signs in ${name} for ${options.expires}, with the role ${role}.\n` +
             (role === 'operate' ? 'That role is root on every node: send the link to nobody else.\n' : ''),
         );
       }),

@@ -77,7 +77,7 @@ test('ui: a link is made, listed and revoked, and wrong requests say what to do'
 
   const { out, err } = await ui(`${token} --expires 7d`, { hasColours: true });
   assert.match(out, /^https:\/\/swarm\.test\/#token=[\w-]{43}\n$/);
-  assert.match(err, /█.*signs in bob for 7 days, with the role view/s);
+  assert.match(err, /█.*signs in bob for 7d, with the role view/s);
   assert.doesNotMatch((await ui(token)).err, /█/);
   assert.match((await ui('ls')).out, /^ID .*\n(\w+ +bob +view +Invited .* ana\n){2}$/);
   assert.match((await ui('revoke bob')).out, /^(The link \w+ of bob has ended\.\n){2}$/);

@@ -26,9 +26,8 @@ const attempts = (origin: string, token: string): string => `(async () => {
 export const tour: Tour = async (stage) => {
   const { cluster } = stage;
   const site = stage.serve();
-  const tab = await stage.visit(await site.process.link());
+  const tab = await stage.visit((await site.process.link()).replace('/#', '/access#'));
   const { page } = tab;
-  await tab.open('/access');
 
   await stage.step('an operator sees who has access, and ends a link and a sign-in', async () => {
     const other = await stage.visit(await site.process.link());
@@ -72,7 +71,7 @@ export const tour: Tour = async (stage) => {
     } finally {
       neighbour.close().closeAllConnections();
     }
-    await tab.open('/access');
-    await tab.sees('this browser');
+    const answer = await fetch(origin + SIGN_IN_PATH, { headers: { authorization: `Bearer ${token}` } });
+    assert.equal(answer.status, 204, 'the sign-in still holds');
   });
 };

@@ -6,7 +6,7 @@ import { ActionButton } from '../actions/act.js';
 import { useAnswer } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';
 import { Answered, Empty } from '../ui/states.js';
-import { Notice, Status, Tag } from '../ui/status.js';
+import { Notice, Tag } from '../ui/status.js';
 import { Table, type Column } from '../ui/table.js';
 import { Ago, Sentence } from '../ui/text.js';
 import { Invite } from './invite.js';
@@ -46,15 +46,15 @@ const Holders = ({ holders, teamFailure }: Access) => (
 
 const COLUMNS: readonly Column<Holder>[] = [
   { header: 'Name', cell: (holder) => <Who {...holder} /> },
-  { header: 'Role', cell: ({ role }) => <Tag>{role}</Tag> },
+  { header: 'Role', class: 'access-role', cell: ({ role }) => <Tag>{role}</Tag> },
   {
     header: 'Signed in',
     class: 'wide-only',
-    cell: ({ state, since }) => (state === 'invited' ? <Status tone="idle" word="Not yet" /> : <Ago time={since} />),
+    cell: ({ state, since }) => (state === 'invited' ? <span class="soft">not yet</span> : <Ago time={since} />),
   },
   {
     header: 'Ends',
-    cell: ({ until }) => (until === null ? <span class="soft">with swarm ui</span> : <Ago time={until} />),
+    cell: ({ until }) => (until === null ? <span class="soft">with swarm&nbsp;ui</span> : <Ago time={until} />),
   },
   {
     header: 'Actions',
