@@ -21,7 +21,7 @@ import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequ
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequest } from '../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { DrainPreview } from '../proto/gen/swarm/v1/DrainPreview.js';
-import type { CreateGrantRequest } from '../proto/gen/swarm/v1/CreateGrantRequest.js';
+import type { AddGrantRequest } from '../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { ListGrantsRequest } from '../proto/gen/swarm/v1/ListGrantsRequest.js';
 import type { RevokeGrantsRequest } from '../proto/gen/swarm/v1/RevokeGrantsRequest.js';
 import type { EndSilenceRequest } from '../proto/gen/swarm/v1/EndSilenceRequest.js';
@@ -232,7 +232,7 @@ export interface ClusterApi {
   listSilences: Method<object, { silences: Silence[] }>;
   endSilence: Method<EndSilenceRequest, Silence>;
 
-  createGrant: Method<CreateGrantRequest, { grant: Grant; token: string }>;
+  addGrant: Method<AddGrantRequest, { grant: Grant; token: string }>;
   listGrants: Method<ListGrantsRequest, { grants: Grant[] }>;
   revokeGrants: Method<RevokeGrantsRequest, { grants: Grant[] }>;
 

@@ -210,7 +210,7 @@ function methodsOn(options: Options): ClusterApi {
     listSilences: method('ListSilences', () => ({ silences: silences.list() })),
     endSilence: method('EndSilence', ({ target }, { author }) => silences.end(target, author)),
 
-    createGrant: method('CreateGrant', (request, { author }) => grants.create(request, author)),
+    addGrant: method('AddGrant', (request, { author }) => grants.create(request, author)),
     listGrants: async (request, call) => {
       await upToDate(call, 'managers', barrierFor(request));
       return { grants: grants.list() };

@@ -8,7 +8,7 @@ import { formatDuration } from '../../lib/units.js';
 import { checkHolder, epochIn, validGrants } from '../../model/access/grants.js';
 import { hashOf, newToken } from '../../model/access/sign-ins.js';
 import { makeGrant } from '../../proto/access-objects.js';
-import type { CreateGrantRequest } from '../../proto/gen/swarm/v1/CreateGrantRequest.js';
+import type { AddGrantRequest } from '../../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { Grant } from '../../proto/types.js';
 import { resolveGrants } from '../resolve.js';
 import type { Store } from '../store/types.js';
@@ -32,7 +32,7 @@ export class GrantApi {
     return validGrants(store.view, clock.now()).map(shownGrant);
   }
 
-  async create(request: CreateGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
+  async create(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
     const { store, clock, random } = this.#options;
     const { name, role } = request;
     checkHolder(name);

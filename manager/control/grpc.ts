@@ -67,7 +67,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     SetSilence: unary(api.setSilence),
     ListSilences: unary(api.listSilences),
     EndSilence: unary(api.endSilence),
-    CreateGrant: unary(api.createGrant),
+    AddGrant: unary(api.addGrant),
     ListGrants: unary(api.listGrants),
     RevokeGrants: unary(api.revokeGrants),
     CreateBackupTarget: unary(api.createBackupTarget),

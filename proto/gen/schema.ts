@@ -3582,7 +3582,7 @@ export const schema: object = {
         }
        }
       },
-      "CreateGrantRequest": {
+      "AddGrantRequest": {
        "fields": {
         "name": {
          "type": "string",
@@ -3598,7 +3598,7 @@ export const schema: object = {
         }
        }
       },
-      "CreateGrantResponse": {
+      "AddGrantResponse": {
        "fields": {
         "grant": {
          "type": "Grant",
@@ -5094,9 +5094,9 @@ export const schema: object = {
          "requestType": "EndSilenceRequest",
          "responseType": "Silence"
         },
-        "CreateGrant": {
-         "requestType": "CreateGrantRequest",
-         "responseType": "CreateGrantResponse"
+        "AddGrant": {
+         "requestType": "AddGrantRequest",
+         "responseType": "AddGrantResponse"
         },
         "ListGrants": {
          "requestType": "ListGrantsRequest",

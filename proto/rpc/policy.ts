@@ -100,7 +100,7 @@ const table: Record<string, Record<string, Row>> = {
     SetSilence: acts(USERS),
     ListSilences: reads(USERS),
     EndSilence: acts(USERS),
-    CreateGrant: acts(USERS),
+    AddGrant: acts(USERS),
     ListGrants: reads(USERS),
     RevokeGrants: acts(USERS),
     CreateBackupTarget: creates(USERS),

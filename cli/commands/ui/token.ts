@@ -40,7 +40,7 @@ Example:
         const role = parseWord('--role', options.role, ROLES);
         const lifetime = millisToNanos(parseSpan('--expires', options.expires));
         const origin = options.url === undefined ? await servedOrigin(app) : parseOrigin(options.url);
-        const { token } = await unary(control, 'CreateGrant', { name, role, lifetime }, SHOWN_BY);
+        const { token } = await unary(control, 'AddGrant', { name, role, lifetime }, SHOWN_BY);
         const link = linkTo(origin, token);
         if (io.hasColours) io.err(exact(`${qrCode(link)}\n`));
         io.out(`${link}\n`);

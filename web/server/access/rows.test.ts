@@ -11,7 +11,7 @@ test("access: the view lists the sign-ins of swarm ui and the team's, and the ac
   const { visitor, invite } = await testFront(t, backend);
   const tab = await visitor.openTab(await visitor.signIn(invite()));
   const bob = await visitor.openTab(await visitor.signIn(invite('view', 'bob')));
-  await unary(host.control, 'CreateGrant', { name: 'cleo', role: 'operate' });
+  await unary(host.control, 'AddGrant', { name: 'cleo', role: 'operate' });
 
   const { holders } = await tab.ask('access', {});
   assert.deepEqual(

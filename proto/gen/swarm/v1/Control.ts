@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInput, AddAlertChannelRequest as _swarm_v1_AddAlertChannelRequest } from '../../swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from '../../swarm/v1/AddAlertChannelResponse.js';
+import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from '../../swarm/v1/AddGrantRequest.js';
+import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from '../../swarm/v1/AddGrantResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from '../../swarm/v1/BackupTargetResponse.js';
@@ -12,8 +14,6 @@ import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Clust
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from '../../swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from '../../swarm/v1/CreateConfigRequest.js';
-import type { CreateGrantRequestInput as _swarm_v1_CreateGrantRequestInput, CreateGrantRequest as _swarm_v1_CreateGrantRequest } from '../../swarm/v1/CreateGrantRequest.js';
-import type { CreateGrantResponseInput as _swarm_v1_CreateGrantResponseInput, CreateGrantResponse as _swarm_v1_CreateGrantResponse } from '../../swarm/v1/CreateGrantResponse.js';
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from '../../swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
@@ -127,6 +127,15 @@ export interface ControlClient extends grpc.Client {
   addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
   addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
   
+  AddGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  AddGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  AddGrant(argument: _swarm_v1_AddGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  AddGrant(argument: _swarm_v1_AddGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  addGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  addGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  addGrant(argument: _swarm_v1_AddGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  addGrant(argument: _swarm_v1_AddGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
+  
   BackupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   BackupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   BackupVolume(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -171,15 +180,6 @@ export interface ControlClient extends grpc.Client {
   createConfig(argument: _swarm_v1_CreateConfigRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   createConfig(argument: _swarm_v1_CreateConfigRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   createConfig(argument: _swarm_v1_CreateConfigRequestInput, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
-  
-  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  CreateGrant(argument: _swarm_v1_CreateGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  createGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  createGrant(argument: _swarm_v1_CreateGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  createGrant(argument: _swarm_v1_CreateGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
-  createGrant(argument: _swarm_v1_CreateGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_CreateGrantResponse>): grpc.ClientUnaryCall;
   
   CreateNetwork(argument: _swarm_v1_CreateNetworkRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Network>): grpc.ClientUnaryCall;
   CreateNetwork(argument: _swarm_v1_CreateNetworkRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Network>): grpc.ClientUnaryCall;
@@ -834,6 +834,8 @@ export interface ControlClient extends grpc.Client {
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   AddAlertChannel: grpc.handleUnaryCall<_swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponseInput>;
   
+  AddGrant: grpc.handleUnaryCall<_swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponseInput>;
+  
   BackupVolume: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
   
   CancelVolumeOperation: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
@@ -843,8 +845,6 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   CreateBackupTarget: grpc.handleUnaryCall<_swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
   CreateConfig: grpc.handleUnaryCall<_swarm_v1_CreateConfigRequest, _swarm_v1_ConfigInput>;
-  
-  CreateGrant: grpc.handleUnaryCall<_swarm_v1_CreateGrantRequest, _swarm_v1_CreateGrantResponseInput>;
   
   CreateNetwork: grpc.handleUnaryCall<_swarm_v1_CreateNetworkRequest, _swarm_v1_NetworkInput>;
   
@@ -1002,12 +1002,12 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
   AddAlertChannel: MethodDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponse>
+  AddGrant: MethodDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponse>
   BackupVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateConfig: MethodDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_CreateConfigRequest, _swarm_v1_Config>
-  CreateGrant: MethodDefinition<_swarm_v1_CreateGrantRequestInput, _swarm_v1_CreateGrantResponseInput, _swarm_v1_CreateGrantRequest, _swarm_v1_CreateGrantResponse>
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
   CreateSecret: MethodDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_CreateSecretRequest, _swarm_v1_Secret>
   CreateService: MethodDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_CreateServiceRequest, _swarm_v1_Service>

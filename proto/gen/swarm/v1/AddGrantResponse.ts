@@ -2,12 +2,12 @@
 
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
 
-export interface CreateGrantResponseInput {
+export interface AddGrantResponseInput {
   'grant'?: (_swarm_v1_GrantInput | null);
   'token'?: (string);
 }
 
-export interface CreateGrantResponse {
+export interface AddGrantResponse {
   'grant': (_swarm_v1_Grant | null);
   'token': (string);
 }
