@@ -38,7 +38,6 @@ const ROLES: Readonly<Record<string, Role>> = {
   'stack.tiers': 'view',
   'stacks.last': 'view',
   'task.details': 'view',
-  'task.networks': 'view',
   'task.why': 'view',
   terminal: 'operate',
   'timeline.before': 'view',
