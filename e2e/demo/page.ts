@@ -1,5 +1,6 @@
 /** The page of the demo's cluster, and the key that gets a new link. */
 import { EventEmitter, once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { onEnter } from '../../cli/commands/ui/enter.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Lab } from '../lab/lab.js';
@@ -24,7 +25,7 @@ export class DemoPage {
     console.log(`\nWatch the cluster in a browser:\n\n  ${await this.#link()}\n`);
     if (!process.stdin.isTTY || !process.stdout.isTTY) return;
     console.log(`The story goes on in ${MOMENT_S} seconds, or when you press Enter.`);
-    await once(this.#keys, 'enter', { signal: AbortSignal.timeout(MOMENT_S * 1000) }).catch(() => undefined);
+    await Promise.race([once(this.#keys, 'enter'), sleep(MOMENT_S * 1000, undefined, { ref: false })]);
   }
 
   /** Returns a new link. From now on, Enter prints another one. */

@@ -15,7 +15,7 @@ import { writeSheets } from './sheets.js';
 
 const FOLDER = join(CHECKOUT, 'pictures');
 const HEIGHT_MAX = 2400;
-const README = { file: join(CHECKOUT, 'docs/page.png'), scenes: ['broken'], views: ['now'] };
+const README = { file: join(CHECKOUT, 'docs/page.png'), scenes: ['broken'], views: ['map'] };
 
 interface Wish {
   scenes: Scene[];
