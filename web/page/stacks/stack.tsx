@@ -6,12 +6,11 @@ import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
 import { UsageCard } from '../charts/usage.js';
 import { useAnswer } from '../link/calls.js';
-import { isLoaded, services, troublesOf } from '../link/cluster.js';
+import { isLoaded, services } from '../link/cluster.js';
 import { mayOperate } from '../link/connection.js';
 import { RecentCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { toneOfTrouble, byUrgency } from '../ui/standing.js';
 import { Empty, Loading } from '../ui/states.js';
 import { Status } from '../ui/status.js';
 import { Ago } from '../ui/text.js';
@@ -19,7 +18,7 @@ import { Troubles } from '../ui/troubles.js';
 import { countText } from '../ui/words.js';
 import { DeployProgress } from './progress.js';
 import { Revisions } from './revisions.js';
-import { standingOfStack, tasksText } from './standing.js';
+import { standingOfStack, tasksText, troublesOfStack } from './standing.js';
 import { Tiers } from './tiers.js';
 
 const TRAIL = [['Stacks', '/stacks']] as const;
@@ -55,9 +54,9 @@ export function StackView({ name }: { name: string }) {
       }
       actions={<Actions name={name} members={members} hasPast={revisions.length > 1} />}
     >
-      <StackTroubles name={name} members={members} />
+      <Troubles troubles={troublesOfStack(name, members)} />
       {last?.isUnderWay && (
-        <Card title="Under way">
+        <Card>
           <DeployProgress stack={name} revision={last.number} />
         </Card>
       )}
@@ -71,19 +70,13 @@ export function StackView({ name }: { name: string }) {
   );
 }
 
-interface Props {
+interface ActionsProps {
   name: string;
   members: readonly ServiceSummary[];
+  hasPast: boolean;
 }
 
-function StackTroubles({ name, members }: Props) {
-  const all = new Set([...troublesOf('stack', name), ...members.flatMap((one) => troublesOf('service', one.name))]);
-  return (
-    <Troubles troubles={[...all].sort((a, b) => byUrgency({ tone: toneOfTrouble(a) }, { tone: toneOfTrouble(b) }))} />
-  );
-}
-
-const Actions = ({ name, members, hasPast }: Props & { hasPast: boolean }) => (
+const Actions = ({ name, members, hasPast }: ActionsProps) => (
   <>
     <LinkButton icon={ScrollText} href={to.logs({ stack: name })}>
       Logs

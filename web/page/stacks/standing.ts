@@ -1,17 +1,23 @@
 /** The tone and the word for a stack, and for one of its revisions. */
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { Revision } from '../../protocol/stacks.js';
-import { byUrgency, isJob, standingOfService, troubleWith } from '../ui/standing.js';
+import { troublesOf, type Trouble } from '../link/cluster.js';
+import { byUrgency, isJob, standingOfService, toneOfTrouble } from '../ui/standing.js';
 import type { Standing } from '../ui/status.js';
 import { countText } from '../ui/words.js';
 
-/** A stack is as well as the worst of its services. A job that has done its work does not count. */
+/** Returns those of the stack itself and of its services, the worst first. */
+export function troublesOfStack(name: string, members: readonly ServiceSummary[]): Trouble[] {
+  const all = new Set([...troublesOf('stack', name), ...members.flatMap((one) => troublesOf('service', one.name))]);
+  return [...all].sort((a, b) => byUrgency({ tone: toneOfTrouble(a) }, { tone: toneOfTrouble(b) }));
+}
+
+/** Troubles are counted, since one service that is down does not make the stack so. */
 export function standingOfStack(name: string, members: readonly ServiceSummary[], last?: Revision): Standing {
-  const own = troubleWith('stack', name);
-  const [worst] = [...(own ? [own] : []), ...members.map(standingOfService)].sort(byUrgency);
-  const isWrong = worst?.tone === 'bad' || worst?.tone === 'warn';
-  if (last?.isUnderWay && !isWrong) return standingOfRevision(last);
-  return worst ?? { tone: 'idle', word: 'No services' };
+  const troubles = troublesOfStack(name, members);
+  if (troubles[0]) return { tone: toneOfTrouble(troubles[0]), word: countText(troubles.length, 'problem') };
+  if (last?.isUnderWay) return standingOfRevision(last);
+  return members.map(standingOfService).sort(byUrgency)[0] ?? { tone: 'idle', word: 'No services' };
 }
 
 /** Returns "5 of 6 tasks", without those of jobs. */

@@ -16,6 +16,7 @@ import { keyIn } from './standing.js';
 
 /** Of each tier. More are shown on request. */
 const MEMBERS_MAX = 24;
+const ACROSS_MAX = 4;
 const UNTIL = { started: '', healthy: ' (healthy)', completed: ' (completed)' };
 
 interface Shared {
@@ -37,7 +38,7 @@ export function Tiers({ stack }: { stack: string }) {
           tiers.length === 0 ? (
             <Empty title="This stack has no services at present" />
           ) : (
-            <ol class="stacks-tiers">
+            <ol class="stacks-tiers" data-across={fitAcross(tiers) || undefined}>
               {tiers.map((members, index) => (
                 <li key={index}>
                   {tiers.length > 1 && <h3>{index === 0 ? 'First' : 'Then'}</h3>}
@@ -51,6 +52,10 @@ export function Tiers({ stack }: { stack: string }) {
     </Card>
   );
 }
+
+/** A few small tiers stand side by side in a wide window. */
+const fitAcross = (tiers: readonly Member[][]): boolean =>
+  tiers.length > 1 && tiers.length <= ACROSS_MAX && tiers.every(({ length }) => length <= ACROSS_MAX);
 
 function Tier({ members, ...shared }: Shared & { members: readonly Member[] }) {
   const [most, setMost] = useState(MEMBERS_MAX);
