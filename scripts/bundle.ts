@@ -26,7 +26,7 @@ const { metafile } = await build({
     'dist/cli/main.js',
     'dist/node/main.js',
     'dist/node/trial.js',
-    { in: 'dist/web/server/deploy/reader-main.js', out: 'server/deploy/reader-main' },
+    { in: 'dist/web/server/deploy/main.js', out: 'server/deploy/main' },
   ],
   outbase: 'dist',
   outdir: OUT,

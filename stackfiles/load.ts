@@ -63,16 +63,17 @@ export interface ExaminedStack extends LoadedStack {
   problems: Problem[];
   /** Variables without a value, each with its first use. They are not among the warnings. */
   unset: ReadonlyMap<string, Position>;
+  warningPlaces: ReadContext['warningPlaces'];
 }
 
 const defaultVersion = '3.13';
 
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
 export function loadStack(input: LoadInput): LoadedStack {
-  const { problems, unset, ...loaded } = examineStack(input);
-  const warnings = [...[...unset.keys()].sort().map(unsetWarning), ...loaded.warnings];
-  if (problems.length > 0) throw new StackFileError(problems, loaded.project.source.files, warnings);
-  return { ...loaded, warnings };
+  const { project, name, problems, unset, warnings: others } = examineStack(input);
+  const warnings = [...[...unset.keys()].sort().map(unsetWarning), ...others];
+  if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
+  return { project, ...(name !== undefined && { name }), warnings };
 }
 
 /** Reads the files of a stack as far as their problems allow. */
@@ -90,6 +91,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     variables: new Map(),
     profiles: new Map(),
     warnings: new Set(),
+    warningPlaces: new Map(),
     refused: new Set(),
   };
   const reader = new ModelReader(context);
@@ -150,6 +152,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     warnings: [...context.warnings, ...(found.length > 0 ? [] : keyWarnings(tree, project))],
     problems: found,
     unset: reader.unset,
+    warningPlaces: context.warningPlaces,
   };
 }
 

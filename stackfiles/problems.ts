@@ -109,12 +109,6 @@ export function formatProblem({ file, line, column, message }: Problem): string 
   return `${file}:${line}:${column}: ${message}`;
 }
 
-/** Splits a warning that begins with its place, as "FILE:LINE:COLUMN: " or "FILE:LINE: ". */
-export function placeOfWarning(warning: string): (Position & { message: string }) | undefined {
-  const [, file, line, column = 1, message = ''] = /^(.+?):(\d+)(?::(\d+))?: (.*)$/s.exec(warning) ?? [];
-  return file === undefined ? undefined : { file, line: Number(line), column: Number(column), message };
-}
-
 /** Returns the message for a file that cannot be read. The function that reads files may have provided one already. */
 export function cannotRead(path: string, error: unknown): string {
   return hasCode(error, 'FILE_UNREADABLE') ? messageOf(error) : `cannot read ${path}: ${messageOf(error)}`;

@@ -7,7 +7,7 @@ import { preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
 import type { Position, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
-import type { ReadContext } from '../schema/read.js';
+import { warnAt, type ReadContext } from '../schema/read.js';
 import type { ServiceConfig } from '../schema/service.js';
 import { cleanTarget, parseTmpfs } from '../schema/short-forms.js';
 import { parseCpus } from '../../lib/units.js';
@@ -46,8 +46,7 @@ export function checkProject(project: Project, context: CheckContext): void {
   }
   const isRefused = (path: string): boolean => context.refused.has(path);
   const at = (path: string): Position => placeOf(project.source.places, path);
-  const warn = ({ file, line, column }: Position, message: string): void =>
-    void context.warnings.add(`${file}:${line}:${column}: ${message}`);
+  const warn = (place: Position, message: string): void => warnAt(place, context, message);
   checkNetworks(project, {
     isRefused,
     at,

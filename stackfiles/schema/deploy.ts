@@ -19,6 +19,7 @@ import {
   unsupported,
   whole,
   withZero,
+  warnAt,
 } from './read.js';
 import type { Reader } from './read.js';
 import { deviceRequest } from './devices.js';
@@ -159,8 +160,7 @@ const conditionForm = { ...words(...ownConditions, ...conditions.keys()), shown:
 const condition: Reader<'any' | 'none' | 'on-failure'> = accepting(conditionForm, (node, context) => {
   const meant = node.kind === 'scalar' ? conditions.get(String(node.value)) : undefined;
   if (node.kind !== 'scalar' || meant === undefined) return oneOf(...ownConditions)(node, context);
-  const { file, line, column } = node.at;
-  context.warnings.add(`${file}:${line}:${column}: ${node.path}: "${String(node.value)}" is taken for "${meant}"`);
+  warnAt(node.at, context, `${node.path}: "${String(node.value)}" is taken for "${meant}"`);
   return oneOf('any', 'none')({ ...node, value: meant }, context);
 });
 

@@ -20,6 +20,7 @@ import {
   text,
   textOrTexts,
   withZero,
+  warnAt,
 } from './read.js';
 import type { ReadContext, Reader } from './read.js';
 
@@ -158,7 +159,7 @@ function shortEnvFile(path: string, node: StackNode, context: ReadContext, known
     if (!asCompose || asCompose.errors.length > 0) return asDocker;
     isCompose = true;
     const why = `${refused.message}, which Docker refuses: the file is read as Compose does`;
-    context.warnings.add(`${path}:${refused.line}: ${why}`);
+    warnAt({ file: path, line: refused.line }, context, why);
     return asCompose;
   });
   if (isCompose) return variables;
@@ -190,6 +191,6 @@ function readVariables(
   }
   const { variables, errors, warnings } = parse(content, { ...own, ...node.origin.env }, earlier);
   for (const { line, message } of errors) context.problems.add('ENV_FILE', { file: path, line, column: 1 }, message);
-  for (const { line, message } of warnings) context.warnings.add(`${path}:${line}: ${message}`);
+  for (const { line, message } of warnings) warnAt({ file: path, line }, context, message);
   return variables;
 }

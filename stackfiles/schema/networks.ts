@@ -19,6 +19,7 @@ import {
   texts,
   uniqueNames,
   unsupported,
+  warnAt,
 } from './read.js';
 import type { Field, Reader } from './read.js';
 
@@ -71,8 +72,8 @@ export const network: Reader<NetworkConfig> = accepting(either(networkKeys.form,
     return invalid(node, context, '"external.name" and "name" exclude each other: use "name"');
   }
   for (const key of ownKeys.filter((one) => own[one] !== undefined)) {
-    const { file, line, column } = (node.kind === 'map' && node.entries.get(key)?.keyAt) || node.at;
-    context.warnings.add(`${file}:${line}:${column}: ${node.path}.${key} has no effect: the network is external`);
+    const at = (node.kind === 'map' && node.entries.get(key)?.keyAt) || node.at;
+    warnAt(at, context, `${node.path}.${key} has no effect: the network is external`);
   }
   const key = node.path.slice('networks.'.length);
   return { name: name ?? outside.name ?? key, external: true, ...own };
@@ -84,8 +85,7 @@ export const network: Reader<NetworkConfig> = accepting(either(networkKeys.form,
  */
 function ineffective<T>(why: string, reader: Reader<T>): Field<T> {
   const warning = accepting(reader.form, (node, context) => {
-    const { file, line, column } = node.at;
-    context.warnings.add(`${file}:${line}:${column}: ${node.path} has no effect in a stack: ${why}`);
+    warnAt(node.at, context, `${node.path} has no effect in a stack: ${why}`);
     return reader(node, context);
   });
   return ignored(warning, why);

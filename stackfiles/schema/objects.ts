@@ -24,6 +24,7 @@ import {
   unsupported,
   withEmpty,
   withZero,
+  warnAt,
 } from './read.js';
 import type { Read, Reader } from './read.js';
 import { externalOrOwn } from './external.js';
@@ -63,10 +64,11 @@ export function fileMode(): Reader<number> {
     if (value === undefined) return undefined;
     if (!Number.isInteger(value) || value < 0 || value > 0o7777) return invalid(node, context, 'is not a file mode');
     if (!octal && USUAL_MODES.has(value)) {
-      const { file, line, column } = node.at;
       const meant = `0${value.toString(8)}`;
-      context.warnings.add(
-        `${file}:${line}:${column}: ${node.path}: the number ${value} means ${meant}. For ${value} in octal, write 0${value}`,
+      warnAt(
+        node.at,
+        context,
+        `${node.path}: the number ${value} means ${meant}. For ${value} in octal, write 0${value}`,
       );
     }
     return value;

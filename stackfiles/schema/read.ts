@@ -29,8 +29,18 @@ export interface ReadContext {
   profiles: Map<string, string>;
   /** Warnings for the user. */
   warnings: Set<string>;
+  /** The parts of those warnings that begin with a place. */
+  warningPlaces: Map<string, Position & { message: string }>;
   /** Paths of keys that do not count as missing, because their values were refused or their names are misspelled. */
   refused: Set<string>;
+}
+
+/** Adds a warning about one place. Env files have only lines. */
+export function warnAt(at: Omit<Position, 'column'> & Partial<Position>, context: ReadContext, message: string): void {
+  const { file, line, column } = at;
+  const warning = `${file}:${line}${column === undefined ? '' : `:${column}`}: ${message}`;
+  context.warnings.add(warning);
+  context.warningPlaces.set(warning, { file, line, column: column ?? 1, message });
 }
 
 /** Returns an absolute path. Relative paths start at the folder of the file that contains them, and ~ is $HOME. */
@@ -336,8 +346,7 @@ export function record<F extends Fields>(fields: F): RecordReader<FieldsRead<F>>
       const owner = node.path === '' ? '' : `${node.path}: `;
       if (key.startsWith('x-')) {
         const meant = suggestion(key, ours);
-        const { file, line, column } = keyAt;
-        if (meant !== '') context.warnings.add(`${file}:${line}:${column}: ${owner}"${key}" has no effect${meant}`);
+        if (meant !== '') warnAt(keyAt, context, `${owner}"${key}" has no effect${meant}`);
         continue;
       }
       const names = Object.keys(fields);

@@ -5,12 +5,13 @@
  */
 import { nearest } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
-import { entry, type ReadContext } from './read.js';
+import { entry, type ReadContext, warnAt } from './read.js';
 import { ON_LOSS } from './volume-policy.js';
 
 const WHERE = 'write it in the definition of the volume, under the top-level key "volumes"';
 
-export function checkStrayPolicies(root: StackNode, { problems, warnings }: ReadContext): void {
+export function checkStrayPolicies(root: StackNode, context: ReadContext): void {
+  const { problems } = context;
   const volumes = childrenOf(entry(root, 'volumes'));
   const services = childrenOf(entry(root, 'services'));
   const mounts = services.flatMap((service) => childrenOf(entry(service, 'volumes')));
@@ -27,7 +28,7 @@ export function checkStrayPolicies(root: StackNode, { problems, warnings }: Read
   // At the top level, it may be an anchor for the volumes.
   for (const { key, keyAt, meant } of policiesIn(root)) {
     if (placed.some((other) => other.meant === meant)) continue;
-    warnings.add(`${keyAt.file}:${keyAt.line}:${keyAt.column}: "${key}" has no effect here: ${WHERE}`);
+    warnAt(keyAt, context, `"${key}" has no effect here: ${WHERE}`);
   }
 }
 

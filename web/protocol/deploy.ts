@@ -41,7 +41,7 @@ export interface Checked {
   more: number;
   /** The paths of the upload that were read. */
   used: string[];
-  /** Files that were looked for in vain. */
+  /** Files that were looked for, and not found. */
   wanted: { path: string; isRequired: boolean }[];
 }
 

@@ -26,7 +26,7 @@ export interface RunProps {
 
 const SETBACKS: Record<Setback['is'], string> = {
   changed: 'This is the new plan.',
-  unknown: 'A deploy that has begun goes on. This plan shows what is left.',
+  unknown: 'A deploy that has begun continues. This plan shows what is left.',
   refused: '',
 };
 
@@ -66,7 +66,7 @@ export function RunDialog(props: RunProps) {
   const hasBegun = phase === 'running' || phase === 'done';
   const footer = hasBegun ? (
     <>
-      <span class="deploy-aside soft small">It goes on if you close this page.</span>
+      <span class="deploy-aside soft small">It continues if you close this page.</span>
       <Button onClick={onClose}>Close</Button>
       <LinkButton look="primary" href={to.stack(stack)}>
         Open the stack

@@ -1,4 +1,4 @@
-/** Reads an upload as `swarm stack deploy` reads files. It may take long, so only reader-main.ts calls it. */
+/** Reads an upload as `swarm stack deploy` reads files. It may take long, so only main.ts calls it. */
 import { dirname } from 'node:path';
 import { cut } from '../../../lib/cut.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
@@ -6,7 +6,7 @@ import { limits } from '../../../lib/limits.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import { convert } from '../../../stackfiles/convert/convert.js';
 import { examineStack, unsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
-import { formatProblem, placeOfWarning, type Position, type StackFile } from '../../../stackfiles/problems.js';
+import { formatProblem, type Position, type StackFile } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
 import type { Checked, Remark, Upload } from '../../protocol/deploy.js';
@@ -82,7 +82,7 @@ function problemOfName(name: string): string {
   }
 }
 
-function remarksOf({ problems, unset, warnings }: ExaminedStack, files: UploadedFiles): Remark[] {
+function remarksOf({ problems, unset, warnings, warningPlaces }: ExaminedStack, files: UploadedFiles): Remark[] {
   const placed = ({ file, line, column }: Position): Pick<Remark, 'place'> => {
     const path = files.pathOf(file);
     return path === undefined ? {} : { place: { path, line, column } };
@@ -95,7 +95,7 @@ function remarksOf({ problems, unset, warnings }: ExaminedStack, files: Uploaded
     }),
     ...[...unset].map(([variable, at]) => ({ ...warning(unsetWarning(variable)), ...placed(at), variable })),
     ...warnings.map((text) => {
-      const found = placeOfWarning(text);
+      const found = warningPlaces.get(text);
       return found && placed(found).place ? { ...warning(found.message), ...placed(found) } : warning(text);
     }),
   ];

@@ -11,10 +11,10 @@ import { Turns } from '../../../lib/turns.js';
 import type { Upload } from '../../protocol/deploy.js';
 import { STATIC_FOLDER } from '../static-folder.js';
 import type { Reading } from './read-upload.js';
-import type { ReaderAnswer } from './reader-main.js';
+import type { ReaderAnswer } from './main.js';
 
 /** scripts/bundle.ts puts it at the same place. */
-const PROGRAM = join(STATIC_FOLDER, '../server/deploy/reader-main.js');
+const PROGRAM = join(STATIC_FOLDER, '../server/deploy/main.js');
 
 interface Budget {
   ms: Millis;

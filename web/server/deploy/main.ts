@@ -14,4 +14,4 @@ function answerTo(upload: Upload): ReaderAnswer {
   }
 }
 
-process.once('message', (upload: Upload) => process.send?.(answerTo(upload), () => process.exit()));
+process.once('message', (upload: Upload) => process.send?.(answerTo(upload)));
