@@ -57,7 +57,8 @@ export const tour: Tour = async (stage) => {
     await page.keyboard.press('Control+F6');
     await drawer.locator('button:focus').waitFor();
     await page.getByRole('main').getByRole('link', { name: 'Timeline' }).click();
-    await tab.sees(`${AUTHOR} ran a command in ${name}.1`, page.getByRole('main'));
+    await tab.sees(`${AUTHOR} opened a terminal in ${name}.1`, page.getByRole('main'));
+    await tab.seesNo('kill -HUP', page.getByRole('main'));
     await page.goBack();
     await button('Minimise the terminals').click();
     await tab.seesNo('calm', drawer);
@@ -66,6 +67,14 @@ export const tour: Tour = async (stage) => {
     await page.keyboard.type('exit 3\n');
     await tab.sees('exit code 3', drawer);
     await tab.check();
+  });
+
+  await stage.step("a terminal from a task's details gets the keys", async () => {
+    const other = await stage.open(`/services/${name}`, site);
+    await other.page.getByRole('link', { name: 'Task 1', exact: true }).click();
+    await other.page.getByRole('dialog').getByRole('button', { name: 'Terminal' }).click();
+    await other.page.getByRole('region', { name: 'Terminals' }).locator('textarea:focus').waitFor();
+    await other.close();
   });
 
   await stage.step('no shell outlives its tab or its server, and a label forbids new ones', async () => {

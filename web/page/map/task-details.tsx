@@ -30,6 +30,8 @@ export function TaskDetails() {
   return id === '' ? null : <TaskDialog id={id} />;
 }
 
+const close = (): void => setParams({ task: '' });
+
 function TaskDialog({ id }: { id: string }) {
   const answer = useAnswer('task.details', { id });
   const { data, failure } = answer;
@@ -37,7 +39,7 @@ function TaskDialog({ id }: { id: string }) {
   return (
     <Dialog
       title={data?.name ?? (known ? nameOfTask(known) : 'Task')}
-      onClose={() => setParams({ task: '' })}
+      onClose={close}
       footer={data && data.service !== '' && <Links task={data} />}
     >
       {failure?.code === 'NOT_FOUND' ? (
@@ -59,7 +61,9 @@ const Links = ({ task: { summary, service, hasRun } }: { task: Details }) => (
     <LinkButton icon={ScrollText} href={to.logs(hasRun ? { service, task: summary.id } : { service })}>
       {hasRun ? 'Logs' : 'Logs of the service'}
     </LinkButton>
-    <TerminalButton task={summary}>Terminal</TerminalButton>
+    <TerminalButton task={summary} onOpen={close}>
+      Terminal
+    </TerminalButton>
   </>
 );
 

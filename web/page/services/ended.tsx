@@ -2,6 +2,7 @@
 import { ScrollText } from 'lucide-preact';
 import type { EndedTask, ServiceTasks } from '../../protocol/services.js';
 import { to } from '../address.js';
+import { addressOfTask } from '../map/task-details.js';
 import { LinkButton } from '../ui/button.js';
 import { Empty } from '../ui/states.js';
 import { Status, type Standing } from '../ui/status.js';
@@ -48,7 +49,7 @@ function Ended({ service, task }: { service: string; task: EndedTask }) {
     <li class="service-record">
       <div class="column tight">
         <div class="row">
-          <a class="name" href={to.map({ task: id })}>
+          <a class="name" href={addressOfTask(id)}>
             {label}
           </a>
           <Status {...ENDS[end]} />

@@ -8,6 +8,7 @@ import { param, setParams, to } from '../address.js';
 import { UsageCard } from '../charts/usage.js';
 import { useAnswer } from '../link/calls.js';
 import { serviceNamed } from '../link/cluster.js';
+import { TaskDetails } from '../map/task-details.js';
 import { RecentCard } from '../story/recent.js';
 import { Choice, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
@@ -65,6 +66,7 @@ export function ServiceView({ name }: { name: string }) {
         </div>
       </div>
       <UsageCard kind="service" name={name} />
+      <TaskDetails />
     </View>
   );
 }

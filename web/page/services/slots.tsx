@@ -9,6 +9,7 @@ import type { ServiceTasks, TaskNote } from '../../protocol/services.js';
 import { to } from '../address.js';
 import { nodes, tasksOfService } from '../link/cluster.js';
 import { now } from '../link/time.js';
+import { addressOfTask } from '../map/task-details.js';
 import { TerminalButton } from '../terminal/terminals.js';
 import { Button, LinkButton } from '../ui/button.js';
 import { Cell, Cells, phasesText } from '../ui/cells.js';
@@ -127,7 +128,7 @@ function Block({ service, task, note }: { service: string; task: TaskSummary; no
   return (
     <li class="slot" data-tone={PHASES[phase].tone}>
       <Cell phase={phase} version={task.version} />
-      <a class="name clip" href={to.map({ task: id })} title={`Details of ${name}`}>
+      <a class="name clip" href={addressOfTask(id)} title={`Details of ${name}`}>
         {titleOf(task)}
       </a>
       <span class="slot-buttons">

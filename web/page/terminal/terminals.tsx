@@ -8,11 +8,15 @@ import { lazy } from '../ui/lazy.js';
 import { mayHaveShell, openShell, shells, targetOf } from './shells.js';
 
 /** Opens a terminal in a task. Shows nothing to a user who may not, or if the task does not run. */
-export function TerminalButton({ task, ...look }: Look & { task: TaskSummary }) {
+export function TerminalButton({ task, onOpen, ...look }: Look & { task: TaskSummary; onOpen?: () => void }) {
   if (!mayOperate.value || !mayHaveShell(task)) return null;
   const children = look.children ?? (look.label === undefined ? 'Terminal' : undefined);
+  const open = (): void => {
+    onOpen?.();
+    openShell(targetOf(task));
+  };
   return (
-    <Button icon={SquareTerminal} {...look} onClick={() => openShell(targetOf(task))}>
+    <Button icon={SquareTerminal} {...look} onClick={open}>
       {children}
     </Button>
   );
