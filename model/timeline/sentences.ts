@@ -184,6 +184,7 @@ function grantRemoved(e: TimelineEntry): string {
 /** By the actions of engine/audited-calls.ts. */
 const VISITS: Readonly<Record<string, string>> = {
   exec: 'ran a command in',
+  terminal: 'opened a terminal in',
   attach: 'attached to',
   'copy-from': 'copied files from',
   'copy-to': 'copied files to',

@@ -6,14 +6,8 @@ import { cut } from '../../../lib/cut.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { Size } from '../../protocol/terminal.js';
 import type { Context } from '../context.js';
+import { GUARD, SHELL } from './scripts.js';
 
-/** Its first line is the shell's process id. */
-const SHELL = 'echo $$; command -v bash >/dev/null && exec bash; exec sh';
-/**
- * An engine keeps a program with a terminal running after its client has gone, but closes the input of one without. So
- * this second program hangs up the shell, also if this server is killed. A second line tells it that there is no need.
- */
-const GUARD = 'read shell; read _ || kill -HUP $shell # ends the terminal with its connection';
 /** An engine cannot do without, and holds back the first of these keys. Its default is Ctrl-P, which shells use. */
 const DETACH_KEYS = 'ctrl-@,ctrl-^,ctrl-@,ctrl-_';
 const FIRST_LINE_BYTES_MAX = 400;

@@ -7,6 +7,7 @@ import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineReques
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { Context } from '../context.js';
 import { entryFor } from '../hiding.js';
+import { withTerminals } from '../terminal/scripts.js';
 
 export type Query = Partial<TimelineRequest>;
 
@@ -26,7 +27,7 @@ export async function read(
 ): Promise<void> {
   const write = ({ entries, position }: TimelineResponse): boolean => {
     take(
-      entries.map((entry) => entryFor(user.role, entry)),
+      withTerminals(entries).map((entry) => entryFor(user.role, entry)),
       position,
     );
     return true;
