@@ -6,10 +6,15 @@ import { updateReason } from '../reasons.js';
 import { isOneOffJob } from '../service/mode.js';
 import { isPutOff } from '../service/update-state.js';
 
-/** Returns the command that leaves a failed version, and what it does. Undefined: none can be recommended. */
-export function wayBack(service: Service): string | undefined {
+/**
+ * Returns the command that leaves a failed version, and what it does. Undefined: none can be recommended. `to`: the
+ * revision before that version, if it is not the previous one.
+ */
+export function wayBack(service: Service, to?: number): string | undefined {
   const scope = rollbackScope(service);
   if (!scope) return undefined;
+  if (!scope.stack && to !== undefined)
+    return `"swarm service rollback --to ${to} ${scope.service}" to return to the version before that change`;
   return scope.stack
     ? `"swarm stack rollback ${shellQuote(scope.stack)}" to return the whole stack to an earlier revision`
     : `"swarm service rollback ${scope.service}" to return to the previous version`;
@@ -24,15 +29,15 @@ export function rollbackScope(service: Service): { stack: string; service: strin
   return !before || isOneOffJob(spec) ? undefined : { stack: '', service: spec.name };
 }
 
-/** Returns undefined if no update is paused. */
-export function nextSteps(service: Service): string | undefined {
+/** Returns undefined if no update is paused. `to`: as for `wayBack`. */
+export function nextSteps(service: Service, to?: number): string | undefined {
   const { spec, update_status: status } = service;
   const { name, labels } = spec;
   if (status?.state !== 'paused' && status?.state !== 'rollback_paused') return undefined;
   // A task that never started has no logs, but it has an error.
   const why = `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
   const isWorthIt = status.state === 'paused' && updateReason(status) !== 'previous_failed_too';
-  const back = isWorthIt ? wayBack(service) : undefined;
+  const back = isWorthIt ? wayBack(service, to) : undefined;
   const stack = labels[STACK_LABEL];
   if (stack !== undefined) {
     // The next deploy would undo a change by "service update".

@@ -9,6 +9,7 @@ import { isUpdatePaused } from '../service/update-state.js';
 import type { Facts, Finding } from './problem.js';
 import { hasFailed, type ServiceState } from './slots.js';
 import { failureOf, seeWhy } from './tasks.js';
+import { fartherBack } from './way-back.js';
 
 const NOT_IN_FORCE = 'The change that failed is not in force';
 
@@ -21,7 +22,7 @@ export function updatePaused({ service }: ServiceState, facts: Facts): Finding |
     text: withFailure(title, [service], status.started_at, facts),
     detail: status.message,
     since: parseTime(service.updated_at),
-    advice: nextSteps(service) ?? seeWhy(service),
+    advice: nextSteps(service, fartherBack(service, facts)) ?? seeWhy(service),
   };
 }
 

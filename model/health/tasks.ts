@@ -13,6 +13,7 @@ import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
 import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
 import { counted } from './times.js';
+import { fartherBack } from './way-back.js';
 
 /** So many short lives in a row are a loop. */
 export const LOOP_MIN = 3;
@@ -21,7 +22,8 @@ export const SHORT_LIFE: Millis = 5 * 60_000;
 const MOMENT: Millis = 10_000;
 const REASON_BYTES_MAX = 250;
 
-export function outOfMemory(state: ServiceState, { now, times }: Facts): Finding | undefined {
+export function outOfMemory(state: ServiceState, facts: Facts): Finding | undefined {
+  const { now, times } = facts;
   const { service, slots, hurt } = state;
   if (isJob(service.spec)) return undefined;
   const isKilled = (task: Task): boolean => hasFailed(task) && taskReason(task.status) === 'out_of_memory';
@@ -34,7 +36,8 @@ export function outOfMemory(state: ServiceState, { now, times }: Facts): Finding
   const { name, task_template: template } = service.spec;
   const hasLimit = killed.some(({ spec }) => spec.resources?.limits?.memory_bytes);
   const remedy = hasLimit ? 'Raise its memory limit' : 'Give its node more memory, or reserve memory for the service';
-  const back = hasLimit && template.resources?.limits?.memory_bytes ? wayBack(service) : undefined;
+  const back =
+    hasLimit && template.resources?.limits?.memory_bytes ? wayBack(service, fartherBack(service, facts)) : undefined;
   return {
     title: `${name} is out of memory`,
     text: `${runs(state)}: ${hurt.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,

@@ -48,6 +48,16 @@ test('way back: it leads before the change of the tasks, not to a later revision
   assert.deepEqual(await waysBack(world), [{ service: 'app', stack: '', revision: 1 }]);
 });
 
+test('way back: the advice names the same revision', async () => {
+  const world = await withService('app:1');
+  world.fails = (task) => task.spec.container_spec.image === 'app:bad';
+  await update(world, image('app:bad'));
+  await update(world, { labels: { team: 'a' } });
+  await world.pass(60_000);
+  const { troubles } = await world.api().getHealth({}, call);
+  assert.match(JSON.stringify(troubles), /rollback --to 1 app/);
+});
+
 test('way back: there is none from a first version, a first deploy or a rollback', async () => {
   assert.deepEqual(await waysBack(await withService('app:bad')), [null]);
 

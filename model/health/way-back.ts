@@ -1,4 +1,5 @@
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
+import type { Service, ServiceRevision } from '../../proto/types.js';
 import { rollbackScope } from '../convergence/paused.js';
 import { earlierVersion, lastTaskChange } from '../revision/service-history.js';
 import { rollbackTarget } from '../revision/stack-history.js';
@@ -14,12 +15,22 @@ export function wayBackFrom({ subject }: Problem, { view }: Facts): WayBack | nu
   };
   if (subject.kind === 'stack') return ofStack(subject.id);
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
-  const history = view.serviceRevisions.byService(subject.id);
   const scope = service && rollbackScope(service);
+  const earlier = beforeLastTaskChange(view.serviceRevisions.byService(subject.id));
+  if (!scope || !earlier) return null;
+  return scope.stack ? ofStack(scope.stack) : { ...scope, revision: earlier.number };
+}
+
+/** Returns the revision that a rollback must name, if undoing the service's last change would keep its tasks. */
+export function fartherBack({ id }: Service, { view }: Facts): number | undefined {
+  const history = view.serviceRevisions.byService(id);
+  return lastTaskChange(history) === history.at(-1) ? undefined : beforeLastTaskChange(history)?.number;
+}
+
+function beforeLastTaskChange(history: readonly ServiceRevision[]): ServiceRevision | undefined {
   const change = lastTaskChange(history);
-  if (!scope || !change || change.cause === 'rolled_back') return null;
+  if (!change || change.cause === 'rolled_back') return undefined;
   // Later revisions changed only other settings, so a return to one of them would keep the tasks.
   const earlier = earlierVersion(history.slice(0, history.indexOf(change) + 1));
-  if (!earlier || isSameTask(earlier.spec.task_template, change.spec.task_template)) return null;
-  return scope.stack ? ofStack(scope.stack) : { ...scope, revision: earlier.number };
+  return earlier && !isSameTask(earlier.spec.task_template, change.spec.task_template) ? earlier : undefined;
 }
