@@ -4,7 +4,6 @@ import test, { type TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { HistoryWorld, image, replicas } from '../../../manager/testing/history.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { WatchEvent } from '../../../proto/gen/swarm/v1/WatchEvent.js';
 import { State } from '../mirror.js';
 import { progressOf } from './progress.js';
 import { revisionsOf } from './revisions.js';
@@ -18,7 +17,7 @@ async function watched(t: TestContext, spec: ServiceSpecInput) {
   for (const service of services.values()) state.apply({ action: 'create', service });
   for (const task of tasks.values()) state.apply({ action: 'create', task });
   w.store.watch(({ events }) => {
-    for (const { action, kind, object } of events) state.apply({ action, [kind]: object } as WatchEvent);
+    for (const { action, kind, object } of events) state.apply({ action, [kind]: object });
   });
   return {
     w,
