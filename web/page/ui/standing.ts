@@ -1,6 +1,13 @@
 /** The tone and the word for a service, a node and a task. What is wrong comes from the rules of model/health. */
 import type { NodeSummary, Phase, ServiceSummary } from '../../protocol/picture.js';
-import { tasksOnNode, tasksOfService, troublesOf, troublesOfNode, type Subject, type Trouble } from '../link/cluster.js';
+import {
+  tasksOnNode,
+  tasksOfService,
+  troublesOf,
+  troublesOfNode,
+  type Subject,
+  type Trouble,
+} from '../link/cluster.js';
 import type { Standing, Tone } from './status.js';
 
 export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
