@@ -47,7 +47,7 @@ export function ServicesView() {
       </div>
       <Card isFlush>
         {shown.length > 0 ? (
-          <ServiceTable services={shown} showsStack />
+          <ServiceTable services={shown} />
         ) : found.length > 0 ? (
           <Empty icon={CircleCheck} title={query ? 'None of these needs attention' : 'No service needs attention'} />
         ) : (

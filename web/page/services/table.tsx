@@ -1,4 +1,4 @@
-/** Services as rows. The view of a stack shows them too. */
+/** Services as rows. */
 import './table.css';
 import type { ServiceSummary } from '../../protocol/picture.js';
 import { to } from '../address.js';
@@ -73,20 +73,12 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
   { header: 'Tasks', class: 'services-count', cell: (service) => <Tasks service={service} /> },
   { header: 'Image', class: 'services-more', cell: (service) => <Image service={service} /> },
   { header: 'Ports', class: 'services-more services-short', cell: (service) => <Ports service={service} /> },
-];
-const WITH_STACK: readonly Column<ServiceSummary>[] = [
-  ...COLUMNS,
   { header: 'Stack', class: 'services-more services-short', cell: (service) => <Stack service={service} /> },
 ];
 
 /** Keeps the order of `services`. Put it into a flush card. */
-export const ServiceTable = (props: { services: readonly ServiceSummary[]; showsStack?: boolean }) => (
+export const ServiceTable = ({ services }: { services: readonly ServiceSummary[] }) => (
   <div class="services-table">
-    <Table
-      label="Services"
-      columns={props.showsStack ? WITH_STACK : COLUMNS}
-      rows={props.services}
-      keyOf={({ id }) => id}
-    />
+    <Table label="Services" columns={COLUMNS} rows={services} keyOf={({ id }) => id} />
   </div>
 );
