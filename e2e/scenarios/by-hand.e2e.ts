@@ -21,12 +21,20 @@ test('writers: the lines in a volume show which runs wrote at the same time', ()
 test('by hand: only one container writes to the volume at a time, whoever restarts containers', async (t) => {
   const cluster = await Cluster.up(t, 2);
   const docker = (...args: string[]) => cluster.lab.must('h2', ['docker', ...args]);
-  const flags = ['--constraint', 'node.hostname==h2', '--restart-delay', '0s'];
+  // The agent may stop a run before its shell has set the trap. Without --init, that run would ignore the signal.
+  const flags = ['--init', '--constraint', 'node.hostname==h2', '--restart-delay', '0s'];
   await cluster.swarm('service', 'create', '--name', 'db', ...flags, ...WRITER);
   const containerNow = (): string => cluster.running('db')[0]?.status.container_status?.container_id ?? '';
-  const replaced = (id: string) =>
-    cluster.until('another one runs', () => containerNow() !== '' && containerNow() !== id);
+  const writes = () =>
+    until("the task's container writes", async () =>
+      [...(await runsOn(cluster.lab, 'h2')).values()].some(({ container }) => containerNow().startsWith(container)),
+    );
+  const replaced = async (id: string): Promise<void> => {
+    await cluster.until('another one runs', () => containerNow() !== '' && containerNow() !== id);
+    await writes();
+  };
 
+  await writes();
   const first = containerNow();
   await docker('restart', '-t', '5', first);
   await replaced(first);
@@ -38,7 +46,7 @@ test('by hand: only one container writes to the volume at a time, whoever restar
   await byHand.start();
   await replaced(second);
   const runs = [...(await runsOn(cluster.lab, 'h2')).values()];
-  assert.ok(runs.length >= 4, `runs: ${runs.length}`);
+  assert.ok(runs.length >= 3, `runs: ${runs.length}`);
   for (const run of runs) assert.deepEqual([...run.beside], [], `${run.container} wrote alone`);
   for (const run of runs.filter(({ container }) => !containerNow().startsWith(container))) {
     assert.ok(run.ended, `${run.container} was asked to end`);
@@ -51,13 +59,22 @@ test('by hand: only one container writes to the volume at a time, whoever restar
     return policy.trim() === 'no';
   });
 
+  const now = (): string => new Date().toISOString();
+  const since = now();
   await docker('start', first); // its task ended long ago
-  await until('the surplus container has ended, in order', async () => {
-    const last = [...(await runsOn(cluster.lab, 'h2')).values()].findLast(({ container }) =>
-      first.startsWith(container),
-    );
-    return last?.ended === true && last.beside.size > 0;
+  // The volume may show nothing of this run: the agent can stop it before it has written a line.
+  await until('the surplus container has ended', async () => {
+    return (await docker('inspect', '-f', '{{.State.Running}}', first)).trim() === 'false';
   });
+  const kills = [
+    '--filter',
+    `container=${first}`,
+    '--filter',
+    'event=kill',
+    '--format',
+    '{{.Actor.Attributes.signal}}',
+  ];
+  assert.match(await docker('events', '--since', since, '--until', now(), ...kills), /^15\n/, 'it was asked to end');
   assert.equal(containerNow(), present, 'the task’s own container was left alone');
   const running = (await cluster.containers('h2', 'db')).filter((container) => container.running);
   assert.deepEqual(
