@@ -19,15 +19,18 @@ export interface Finding {
 export const ROOT = join(import.meta.dirname, '../../..');
 
 const TEXT_FILES = /\.(tsx?|js|css|html|json|proto|md|sh|yml|yaml|txt)$|(^|\/)(run|LICENSE)$/;
+const PICTURES = /\.png$/;
 
-/** Returns every text file that is in git, or about to be. */
+/** Returns every text file that is in git, or about to be. Pictures have no text, but pages link to them. */
 export function projectFiles(): ProjectFile[] {
   const list = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', '-z'], {
     cwd: ROOT,
     encoding: 'utf8',
   });
-  const paths = list.split('\0').filter((path) => TEXT_FILES.test(path) && existsSync(join(ROOT, path)));
-  return paths.map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }));
+  return list
+    .split('\0')
+    .filter((path) => (TEXT_FILES.test(path) || PICTURES.test(path)) && existsSync(join(ROOT, path)))
+    .map((path) => ({ path, text: PICTURES.test(path) ? '' : readFileSync(join(ROOT, path), 'utf8') }));
 }
 
 export const isGenerated = (path: string): boolean => path.startsWith('proto/gen/');
