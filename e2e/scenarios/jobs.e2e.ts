@@ -96,7 +96,8 @@ test('job: one bound to a node continues while swarmd is down there, and its end
   };
   const release = async (name: string): Promise<void> => {
     const [id] = cluster.tasks(name).map(({ status }) => status.container_status?.container_id ?? '');
-    await lab.must('h2', ['docker', 'exec', id ?? '', 'touch', '/go']);
+    // Detached, because the end of the container may kill the command before it has ended by itself.
+    await lab.must('h2', ['docker', 'exec', '--detach', id ?? '', 'touch', '/go']);
   };
   await create('long');
   await create('short');
