@@ -33,6 +33,7 @@ import type {
 } from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
 import { keepsOrigins } from './origin.js';
+import { refusalOf } from './refusal.js';
 import { Tables, type ObjectTable } from './tables.js';
 import {
   completed,
@@ -40,7 +41,6 @@ import {
   decodeTransaction,
   encodeTransaction,
   isTransaction,
-  refusalOf,
   type LoggedChange,
 } from './transaction.js';
 import type {

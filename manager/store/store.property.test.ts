@@ -6,7 +6,8 @@ import { SimClock } from '../../lib/clock.js';
 import { makeConfig, makeNode, makeSecret, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
 import { MemoryStore } from './memory-store.js';
-import { encodeTransaction, tableOf } from './transaction.js';
+import { tableOf } from './kinds.js';
+import { encodeTransaction } from './transaction.js';
 import type { StoreChange, StoreView } from './types.js';
 
 const few = (prefix: string) => fc.integer({ min: 1, max: 4 }).map((n) => `${prefix}${n}`);

@@ -17,7 +17,7 @@ import {
   makeVolume,
 } from '../../../proto/objects.js';
 import { writeNotes } from '../../store/origin.js';
-import { tableOf } from '../../store/transaction.js';
+import { tableOf } from '../../store/kinds.js';
 import type { Kind, ObjectOf, Store, StoreChange } from '../../store/types.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { localStore } from '../../testing/store.js';

@@ -1,0 +1,143 @@
+/** Checks whether a transaction may be applied. It is deterministic, since every manager runs it over the same log. */
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { usesMesh } from '../../model/network/needs.js';
+import type { Network, Service } from '../../proto/types.js';
+import { TABLE_OF, tableOf } from './kinds.js';
+import { claimKeys, gainsMesh, portConflict } from './ports.js';
+import { danglingReference, ingressOf, userOf, type Lookup } from './references.js';
+import type { LoggedChange } from './transaction.js';
+import type { Kind, ObjectOf, StoreView } from './types.js';
+
+/** Returns why the changes may not be applied to what is stored, or undefined. */
+export function refusalOf(changes: readonly LoggedChange[], view: StoreView): SwarmError | undefined {
+  const overlay = new Overlay(view);
+  for (const change of changes) {
+    const refusal = overlay.refusalOf(change);
+    if (refusal) return refusal;
+    overlay.note(change);
+  }
+  return undefined;
+}
+
+const NAMED = [
+  'service',
+  'secret',
+  'config',
+  'network',
+  'backup_target',
+  'alert_channel',
+] as const satisfies readonly Kind[];
+type NamedKind = (typeof NAMED)[number];
+type NamedChange = Extract<LoggedChange, { kind: NamedKind }>;
+
+const isNamed = (change: LoggedChange): change is NamedChange => (NAMED as readonly Kind[]).includes(change.kind);
+
+/** The state after the transaction's changes so far. */
+class Overlay implements Lookup {
+  readonly #view: StoreView;
+  /** Ids by kind. Joined into one string each, 100,000 of them would cost more than everything else here. */
+  readonly #seen = new Map<Kind, Set<string>>();
+  /** Objects by kind and id. Undefined: removed. */
+  readonly #named = new Map<string, NamedChange['object'] | undefined>();
+  /** Names, each with its kind. */
+  readonly #names = new Set<string>();
+
+  constructor(view: StoreView) {
+    this.#view = view;
+  }
+  refusalOf(change: LoggedChange): SwarmError | undefined {
+    const { kind, object, action, expectedVersion } = change;
+    const { id } = object;
+    if (this.#isSeen(kind, id)) {
+      return swarmError('INTERNAL', { detail: `one transaction changes ${kind} ${id} twice` });
+    }
+    const stored = tableOf(this.#view, kind).get(id);
+    if (action === 'create') {
+      if (stored) return swarmError('NAME_CONFLICT', { kind, name: id });
+      if (kind === 'task' && !this.has('service', object.service_id)) {
+        return swarmError('NOT_FOUND', { kind: 'service', ref: object.service_id });
+      }
+      if (kind === 'task' && change.isAbridged) return this.#refusalOfSpec(object.service_id, expectedVersion);
+    } else if (stored?.version.index !== expectedVersion) {
+      const version = stored ? stored.version.index : 'none (it was removed)';
+      return swarmError('OUT_OF_DATE', { kind, id, stored: version, expected: expectedVersion });
+    }
+    return isNamed(change) ? this.#refusalOfNamed(change) : undefined;
+  }
+  note(change: LoggedChange): void {
+    const { kind, object, action } = change;
+    const seen = this.#seen.get(kind);
+    if (seen) seen.add(object.id);
+    else this.#seen.set(kind, new Set([object.id]));
+    if (!isNamed(change)) return;
+    this.#named.set(`${kind} ${object.id}`, action === 'remove' ? undefined : change.object);
+    if (action !== 'remove') this.#names.add(`${kind} ${change.object.spec.name}`);
+  }
+  #isSeen(kind: Kind, id: string): boolean {
+    return this.#seen.get(kind)?.has(id) ?? false;
+  }
+  has(kind: NamedKind, id: string): boolean {
+    const key = `${kind} ${id}`;
+    return (this.#named.has(key) ? this.#named.get(key) : tableOf(this.#view, kind).get(id)) !== undefined;
+  }
+  services(): Iterable<Service> {
+    return this.#present('service', this.#view.services.values());
+  }
+  networks(): Iterable<Network> {
+    return this.#present('network', this.#view.networks.values());
+  }
+  *byPort(port: string): Iterable<Service> {
+    for (const service of this.#present('service', this.#view.services.byPort(port)))
+      if (!this.#named.has(`service ${service.id}`) || claimKeys(service).includes(port)) yield service;
+  }
+  *#present<K extends NamedKind>(kind: K, stored: Iterable<ObjectOf[K]>): Iterable<ObjectOf[K]> {
+    for (const object of stored) if (!this.#named.has(`${kind} ${object.id}`)) yield object;
+    for (const [key, object] of this.#named) if (object && key.startsWith(`${kind} `)) yield object as ObjectOf[K];
+  }
+  /** Refuses a new task if the spec of its service is not the expected one. */
+  #refusalOfSpec(id: string, expected: number): SwarmError | undefined {
+    const stored = this.#view.services.get(id)?.spec_version.index;
+    if (stored === expected && !this.#isSeen('service', id)) return undefined;
+    return swarmError('OUT_OF_DATE', { kind: 'service', id, stored: stored ?? 'none', expected });
+  }
+  #refusalOfNamed(change: NamedChange): SwarmError | undefined {
+    const { kind, object, action } = change;
+    if (action === 'remove') {
+      const name = tableOf(this.#view, kind).get(object.id)?.spec.name ?? object.id; // the log contains only the id
+      const user =
+        kind === 'service' || kind === 'backup_target' || kind === 'alert_channel'
+          ? undefined
+          : userOf(this, kind, object.id);
+      if (user) return swarmError('IN_USE', { kind, name, users: `service: ${user.spec.name}` });
+      return kind === 'network' ? this.#refusalOfMeshless(object.id) : undefined;
+    }
+    if (this.#isNameTaken(kind, object.id, object.spec.name)) {
+      return swarmError('NAME_CONFLICT', { kind, name: object.spec.name });
+    }
+    if (kind === 'network') return this.#refusalOfNetwork(object);
+    return kind === 'service' ? this.#refusalOfService(object) : undefined;
+  }
+  #refusalOfService(service: Service): SwarmError | undefined {
+    const stored = this.#view.services.get(service.id);
+    const missing = danglingReference(this, service, stored);
+    if (missing) return swarmError('NOT_FOUND', { kind: missing.kind, ref: missing.id });
+    if (gainsMesh(service, stored) && !ingressOf(this.networks())) return swarmError('INGRESS_MISSING', {});
+    return portConflict(service, (key) => this.byPort(key));
+  }
+  #refusalOfNetwork(network: Network): SwarmError | undefined {
+    const other = network.spec.ingress ? ingressOf(this.networks()) : undefined;
+    return other && other.id !== network.id ? swarmError('INGRESS_EXISTS', { id: other.id }) : undefined;
+  }
+  /** Refuses to remove the mesh's network while a service needs it. */
+  #refusalOfMeshless(id: string): SwarmError | undefined {
+    if (!this.#view.networks.get(id)?.spec.ingress) return undefined;
+    for (const { spec } of this.services())
+      if (usesMesh(spec)) return swarmError('INGRESS_IN_USE', { service: spec.name });
+    return undefined;
+  }
+  #isNameTaken(kind: NamedKind, id: string, name: string): boolean {
+    if (this.#names.has(`${kind} ${name}`)) return true;
+    const holder = this.#view[TABLE_OF[kind]].byName(name);
+    return holder !== undefined && holder.id !== id && !this.#named.has(`${kind} ${holder.id}`);
+  }
+}
