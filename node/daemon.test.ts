@@ -107,7 +107,7 @@ test('swarmd: init sets the address pools, the port and IPv6 of overlay networks
     const { network } = await unary(host.control, 'GetNetwork', { ref: 'ingress' });
     if (!network?.state) continue; // a loop of its own assigns it right afterwards
     const [ipv4, ipv6] = network.state.ipam;
-    assert.deepEqual(ipv4, { subnet: '10.9.0.0/26', ip_range: '', gateway: '10.9.0.1' });
+    assert.deepEqual(ipv4, { subnet: '10.9.240.0/20', ip_range: '', gateway: '10.9.240.1' });
     assert.match(ipv6?.subnet ?? '', /^fd00:.*\/64$/);
     return;
   }

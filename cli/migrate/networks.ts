@@ -61,7 +61,7 @@ function newIngress(
   warnings: string[],
 ): NetworkSpec | undefined {
   const found = saved.networks.find(({ Ingress }) => Ingress === true);
-  const wanted = found && avoidingNodes(specOf(found), nodes, warnings);
+  const wanted = found && avoidingNodes(withRoom(specOf(found)), nodes, warnings);
   if (!ingress) return wanted;
   const { network: present, isInUse } = ingress;
   const differences = [...(wanted ? differencesOf(wanted, present) : []), ...conflictsOf(present, others)];
@@ -78,6 +78,15 @@ function newIngress(
       `To replace it, ${first}run "swarm network rm ${name}", and load the file again`,
   );
   return undefined;
+}
+
+/** Docker's default has 253 addresses, and nobody has chosen it. */
+const DOCKERS_INGRESS = '10.0.0.0/24';
+
+/** Leaves the choice of the subnet to the managers, if the ingress network has Docker's default. */
+function withRoom(spec: NetworkSpec): NetworkSpec {
+  const configs = (spec.ipam?.configs ?? []).filter(({ subnet }) => subnet !== DOCKERS_INGRESS);
+  return { ...spec, ipam: spec.ipam && { ...spec.ipam, configs } };
 }
 
 /** Docker gives its ingress network the first subnet of the pool, even if the hosts are in it. */

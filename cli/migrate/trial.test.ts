@@ -120,7 +120,7 @@ test('migrate save: passes with warnings if load would, also for secrets that us
   const { code, err } = await save({
     nodes: [manager('10.0.0.5'), node('h2', '10.0.0.6', { a: '1' }), node('h2', '10.0.0.7', { b: '2' }, 'down')],
     secrets: [{ ID: 's', Spec: { Name: 'pw', Driver: { Name: 'vault' } } }],
-    networks: [ingress(), network('first', ['10.0.1.0/24'])],
+    networks: [ingress('10.0.0.0/25'), network('first', ['10.0.1.0/24'])],
     services: [
       service('web', { Secrets: [{ SecretName: 'pw', File: { Name: 'pw', UID: '0', GID: '0' } }] }),
       { ...job, Spec: { ...job.Spec, Mode: { GlobalJob: {} } } },
@@ -130,7 +130,7 @@ test('migrate save: passes with warnings if load would, also for secrets that us
   assert.match(err, /^ {2}Warning: service once is left out: it is a job/m);
   assert.match(
     err,
-    /^ {2}Warning: ingress network ingress cannot keep the subnet 10\.0\.0\.0\/24, .* at 10\.0\.0\.[56]$/m,
+    /^ {2}Warning: ingress network ingress cannot keep the subnet 10\.0\.0\.0\/25, .* at 10\.0\.0\.[56]$/m,
   );
   assert.match(err, /has passed\.\n$/);
 });
@@ -167,7 +167,7 @@ test('migrate load: an encrypted ingress network with its own name and subnet is
 test("migrate load: the ingress network stays if it is like Docker's, and makes way if Docker had none", async () => {
   const table: [object[], string][] = [
     [[ingress(), network('back', ['10.0.1.0/24'])], 'Created network back\n'],
-    [[network('back', ['10.0.0.0/24'])], 'Removed network ingress\nCreated network back\nCreated network ingress\n'],
+    [[network('back', ['10.255.0.0/24'])], 'Removed network ingress\nCreated network back\nCreated network ingress\n'],
   ];
   for (const [networks, steps] of table)
     await inNewSwarm((await save({ networks })).out, async (swarm) => {

@@ -46,6 +46,11 @@ export const MEANT: readonly Meant[] = [
     when: (docker, swarm) => [docker, swarm].every((text) => /^"(10\.0\.\d+\.(0\/24|1)|4\d{3})"$/.test(text)),
   },
   {
+    reason: 'the ingress network has a larger subnet, at the end of the pool',
+    when: (docker, swarm) =>
+      /^"10\.(0|20)\.0\.\d+(\/2[46])?"$/.test(docker) && /^"10\.(255\.0|20\.240)\.\d+(\/(16|20))?"$/.test(swarm),
+  },
+  {
     reason: 'a network also says how many addresses are given and what is reserved',
     where: /\.(AddressesInUse|Reserved)$/,
     when: (docker) => docker === '',

@@ -23,7 +23,7 @@ const OWN: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g, '<certificate>'],
   [/\b[0-9a-f]{64}\b/g, '<digest>'],
   [new RegExp(`\\b${WORDS}{25}\\b`, 'g'), '<id>'],
-  [/"10\.0\.\d+\.0\/24"(?=: ?\{)/g, '"<subnet>"'],
+  [/"10\.(0\.\d+\.0\/24|255\.0\.0\/16)"(?=: ?\{)/g, '"<subnet>"'],
   [/("Index": ?)\d+/g, '$10'],
   [/\bMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAE[A-Za-z0-9+/]+=*/g, '<public key>'],
   [/("PID": ?)\d+/g, '$10'],

@@ -80,10 +80,10 @@ export class AddressTable {
   }
 }
 
-/** Returns the network's subnet if it was cut from the cluster's pools. */
+/** Returns the network's subnet if the search for the next one continues after it. */
 export function cutSubnet({ spec, state }: Pick<Network, 'spec' | 'state'>): string | undefined {
   const subnet = state?.ipam[0]?.subnet;
-  return spec.ipam?.configs.some((config) => config.subnet === subnet) ? undefined : subnet;
+  return spec.ingress || spec.ipam?.configs.some((config) => config.subnet === subnet) ? undefined : subnet;
 }
 
 const NOTHING: readonly Holding[] = [];

@@ -82,7 +82,7 @@ test('task: an address in each network, in the order of its specification, with 
   assert.deepEqual(given, [
     { network_id: 'b', addresses: ['10.0.2.3/24'], aliases: ['db'], driver_opts: { x: 'y' } },
     { network_id: 'a', addresses: ['10.0.1.3/24', 'fd00:5357:10:100::2/64'], aliases: [], driver_opts: {} },
-    { network_id: 'mesh', addresses: ['10.0.0.3/24'], aliases: [], driver_opts: {} },
+    { network_id: 'mesh', addresses: ['10.255.0.3/16'], aliases: [], driver_opts: {} },
   ]);
   assert.deepEqual([status.state, status.err], ['new', ''], 'it is the orchestrator’s to let it go on');
 });
@@ -94,7 +94,7 @@ test('service: a virtual address in each network, which it keeps, one in the mes
   await scene.network('b');
   const ports = [{ target_port: 80, published_port: 8080 }];
   const made = await scene.service('s', { ...inNetworks('a'), endpoint_spec: { ports } });
-  const inMesh = { network_id: 'mesh', addr: '10.0.0.2/24' };
+  const inMesh = { network_id: 'mesh', addr: '10.255.0.2/16' };
   assert.deepEqual(made.endpoint?.virtual_ips, [inMesh, { network_id: 'a', addr: '10.0.1.2/24' }]);
   assert.deepEqual(made.endpoint?.ports, made.spec.endpoint_spec?.ports);
   const both = await scene.setService('s', { spec: { ...made.spec, ...inNetworks('b', 'a') } });
@@ -213,23 +213,23 @@ test('nodes: an address in the mesh, and a range in each attachable network, in 
   await scene.network('hand', { attachable: true, ipam: { configs: [{ subnet: '172.20.0.0/27' }] } });
   await scene.network('plain');
   const of = (id: string): string[] => scene.view.nodes.get(id)!.attachments.flatMap((each) => each.addresses);
-  assert.deepEqual(of('n1'), ['10.0.0.2/24', '172.20.0.24/29']);
-  assert.deepEqual(of('n2'), ['10.0.0.3/24', '172.20.0.16/29']);
+  assert.deepEqual(of('n1'), ['10.255.0.2/16', '172.20.0.24/29']);
+  assert.deepEqual(of('n2'), ['10.255.0.3/16', '172.20.0.16/29']);
   await scene.node('n3');
-  assert.deepEqual(of('n3'), ['10.0.0.4/24'], 'no more than half of the subnet');
+  assert.deepEqual(of('n3'), ['10.255.0.4/16'], 'no more than half of the subnet');
   await scene.store.update((view) => [{ action: 'remove', kind: 'node', object: view.nodes.get('n1')! }]);
   await allocateAll(scene.store);
-  assert.deepEqual(of('n3'), ['10.0.0.4/24', '172.20.0.24/29']);
+  assert.deepEqual(of('n3'), ['10.255.0.4/16', '172.20.0.24/29']);
   await scene.store.update((view) => [{ action: 'remove', kind: 'network', object: view.networks.get('hand')! }]);
   await allocateAll(scene.store);
-  assert.deepEqual(of('n3'), ['10.0.0.4/24']);
+  assert.deepEqual(of('n3'), ['10.255.0.4/16']);
 });
 
 test('a subnet that contains a node’s address is not given to a network', async () => {
   const scene = new Scene();
-  const object = makeNode({ id: 'n1', status: { state: 'ready', addr: '10.0.0.77' } });
+  const object = makeNode({ id: 'n1', status: { state: 'ready', addr: '10.0.1.77' } });
   await scene.store.update(() => [{ action: 'create', kind: 'node', object }]);
-  assert.equal((await scene.network('a')).state?.ipam[0]?.subnet, '10.0.1.0/24');
+  assert.equal((await scene.network('a')).state?.ipam[0]?.subnet, '10.0.2.0/24');
 });
 
 test('a cluster that is older than the mesh gets its network once, and not again after a user has removed it', async () => {
@@ -237,7 +237,7 @@ test('a cluster that is older than the mesh gets its network once, and not again
   await scene.store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) }]);
   await allocateAll(scene.store);
   const ingress = must(scene.view.networks.byName('ingress'), 'ingress');
-  assert.deepEqual([ingress.spec.ingress, ingress.state?.ipam[0]?.subnet], [true, '10.0.0.0/24']);
+  assert.deepEqual([ingress.spec.ingress, ingress.state?.ipam[0]?.subnet], [true, '10.255.0.0/16']);
   await scene.store.update(() => [{ action: 'remove', kind: 'network', object: ingress }]);
   assert.equal(await allocateAll(scene.store), false);
   assert.equal(scene.view.networks.size, 0);

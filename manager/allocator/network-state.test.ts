@@ -29,14 +29,37 @@ function given(
 }
 const subnetOf = ({ ipam, err }: NetworkState): string => ipam[0]?.subnet ?? err;
 
-test('without any request: the first identifier, the first subnet of the pools, its first address as the gateway', () => {
+test('without any request: the first identifier, the second subnet of the pools, its first address as the gateway', () => {
   assert.deepEqual(given({}), {
     vni: 4096,
-    ipam: [{ subnet: '10.0.0.0/29', ip_range: '', gateway: '10.0.0.1' }],
+    ipam: [{ subnet: '10.0.0.8/29', ip_range: '', gateway: '10.0.0.9' }],
     err: '',
   });
   const defaults = stateOf(makeNetwork({ id: 'n' }), undefined, { taken: [], wished: [] }, START);
-  assert.equal(subnetOf(defaults), '10.0.0.0/24');
+  assert.equal(subnetOf(defaults), '10.0.1.0/24');
+});
+
+test('an ingress network gets a large subnet from the end of the pools, or the largest that is free', () => {
+  const table: [pools: string[], prefix: number, taken: string[], subnet: string][] = [
+    [[], 0, [], '10.255.0.0/16'],
+    [[], 0, ['10.255.3.4/32', '10.254.0.0/24'], '10.253.0.0/16'],
+    [[], 0, ['10.128.0.0/9'], '10.127.0.0/16'],
+    [[], 12, [], '10.240.0.0/12'],
+    [['10.20.0.0/16'], 26, [], '10.20.240.0/20'],
+    [['10.64.0.0/12', '192.168.0.0/20'], 24, [], '10.79.0.0/16'],
+    [['10.20.0.0/22'], 24, [], '10.20.3.0/24'],
+    [
+      ['10.20.0.0/16'],
+      24,
+      ['10.20.0.0/17', '10.20.128.0/18', '10.20.192.0/19', '10.20.224.0/20', '10.20.255.0/24'],
+      '10.20.240.0/21',
+    ],
+    [['10.20.0.0/24'], 24, ['10.20.0.9/32'], 'no subnet is free: 10.20.0.0/24 in pieces of /24 are in use'],
+  ];
+  for (const [default_addr_pool, subnet_size, taken, subnet] of table) {
+    const others = { taken: [has('other', 4096, ...taken)] };
+    assert.equal(subnetOf(given({ ingress: true }, others, START, { default_addr_pool, subnet_size })), subnet);
+  }
 });
 
 test('subnets are cut one after the other, over all pools, and start again after the last', () => {
@@ -45,7 +68,7 @@ test('subnets are cut one after the other, over all pools, and start again after
     last = subnetOf(given({}, {}, { lastVni: 0, lastSubnet: last }));
     seen.push(last);
   }
-  assert.deepEqual(seen, ['10.0.0.0/29', '10.0.0.8/29', '10.1.0.0/29', '10.0.0.0/29', '10.0.0.8/29']);
+  assert.deepEqual(seen, ['10.0.0.8/29', '10.1.0.0/29', '10.0.0.0/29', '10.0.0.8/29', '10.1.0.0/29']);
 });
 
 test('what others have or request is skipped; when nothing is left, the error says so', () => {

@@ -3,7 +3,7 @@
  * with no other's.
  */
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
-import type { Cluster, IpamConfig, Network, NetworkState } from '../../proto/types.js';
+import type { IpamConfig, Network, NetworkSpec, NetworkState } from '../../proto/types.js';
 import {
   blockOf,
   formatAddress,
@@ -11,18 +11,15 @@ import {
   overlaps,
   parseBlock,
   parseCidr,
-  sizeOf,
   type Block,
   type Family,
 } from '../../lib/ip.js';
+import { ingressSubnet, nextSubnet, poolsOf, type Pools } from './subnets.js';
 
 // The managers choose no lower ones, which are VLAN identifiers (swarmkit begins here as well). Users may.
 const VNI_FIRST = 4096;
 export const VNI_LEAST = 1;
 export const VNI_LAST = 2 ** 24 - 1; // the field has 24 bits (RFC 7348, section 5)
-// Docker reference, "docker swarm init": --default-addr-pool, --default-addr-pool-mask-length.
-const DEFAULT_POOLS: readonly string[] = ['10.0.0.0/8'];
-const DEFAULT_SUBNET_SIZE = 24;
 /**
  * Prefix of unique local addresses (RFC 4193). The subnet is the network's VXLAN identifier, which makes it unique in
  * the cluster without a search.
@@ -52,8 +49,6 @@ export interface Cursor {
   lastVni: number;
   lastSubnet: string;
 }
-
-type Pools = Pick<Cluster, 'default_addr_pool' | 'subnet_size'>;
 
 /** What this network may not get. */
 export interface Others {
@@ -100,11 +95,19 @@ function ipamOf({ spec }: Network, pools: Pools | undefined, vni: number, others
   const own = (family: Family): IpamConfig | undefined =>
     given.find(({ subnet }) => parseBlock(subnet)?.family === family);
   const chosen = (family: Family): IpamConfig => {
-    const block = family === 4 ? cut(pools, [...others.taken, ...others.wished], last) : ulaOf(vni);
+    const block = family === 4 ? cut(spec, pools, others, last) : ulaOf(vni);
     return { subnet: formatBlock(block), ip_range: '', gateway: '' };
   };
   const configs = [own(4) ?? chosen(4), ...(spec.ipv6_enabled ? [own(6) ?? chosen(6)] : [])];
   return configs.map((config) => completed(config, others.taken));
+}
+
+function cut({ ingress }: NetworkSpec, cluster: Pools | undefined, others: Others, last: string): Block {
+  const taken = [...others.taken, ...others.wished].flatMap(({ subnets }) => subnets);
+  const found = ingress ? ingressSubnet(cluster, taken) : nextSubnet(cluster, taken, last);
+  if (found) return found;
+  const { pools, prefix } = poolsOf(cluster);
+  throw new Shortage(`no subnet is free: ${pools.join(', ')} in pieces of /${prefix} are in use`);
 }
 
 /** Returns the configuration with its gateway. Throws if another network has a part of the subnet. */
@@ -131,48 +134,3 @@ export function overlapOf(block: Block, others: readonly Taken[]): { name: strin
 }
 
 const ulaOf = (vni: number): Block => ({ family: 6, base: ULA_BASE | (BigInt(vni) << 72n), prefix: 64 });
-
-/** Returns the pools from which networks get their subnets, and the size of the subnets. */
-export function poolsOf(cluster: Pools | undefined): { pools: readonly string[]; prefix: number } {
-  const pools = cluster?.default_addr_pool.length ? cluster.default_addr_pool : DEFAULT_POOLS;
-  return { pools, prefix: cluster?.subnet_size || DEFAULT_SUBNET_SIZE };
-}
-
-/** Returns the next free subnet of the cluster's pools, after the last one that was cut. */
-function cut(cluster: Pools | undefined, others: readonly Taken[], last: string): Block {
-  const { pools, prefix } = poolsOf(cluster);
-  const blocks = pools.flatMap((pool) => parseBlock(pool) ?? []);
-  const taken = others.flatMap(({ subnets }) => subnets);
-  const start = startOf(blocks, last);
-  for (const block of [...blocks.slice(start.pool), ...blocks.slice(0, start.pool + 1)]) {
-    const from = block === blocks[start.pool] && start.after !== undefined ? start.after : block.base;
-    start.after = undefined; // the second time, the search begins at the pool's start
-    const found = freeIn(block, from, prefix, taken);
-    if (found) return found;
-  }
-  throw new Shortage(`no subnet is free: ${pools.join(', ')} in pieces of /${prefix} are in use`);
-}
-
-function startOf(blocks: readonly Block[], last: string): { pool: number; after: bigint | undefined } {
-  const block = parseBlock(last);
-  const pool = block ? blocks.findIndex((other) => overlaps(other, block)) : -1;
-  return block && pool >= 0 ? { pool, after: block.base + sizeOf(block) } : { pool: 0, after: undefined };
-}
-
-function freeIn(
-  { family, base, prefix: outer }: Block,
-  from: bigint,
-  prefix: number,
-  taken: readonly Block[],
-): Block | undefined {
-  const end = base + sizeOf({ family, base, prefix: outer });
-  const size = sizeOf({ family, base, prefix });
-  for (let at = from; at + size <= end;) {
-    const candidate: Block = { family, base: at, prefix };
-    const other = taken.find((block) => overlaps(block, candidate));
-    if (!other) return candidate;
-    const after = other.base + sizeOf(other); // continue behind the obstacle, at a multiple of the size
-    at = after <= at + size ? at + size : base + ((after - base + size - 1n) / size) * size;
-  }
-  return undefined;
-}

@@ -207,7 +207,7 @@ test("network: the mesh's network is shown with its nodes, and stays while a ser
   await allocateAll(store);
   const { members, services: users } = networks.get('ingress');
   const node = members.find(({ kind }) => kind === 'node');
-  assert.deepEqual([node?.addresses, node?.mac, users.length], [['10.0.0.2/24'], '02:53:0a:00:00:02', 1]);
+  assert.deepEqual([node?.addresses, node?.mac, users.length], [['10.255.0.2/16'], '02:53:0a:ff:00:02', 1]);
   const message = 'ingress network cannot be removed because service web depends on it';
   await assert.rejects(networks.remove({ ref: 'ingress', when_unused: false }), { message });
   await services.remove({ ref: 'web' });

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../proto/types.js';
 import { overlaps, parseBlock, type Block } from '../../../lib/ip.js';
-import { poolsOf } from '../../allocator/network-state.js';
+import { poolsOf } from '../../allocator/subnets.js';
 import { problem } from './problem.js';
 
 const SUBNET_MOST = 29; // eight addresses, five of them for tasks and services, as with Docker
