@@ -14,10 +14,7 @@ import { Scheduler } from './scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 import { VolumeTracker } from './volumes/tracker.js';
 
-/**
- * The leader's loops that depend on the store alone, in the order in which they start. The simulator runs the same
- * ones.
- */
+/** The leader's loops that depend on the store alone, in the order in which they start. */
 export const decidingLoops = (options: LoopOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),

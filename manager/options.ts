@@ -1,19 +1,20 @@
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
-import type { LiveIdentity } from '../proto/rpc/identity.js';
+import type { ClusterTransport } from '../proto/rpc/transport.js';
 import type { Platform } from '../proto/types.js';
+import type { ManagerDisk } from './disk.js';
 import type { ManagerKeys } from './keys.js';
 import type { StoreChange } from './store/types.js';
+import type { volumeLoops } from './volumes/loops.js';
 
 export interface ManagerOptions {
-  /** Folder of the raft log. */
-  dir: string;
-  identity: LiveIdentity;
+  disk: ManagerDisk;
+  /** Also says which node this is. */
+  transport: ClusterTransport;
   /** Seals this manager's files. */
   keys: ManagerKeys;
-  /** host:port to listen on, and host:port at which others reach this manager. */
-  listenAddr: string;
+  /** host:port at which others reach this manager. */
   advertiseAddr: string;
   clock: Clock;
   random: Random;
@@ -34,6 +35,8 @@ export interface ManagerOptions {
   onRoots: (roots: string) => void;
   start: ManagerStart;
   registry: Registry;
+  /** Makes the loops that work on the nodes' volumes. Default: those that do so through tunnels. */
+  volumeWork?: typeof volumeLoops;
   /** Cancels an `open` that waits to be admitted. */
   signal?: AbortSignal;
 }

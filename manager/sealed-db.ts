@@ -42,6 +42,10 @@ export interface KeyRange {
 /** Without a value, it deletes the record. */
 export type Write = readonly [key: string, value?: Uint8Array];
 
+export type HistoryDb = Pick<SealedDb, 'get' | 'read' | 'write' | 'compact' | 'room' | 'close'>;
+/** Makes the database of a history. `onLost`: see SealedDbOptions. */
+export type OpenDb = (onLost: () => void) => HistoryDb;
+
 type Db = Level<string, Uint8Array>;
 
 /** After a failure that left the content in place, calls fail at once for this long. */

@@ -6,6 +6,7 @@ import { swarmError } from '../lib/errors.js';
 import { newId } from '../lib/id.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
 import { LiveIdentity } from '../proto/rpc/identity.js';
+import { tlsDialer } from '../proto/rpc/transport.js';
 import type { Cluster, Node } from '../proto/types.js';
 import { Allocator } from './allocator/allocator.js';
 import { clusterWithIngress } from './allocator/ingress.js';
@@ -52,6 +53,7 @@ export async function startTrialManager({
     ...options,
     store,
     identity,
+    dialer: tlsDialer(identity, clock),
     barrier,
     leaderAddr: () => undefined,
     useOf: () => undefined,

@@ -7,8 +7,9 @@ import type { RaftBatchInput } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftHelloInput } from '../proto/gen/swarm/v1/RaftHello.js';
 import type { RaftClient } from '../proto/gen/swarm/v1/Raft.js';
 import { Raft } from '../proto/load.js';
-import { asThrown, connect } from '../proto/rpc/client.js';
-import type { Identity, LiveIdentity } from '../proto/rpc/identity.js';
+import { asThrown } from '../proto/rpc/client.js';
+import type { Identity } from '../proto/rpc/identity.js';
+import type { Dialer } from '../proto/rpc/transport.js';
 import type { Message } from './messages.js';
 import { messageBytes, toWire } from './wire.js';
 
@@ -42,7 +43,7 @@ export type LinkEnd =
 export interface LinkOptions {
   readonly addr: string;
   readonly hello: RaftHelloInput & { readonly to: string };
-  readonly identity: LiveIdentity;
+  readonly dialer: Dialer;
   readonly clock: Clock;
   /** The other side accepted the stream. */
   readonly onAccepted: () => void;
@@ -65,11 +66,11 @@ export class PeerLink {
   #pending = 0;
 
   constructor(options: LinkOptions) {
-    const { addr, hello, identity, clock } = options;
+    const { addr, hello, dialer, clock } = options;
     this.#options = options;
     this.addr = addr;
-    this.#identity = identity.current;
-    this.#client = connect(Raft, { addr, identity, nodeId: hello.to }, { keepalive: true });
+    this.#identity = dialer.identity.current;
+    this.#client = dialer.connect(Raft, addr, { nodeId: hello.to, keepalive: true });
     this.#cancelTimeout = clock.after(ACCEPT_MS, () => this.#finish({ kind: 'timeout' }));
     this.#call = this.#client.Stream((error) => this.#finish(error ? this.#reasonOf(error) : { kind: 'closed' }));
     this.#call.on('metadata', () => {
@@ -89,7 +90,7 @@ export class PeerLink {
   }
   /** Whether this member's certificate has changed since the first attempt, which may have used the earlier one. */
   get isOutdated(): boolean {
-    return this.#identity !== this.#options.identity.current;
+    return this.#identity !== this.#options.dialer.identity.current;
   }
   write(messages: readonly Message[]): void {
     const bytes = messages.reduce((sum, message) => sum + messageBytes(message), 0);

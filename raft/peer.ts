@@ -9,7 +9,7 @@ import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
-import type { LiveIdentity } from '../proto/rpc/identity.js';
+import type { Dialer } from '../proto/rpc/transport.js';
 import type { Message } from './messages.js';
 import { PeerLink, type LinkEnd } from './peer-link.js';
 import { messageBytes } from './wire.js';
@@ -33,7 +33,7 @@ export interface PeerOptions {
   readonly hello: () => { from: string; group: string; addr: string };
   /** Possible addresses, the most likely one first. */
   readonly addresses: () => readonly string[];
-  readonly identity: LiveIdentity;
+  readonly dialer: Dialer;
   readonly clock: Clock;
   readonly log: Log;
   readonly onLost: () => void;
@@ -170,11 +170,11 @@ export class Peer {
     });
   }
   #open(addr: string, onAccepted: () => void): PeerLink {
-    const { id, hello, identity, clock } = this.#options;
+    const { id, hello, dialer, clock } = this.#options;
     const link: PeerLink = new PeerLink({
       addr,
       hello: { ...hello(), to: id },
-      identity,
+      dialer,
       clock,
       onAccepted: () => {
         onAccepted();

@@ -12,7 +12,7 @@ import { newId } from '../lib/id.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import type { RaftHandlers } from '../proto/gen/swarm/v1/Raft.js';
-import type { LiveIdentity } from '../proto/rpc/identity.js';
+import type { Dialer } from '../proto/rpc/transport.js';
 import { InboundStreams } from './inbound-streams.js';
 import type { Message } from './messages.js';
 import { Peer } from './peer.js';
@@ -26,7 +26,7 @@ export interface GrpcRaftTransportOptions {
   readonly id: string;
   /** This member's incarnation of the group. Members of other incarnations are refused. */
   readonly group: () => string;
-  readonly identity: LiveIdentity;
+  readonly dialer: Dialer;
   /** host:port where other members reach this one. */
   readonly advertiseAddr: string;
   /**
@@ -59,7 +59,7 @@ export class GrpcRaftTransport implements RaftTransport {
   #closed = false;
 
   constructor(options: GrpcRaftTransportOptions) {
-    const { id, group, identity } = options;
+    const { id, group, dialer } = options;
     this.#options = options;
     this.#life = newId(options.random);
     this.#inbound = new InboundStreams({
@@ -70,7 +70,7 @@ export class GrpcRaftTransport implements RaftTransport {
       onLost: (from) => this.#listener?.lost(from),
     });
     this.handlers = this.#inbound.handlers;
-    this.#unwatch = identity.watch(() => {
+    this.#unwatch = dialer.identity.watch(() => {
       for (const peer of this.#peers.values()) peer.renew();
     });
   }
@@ -137,12 +137,12 @@ export class GrpcRaftTransport implements RaftTransport {
   #peer(id: string): Peer {
     const known = this.#peers.get(id);
     if (known) return known;
-    const { id: from, group, advertiseAddr, addrOf, identity, clock, log, onRefused } = this.#options;
+    const { id: from, group, advertiseAddr, addrOf, dialer, clock, log, onRefused } = this.#options;
     const peer = new Peer({
       id,
       hello: () => ({ from, group: group(), addr: advertiseAddr, life: this.#life }),
       addresses: () => [...new Set([this.#heardAt.get(id), addrOf(id)])].filter((addr) => addr !== undefined),
-      identity,
+      dialer,
       clock,
       log,
       onLost: () => this.#listener?.lost(id),

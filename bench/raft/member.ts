@@ -8,6 +8,7 @@ import { SystemRandom } from '../../lib/random.js';
 import { Raft } from '../../proto/load.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import { RpcServer } from '../../proto/rpc/server.js';
+import { tlsDialer } from '../../proto/rpc/transport.js';
 import { KeyRing, newDataKey } from '../../raft/key-ring.js';
 import { RaftNode } from '../../raft/node.js';
 import { LevelStorage } from '../../raft/storage-level.js';
@@ -35,7 +36,7 @@ const advertiseAddr = await server.listenTls(must(peers[id], 'our address'), liv
 const transport = new GrpcRaftTransport({
   id,
   group: () => 'bench',
-  identity: live,
+  dialer: tlsDialer(live, clock),
   advertiseAddr,
   addrOf: (peer) => peers[peer],
   clock,

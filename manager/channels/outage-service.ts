@@ -2,9 +2,9 @@
 import { SwarmError } from '../../lib/errors.js';
 import type { OutagesHandlers } from '../../proto/gen/swarm/v1/Outages.js';
 import { Outages } from '../../proto/load.js';
-import { connect, unary } from '../../proto/rpc/client.js';
+import { unary } from '../../proto/rpc/client.js';
 import { unary as handler } from '../../proto/rpc/handlers.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import { managerAddr } from '../members/addresses.js';
 import type { StoreView } from '../store/types.js';
 import type { NoLeaderAlert, NoLeaderOptions } from './no-leader.js';
@@ -16,11 +16,11 @@ export const outageHandlers = (alert: NoLeaderAlert): OutagesHandlers => ({
 });
 
 export const askOutage =
-  (view: StoreView, identity: LiveIdentity): NoLeaderOptions['ask'] =>
+  (view: StoreView, dialer: Dialer): NoLeaderOptions['ask'] =>
   async (nodeId) => {
     const addr = managerAddr(view, nodeId);
     if (addr === undefined) return undefined;
-    const client = connect(Outages, { addr, identity });
+    const client = dialer.connect(Outages, addr);
     try {
       return await unary(client, 'GetOutage', {}, { timeoutMs: TIMEOUT_MS });
     } catch (error) {

@@ -4,6 +4,7 @@ import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
+import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import type { Task } from '../../proto/types.js';
 import { requestCheck } from '../features/guards.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
@@ -46,6 +47,7 @@ import { serveWatch } from './watch.js';
 
 interface Options extends LeaderOptions, HealthOptions {
   store: Store;
+  identity: LiveIdentity;
   random: Random;
   clock: Clock;
   log: Log;
@@ -253,7 +255,7 @@ function methodsOn(options: Options): ClusterApi {
           return serveLogs(options, request, sink, signal, call.caller);
         // The managers do not agree on the leader yet. Forwarding the call again might send it back.
         if (call.isForwarded) throw notLeader(leader);
-        return forwardLogs({ addr: leader, identity: options.identity }, request, sink, signal);
+        return forwardLogs({ addr: leader, dialer: options.dialer }, request, sink, signal);
       });
     },
   };

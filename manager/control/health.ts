@@ -7,7 +7,7 @@ import { healthOf } from '../../model/health/report.js';
 import { timesOf } from '../../model/health/times.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { Control } from '../../proto/load.js';
-import { connect, unary } from '../../proto/rpc/client.js';
+import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../members/group.js';
 import type { Store } from '../store/types.js';
 import { whyRefused } from './callers.js';
@@ -15,7 +15,7 @@ import type { LeaderOptions } from './through-leader.js';
 
 const LEADER_TIMEOUT_MS = 5_000;
 
-export interface HealthOptions extends Pick<LeaderOptions, 'leaderAddr' | 'identity'>, Pick<Facts, 'useOf'> {
+export interface HealthOptions extends Pick<LeaderOptions, 'leaderAddr' | 'dialer'>, Pick<Facts, 'useOf'> {
   store: Store;
   group: GroupMember;
   clock: Clock;
@@ -40,10 +40,10 @@ function outageOf(error: unknown): string {
 }
 
 /** Undefined: this manager leads, or the leader has just gone, or is of an older version. */
-async function askLeader({ leaderAddr, identity }: HealthOptions): Promise<Health | undefined> {
+async function askLeader({ leaderAddr, dialer }: HealthOptions): Promise<Health | undefined> {
   const addr = leaderAddr();
   if (addr === undefined) return undefined;
-  const leader = connect(Control, { addr, identity });
+  const leader = dialer.connect(Control, addr);
   try {
     return await unary(leader, 'GetHealth', {}, { timeoutMs: LEADER_TIMEOUT_MS });
   } catch (error) {

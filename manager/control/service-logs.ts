@@ -5,8 +5,8 @@ import type { ServiceLogsRequest } from '../../proto/gen/swarm/v1/ServiceLogsReq
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Control } from '../../proto/load.js';
 import type { Caller } from '../../proto/rpc/caller.js';
-import { connect, relay } from '../../proto/rpc/client.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import { relay } from '../../proto/rpc/client.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import type { LogClients, MergedLogs } from '../logs/merged-logs.js';
 import type { Store, StoreView } from '../store/types.js';
 import { resolveService, resolveTask } from '../resolve.js';
@@ -42,12 +42,12 @@ export const hasOlderAgents = (view: StoreView): boolean =>
 
 /** Forwards the merged lines of the leader at `addr`, no faster than the caller reads them. */
 export function forwardLogs(
-  { addr, identity }: { addr: string; identity: LiveIdentity },
+  { addr, dialer }: { addr: string; dialer: Dialer },
   request: ServiceLogsRequest,
   reader: Reader,
   signal: AbortSignal,
 ): Promise<void> {
-  const client = connect(Control, { addr, identity }, { keepalive: true });
+  const client = dialer.connect(Control, addr, { keepalive: true });
   const metadata = new Metadata();
   metadata.set(FORWARDED, 'yes');
   const lines = client.ServiceLogs(request, metadata);

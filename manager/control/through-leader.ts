@@ -7,8 +7,8 @@ import type { VerifyNetworksResponse } from '../../proto/gen/swarm/v1/VerifyNetw
 import { Control } from '../../proto/load.js';
 import { storedNode } from '../../proto/objects.js';
 import type { Caller } from '../../proto/rpc/caller.js';
-import { connect, unary } from '../../proto/rpc/client.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import { unary } from '../../proto/rpc/client.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import type { Node } from '../../proto/types.js';
 import { notLeader } from '../not-leader.js';
 
@@ -23,7 +23,7 @@ export interface LeaderOptions {
   questions: NodeQuestions;
   /** host:port of the leader. Undefined: this manager leads, or there is no leader. */
   leaderAddr: () => string | undefined;
-  identity: LiveIdentity;
+  dialer: Dialer;
 }
 
 /**
@@ -34,12 +34,12 @@ export interface LeaderOptions {
 export async function updateNode(
   nodes: { update: (request: UpdateNodeRequest) => Promise<Node> },
   request: UpdateNodeRequest,
-  { leaderAddr, identity }: Pick<LeaderOptions, 'leaderAddr' | 'identity'>,
+  { leaderAddr, dialer }: Pick<LeaderOptions, 'leaderAddr' | 'dialer'>,
   { caller, author = '' }: Pick<Call, 'caller' | 'author'>,
 ): Promise<Node> {
   const addr = request.drain_time === undefined || caller.kind === 'node' ? undefined : leaderAddr();
   if (addr === undefined) return nodes.update(request);
-  const leader = connect(Control, { addr, identity });
+  const leader = dialer.connect(Control, addr);
   try {
     return storedNode(await unary(leader, 'UpdateNode', request, { author }));
   } finally {
@@ -63,7 +63,7 @@ export function nodeQuestions(options: LeaderOptions, caller: Caller): NodeQuest
     const addr = options.leaderAddr();
     if (addr === undefined) return here();
     if (caller.kind === 'node') throw notLeader(addr);
-    const client = connect(Control, { addr, identity: options.identity });
+    const client = options.dialer.connect(Control, addr);
     try {
       return await there(client);
     } finally {

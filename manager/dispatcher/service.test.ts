@@ -48,7 +48,7 @@ async function served(t: TestContext) {
   const caller = { kind: 'node', nodeId: 'n1', clusterId: 'c', role: 'worker' } as const;
   const interceptor = gate({
     caller,
-    veto: () => undefined,
+    isRemoved: () => false,
     isReader: () => false,
     peer: '[::ffff:10.0.0.1]:4711',
     log: silentLog,

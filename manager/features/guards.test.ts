@@ -13,6 +13,7 @@ import { methodsOf } from '../../proto/messages.js';
 import { makeConfig, makeNode } from '../../proto/objects.js';
 import { asThrown, connect, unary } from '../../proto/rpc/client.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
+import { tlsDialer } from '../../proto/rpc/transport.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import { createRequest, generateKeys } from '../../proto/x509.js';
 import { createCluster } from '../ca/cluster.js';
@@ -55,6 +56,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
   const barrier = (): Promise<void> => Promise.resolve();
   const parts = { store, clock, random, log: silentLog, identity, barrier };
   const api = clusterApi({
+    dialer: tlsDialer(identity, clock),
     ...parts,
     features,
     leaderAddr: () => undefined,

@@ -5,8 +5,8 @@ import { SwarmError, swarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import type { JoinGroupResponse } from '../../proto/gen/swarm/v1/JoinGroupResponse.js';
 import { Membership } from '../../proto/load.js';
-import { connect, unary } from '../../proto/rpc/client.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import { unary } from '../../proto/rpc/client.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 
 const RETRY = { first: 50, most: 1_000 };
 /** Long enough for an election, or for another manager to join. */
@@ -16,7 +16,7 @@ const CALL_TIMEOUT: Millis = 5_000;
 const REDIRECTS_MAX = 3;
 
 interface Options {
-  identity: LiveIdentity;
+  dialer: Dialer;
   /** host:port of this manager. */
   addr: string;
   /** host:port of managers, best first. */
@@ -82,8 +82,8 @@ export class Admission {
   }
 
   async #call(addr: string, empty: boolean): Promise<JoinGroupResponse> {
-    const { identity, signal, addr: own } = this.#options;
-    const client = connect(Membership, { addr, identity });
+    const { dialer, signal, addr: own } = this.#options;
+    const client = dialer.connect(Membership, addr);
     try {
       return await unary(client, 'Join', { addr: own, empty }, { timeoutMs: CALL_TIMEOUT, signal });
     } finally {

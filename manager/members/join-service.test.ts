@@ -3,6 +3,7 @@ import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
+import { tlsDialer } from '../../proto/rpc/transport.js';
 import { Membership } from '../../proto/load.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
@@ -63,7 +64,7 @@ async function joinOf(
   const hangUp = (id: string): void => void steps.push(`hangs up on ${id}`);
   server.addService(
     Membership.service,
-    membershipHandlers({ store, group: leader, identity: a, clock, log: silentLog, hangUp }),
+    membershipHandlers({ store, group: leader, dialer: tlsDialer(a, clock), log: silentLog, hangUp }),
   );
   const client = connect(Membership, { addr: await server.listenTls('127.0.0.1:0', a), identity: c });
   t.after(() => client.close());

@@ -11,7 +11,6 @@
  * earlier life must not count as new ones either: docs/internals/raft.md, "Members that come back empty".
  */
 import { assert } from '../../lib/assert.js';
-import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -20,8 +19,7 @@ import type { JoinGroupResponseInput } from '../../proto/gen/swarm/v1/JoinGroupR
 import type { MembershipHandlers } from '../../proto/gen/swarm/v1/Membership.js';
 import { makeNode } from '../../proto/objects.js';
 import { unary, type CallContext } from '../../proto/rpc/handlers.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import { probe } from '../../proto/rpc/probe.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import type { ManagerStatus, Node } from '../../proto/types.js';
 import { everybodyIn } from '../../raft/membership.js';
 import type { Store } from '../store/types.js';
@@ -36,8 +34,7 @@ interface Dependencies {
   /** Writes only while this manager leads. */
   store: Store;
   group: GroupLeader;
-  identity: LiveIdentity;
-  clock: Clock;
+  dialer: Dialer;
   log: Log;
   /** See GrpcRaftTransport. */
   hangUp: (id: string) => void;
@@ -145,10 +142,10 @@ async function expel(dependencies: Dependencies, id: string): Promise<never> {
   throw swarmError('MANAGER_EXPELLED', { id });
 }
 
-async function callBack({ identity, group, clock }: Dependencies, id: string, addr: string): Promise<void> {
+async function callBack({ dialer, group }: Dependencies, id: string, addr: string): Promise<void> {
   if (id === group.status().id) return;
   try {
-    await probe({ addr, identity, nodeId: id, clock });
+    await dialer.probe(addr, id);
   } catch (error) {
     throw swarmError('MANAGER_UNREACHABLE', { addr, detail: messageOf(error) }, { cause: error });
   }

@@ -1,25 +1,21 @@
-import { join } from 'node:path';
 import type { Clock } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import type { Cipher } from '../../raft/cipher.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import { everybodyIn } from '../../raft/membership.js';
 import { RaftNode } from '../../raft/node.js';
-import { LevelStorage } from '../../raft/storage-level.js';
 import { GrpcRaftTransport } from '../../raft/transport-grpc.js';
+import type { LogStorage, ManagerDisk } from '../disk.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { ApplyResult } from '../store/types.js';
 import { managerAddr } from './addresses.js';
 import type { Admission } from './admission.js';
 
 interface Options {
-  /** Folder of the raft log. */
-  dir: string;
-  cipher: Cipher;
+  disk: ManagerDisk;
   store: MemoryStore;
-  identity: LiveIdentity;
+  dialer: Dialer;
   advertiseAddr: string;
   /** Creates a new group with this member alone. */
   found: boolean;
@@ -35,8 +31,8 @@ interface Options {
 
 export interface OpenedGroup {
   raft: RaftNode<ApplyResult>;
-  transport: GrpcRaftTransport;
-  storage: LevelStorage;
+  raftTransport: GrpcRaftTransport;
+  storage: LogStorage;
 }
 
 /**
@@ -45,8 +41,8 @@ export interface OpenedGroup {
  * `Admission.enter`.
  */
 export async function openGroup(options: Options): Promise<OpenedGroup> {
-  const { store, identity, admission, clock, random, onFatal } = options;
-  const id = identity.current.nodeId;
+  const { store, dialer, admission, clock, random, onFatal } = options;
+  const id = dialer.identity.current.nodeId;
   const log = options.log.child({ component: 'raft' });
   /** Addresses of the other managers, until this store has them. */
   const contacts = new Map<string, string>();
@@ -61,7 +57,7 @@ export async function openGroup(options: Options): Promise<OpenedGroup> {
   const transport = new GrpcRaftTransport({
     id,
     group: () => group ?? '',
-    identity,
+    dialer,
     advertiseAddr: options.advertiseAddr,
     addrOf: (member) => managerAddr(store.view, member) ?? contacts.get(member),
     clock,
@@ -70,7 +66,7 @@ export async function openGroup(options: Options): Promise<OpenedGroup> {
     onRefused: (peer, error) => log.warn({ peer, code: error.code }, error.message),
   });
   const start = options.found ? { bootstrap: [id], group: newId(random) } : { join: true, group: enter };
-  const storage = new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher });
+  const storage = options.disk.raftLog();
   try {
     const raft = await RaftNode.open({
       id,
@@ -86,7 +82,7 @@ export async function openGroup(options: Options): Promise<OpenedGroup> {
       ...start,
     });
     raft.onMembership((membership) => transport.members(everybodyIn(membership)));
-    return { raft, transport, storage };
+    return { raft, raftTransport: transport, storage };
   } catch (error) {
     await transport.close();
     throw error;

@@ -18,15 +18,13 @@ async function refusal(
   readBarrier: SwarmError,
   store = localStore(new SimClock()),
 ): Promise<unknown> {
-  const clock = new SimClock();
   const surroundings = {
     group: {
       status: () => ({ id: 'a', membership: { members, outgoing: [], learners: [] } }),
       readBarrier: () => Promise.reject(readBarrier),
     },
     view: store.view,
-    identity: { current: { nodeId: 'a' } },
-    clock,
+    dialer: { identity: { current: { nodeId: 'a' } } },
     admission: { ask: () => Promise.reject(answer) },
     log: silentLog,
   } as unknown as Surroundings;

@@ -1,8 +1,6 @@
-import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import { probe } from '../../proto/rpc/probe.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import { locksManagers } from '../ca/unlock-key.js';
 import type { StoreView } from '../store/types.js';
 import { managerAddr } from './addresses.js';
@@ -14,8 +12,7 @@ import { isOut, whyExpelled } from './standing.js';
 interface Surroundings {
   group: GroupMember & Pick<GroupLeader, 'group'>;
   view: StoreView;
-  identity: LiveIdentity;
-  clock: Clock;
+  dialer: Dialer;
   admission: Pick<Admission, 'ask'>;
   log: Log;
 }
@@ -58,12 +55,12 @@ export async function barrier(surroundings: Surroundings): Promise<void> {
   }
 }
 
-async function answers({ view, identity, clock }: Surroundings, nodeId: string): Promise<boolean> {
-  if (nodeId === identity.current.nodeId) return true;
+async function answers({ view, dialer }: Surroundings, nodeId: string): Promise<boolean> {
+  if (nodeId === dialer.identity.current.nodeId) return true;
   const addr = managerAddr(view, nodeId);
   if (addr === undefined) return false;
   try {
-    await probe({ addr, identity, nodeId, clock });
+    await dialer.probe(addr, nodeId);
     return true;
   } catch {
     return false; // the raft transport keeps trying, and logs the reason

@@ -14,11 +14,13 @@ import { Control } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
+import { tlsTransport } from '../../proto/rpc/transport.js';
 import type { Cluster, Node } from '../../proto/types.js';
 import { testCipher } from '../../raft/testing/cipher.js';
 import { createCluster, rootOf } from '../ca/cluster.js';
 import { issueForSelf } from '../ca/sign.js';
 import { forge } from './ca.js';
+import { levelDisk } from '../disk.js';
 import { Manager } from '../manager.js';
 import type { ManagerStart, Registry } from '../options.js';
 import type { StoreChange } from '../store/types.js';
@@ -66,15 +68,14 @@ export class TestHost {
   ): Promise<void> {
     let onRemoved = (): void => undefined;
     this.expelled = new Promise((resolve) => (onRemoved = resolve));
+    const cipher = testCipher();
+    const surroundings = { clock: this.clock, random, log: this.#log };
     this.#manager = await Manager.open({
-      dir: this.dir,
-      identity: this.identity,
-      keys: { cipher: testCipher(), lockWith: () => Promise.resolve(false) },
-      listenAddr: this.addr,
+      ...surroundings,
+      disk: levelDisk({ ...surroundings, dir: this.dir, cipher }),
+      transport: tlsTransport({ ...surroundings, identity: this.identity, listenAddr: this.addr }),
+      keys: { cipher, lockWith: () => Promise.resolve(false) },
       advertiseAddr,
-      clock: this.clock,
-      random,
-      log: this.#log,
       onFatal: (error) => {
         throw error;
       },

@@ -11,6 +11,7 @@ import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
 import { makeCluster } from '../../proto/objects.js';
 import { testCipher } from '../../raft/testing/cipher.js';
+import { SealedDb, type SealedDbOptions } from '../sealed-db.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { Peer } from '../timeline/catch-up.js';
 import { Timeline, type TimelineOptions } from '../timeline/timeline.js';
@@ -72,18 +73,17 @@ export class TimelineWorld {
   }
 
   /** Starts a manager from the snapshot and the log, with the database that this name has had before. */
-  start(name: string, options: Partial<TimelineOptions> = {}): Copy {
+  start(name: string, options: Partial<TimelineOptions & SealedDbOptions> = {}): Copy {
     const { clock } = this;
     const store = new MemoryStore({ clock });
+    const disk = { dir: join(this.dir, name), cipher: testCipher(), clock, log: silentLog, freeBytes: () => 1e12 };
     const timeline = new Timeline({
-      dir: join(this.dir, name),
-      cipher: testCipher(),
+      openDb: (onLost) => new SealedDb({ ...disk, ...options, onLost }),
       store,
       peers: () => [...this.#copies].filter(([other]) => other !== name).map(peerOf),
       clock,
       random: new SeededRandom(1),
       log: silentLog,
-      freeBytes: () => 1e12,
       ...options,
     });
     store.restore(this.#snapshot.index, this.#snapshot.data);

@@ -8,6 +8,7 @@ import { SeededRandom } from '../../lib/random.js';
 import type { Usage } from '../../model/usage/history.js';
 import type { GetUsageRequest } from '../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { testCipher } from '../../raft/testing/cipher.js';
+import { SealedDb } from '../sealed-db.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
 import type { Peer } from '../usage/history/copies.js';
@@ -40,14 +41,13 @@ export class UsageWorld {
   }
 
   start(name: string): UsageHistory {
+    const disk = { dir: join(this.dir, name), cipher: this.#cipher, freeBytes: () => this.freeBytes };
     const history = new UsageHistory({
-      dir: join(this.dir, name),
-      cipher: this.#cipher,
+      openDb: (onLost) => new SealedDb({ ...disk, clock: this.clock, log: silentLog, onLost }),
       clock: this.clock,
       random: new SeededRandom(1),
       log: silentLog,
       view: this.store.view,
-      freeBytes: () => this.freeBytes,
       peers: () => [
         ...this.strangers,
         ...[...this.#running].flatMap(([addr, other]) => (addr === name ? [] : this.#peer(addr, other))),

@@ -4,16 +4,20 @@
  * Owns: the database, when it is written, and its bounds.
  * Never: touches the disk in `append`; fails because the disk does.
  */
-import type { Cancel, Millis } from '../../lib/clock.js';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
 import { Turns } from '../../lib/turns.js';
 import { budgetOf, type Budget } from '../../model/timeline/types.js';
-import { SealedDb, type SealedDbOptions } from '../sealed-db.js';
+import type { HistoryDb, OpenDb } from '../sealed-db.js';
 import { Shelf, type Bounds, type Contents, type Run } from './shelf.js';
 import { including } from './spans.js';
 
-export interface ArchiveOptions extends SealedDbOptions {
+export interface ArchiveOptions {
+  openDb: OpenDb;
+  clock: Clock;
+  log: Log;
   /** Called when entries have been given up, which other managers may have. */
   onLost: () => void;
   /** Default: those of lib/limits. */
@@ -41,7 +45,7 @@ export class Archive {
   /** The more valuable one comes first. */
   readonly shelves: readonly Shelf[];
   readonly #options: ArchiveOptions;
-  readonly #db: SealedDb;
+  readonly #db: HistoryDb;
   readonly #turns = new Turns();
   /** Entries of both budgets, oldest first. A run that is being written does not change. */
   #waiting: Run[] = [];
@@ -57,7 +61,7 @@ export class Archive {
       for (const shelf of this.shelves) shelf.forget();
       onLost();
     };
-    const db = (this.#db = new SealedDb({ ...options, onLost: forget }));
+    const db = (this.#db = options.openDb(forget));
     this.shelves = (['changes', 'activity'] as const).map(
       (budget) => new Shelf({ db, budget, bounds: bounds[budget], clock }),
     );

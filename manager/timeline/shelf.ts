@@ -10,7 +10,7 @@ import { Turns } from '../../lib/turns.js';
 import type { Budget, TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineSpans } from '../../proto/gen/swarm/v1/TimelineSpans.js';
 import { codec } from '../../proto/messages.js';
-import type { SealedDb, Write } from '../sealed-db.js';
+import type { HistoryDb, Write } from '../sealed-db.js';
 import { BEGINNING, positionOf } from './keys.js';
 import { compress, decompress, entriesOf, fill, hasRoom, type Head, type Page } from './pages.js';
 import { contains, including, missing, since, within, type Span } from './spans.js';
@@ -34,7 +34,7 @@ export interface Bounds {
 }
 
 interface Options {
-  db: SealedDb;
+  db: HistoryDb;
   budget: Budget;
   bounds: Bounds;
   clock: Clock;

@@ -12,9 +12,9 @@ import type { Note } from '../../model/timeline/types.js';
 import type { TunnelsHandlers } from '../../proto/gen/swarm/v1/Tunnels.js';
 import type { Visit } from '../../proto/gen/swarm/v1/Visit.js';
 import { Tunnels } from '../../proto/load.js';
-import { connect, unary } from '../../proto/rpc/client.js';
+import { unary } from '../../proto/rpc/client.js';
 import { unary as handler } from '../../proto/rpc/handlers.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import { managerAddrs } from '../members/addresses.js';
 import { writeNotes } from '../store/origin.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -23,7 +23,7 @@ import { findContainer } from './containers.js';
 
 interface Options {
   store: Store;
-  identity: LiveIdentity;
+  dialer: Dialer;
   /** host:port at which others reach this manager. */
   advertiseAddr: string;
   log: Log;
@@ -73,7 +73,7 @@ export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEv
   }
 
   #client(addr: string): Client {
-    const client = this.#clients.get(addr) ?? connect(Tunnels, { addr, identity: this.#options.identity });
+    const client = this.#clients.get(addr) ?? this.#options.dialer.connect(Tunnels, addr);
     this.#clients.set(addr, client);
     return client;
   }

@@ -8,11 +8,13 @@ import { existsSync } from 'node:fs';
 import { isDiskFull } from '../../lib/disk.js';
 import { hasCode } from '../../lib/errors.js';
 import { isOutOfFiles } from '../../lib/system-errors.js';
+import { levelDisk } from '../../manager/disk.js';
 import { Manager } from '../../manager/manager.js';
 import { Admission } from '../../manager/members/admission.js';
 import type { ManagerStart } from '../../manager/options.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import { tlsDialer, tlsTransport } from '../../proto/rpc/transport.js';
 import { everyAddress } from '../address/interfaces.js';
 import { otherManagers, withOwnManager } from '../address/known-managers.js';
 import type { DiskRoom } from '../disk-room.js';
@@ -122,10 +124,9 @@ export class ManagerHost implements Part {
     this.#keys ??= await KeyFile.open(stateDir);
     await identities.sealWith(this.#keys.cipher);
     this.#manager = await Manager.open({
-      dir: raftFolder(stateDir),
+      disk: levelDisk({ dir: raftFolder(stateDir), cipher: this.#keys.cipher, clock, log }),
+      transport: tlsTransport({ identity, listenAddr: everyAddress(listenAddr, advertiseAddr), clock, log }),
       keys: this.#keys,
-      identity,
-      listenAddr: everyAddress(listenAddr, advertiseAddr),
       advertiseAddr,
       clock,
       random,
@@ -165,7 +166,8 @@ export class ManagerHost implements Part {
     const { identity, file, clock, random } = this.#options;
     const { signal } = this.#cancelled;
     const via = (): string[] => this.#others();
-    const admission = new Admission({ identity, addr: file.state.advertiseAddr, via, clock, random, signal });
+    const dialer = tlsDialer(identity, clock);
+    const admission = new Admission({ dialer, addr: file.state.advertiseAddr, via, clock, random, signal });
     try {
       await admission.ask({ empty: false });
     } catch (error) {

@@ -1,7 +1,7 @@
 /** Authorizes every call: its handler only runs if the caller is known and allowed to make it. */
 import { ServerInterceptingCall, ServerListenerBuilder, type Metadata, type ServerInterceptor } from '@grpc/grpc-js';
 import { must } from '../../lib/assert.js';
-import type { SwarmError } from '../../lib/errors.js';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Caller } from './caller.js';
 import { methodName, refusal } from './policy.js';
@@ -35,8 +35,8 @@ export function callerOf(call: Call): Caller {
 
 export interface GateOptions {
   caller: Caller;
-  /** Returns a reason to refuse a node, whatever its permissions are. */
-  veto: (nodeId: string) => SwarmError | undefined;
+  /** A removed node is refused, whatever its permissions are. */
+  isRemoved: (nodeId: string) => boolean;
   /** Whether the caller was demoted after its manager's certificate was issued. Checked with each call. */
   wasDemoted?: () => boolean;
   /** Whether this worker may read the swarm. Checked with each call. */
@@ -52,22 +52,29 @@ export function gate(options: GateOptions): ServerInterceptor {
   return (descriptor, call) => {
     const listener = new ServerListenerBuilder()
       .withOnReceiveMetadata((metadata, next) => {
-        const caller = presently(options);
-        const error =
-          caller.kind === 'node'
-            ? (refusal(descriptor.path, caller, options.isReader(caller.nodeId)) ?? options.veto(caller.nodeId))
-            : refusal(descriptor.path, caller);
-        if (error) {
-          options.refusals.info({ method: descriptor.path, peer: options.peer, code: error.code }, error.message);
-          return call.sendStatus(toStatus(error));
-        }
-        const method = methodName(descriptor.path);
-        factsByMetadata.set(metadata, { caller, method, peer: options.peer, log: options.log });
-        next(metadata);
+        const error = admit(descriptor.path, metadata, options);
+        if (error) call.sendStatus(toStatus(error));
+        else next(metadata);
       })
       .build();
     return new ServerInterceptingCall(call, { start: (next) => next(listener) });
   };
+}
+
+/** Returns why a call is refused. If it is not, its handler can find the call's facts from now on. */
+export function admit(path: string, metadata: Metadata, options: GateOptions): SwarmError | undefined {
+  const { peer, log } = options;
+  const caller = presently(options);
+  const error = whyRefused(path, caller, options);
+  if (error) options.refusals.info({ method: path, peer, code: error.code }, error.message);
+  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, log });
+  return error;
+}
+
+function whyRefused(path: string, caller: Caller, { isReader, isRemoved }: GateOptions): SwarmError | undefined {
+  if (caller.kind !== 'node') return refusal(path, caller);
+  const id = caller.nodeId;
+  return refusal(path, caller, isReader(id)) ?? (isRemoved(id) ? swarmError('NODE_REMOVED', { id }) : undefined);
 }
 
 /**

@@ -101,6 +101,9 @@ export interface UnaryOptions {
   author?: string;
 }
 
+/** A client in virtual time cannot use the deadline, and reads the timeout instead. */
+export type TimedCall = CallOptions & { timeoutMs?: Millis };
+
 const TIMEOUT_MS = 10_000;
 const systemClock = new SystemClock(); // grpc-js expects a deadline in the system's time
 
@@ -117,18 +120,18 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
   type Untyped = (
     request: unknown,
     metadata: Metadata,
-    options: CallOptions,
+    options: TimedCall,
     done: requestCallback<ResponseOf<C, M>>,
   ) => ClientUnaryCall;
   return new Promise((resolve, reject) => {
     const cancelled = (): SwarmError =>
       swarmError('CANCELLED', { why: messageOf(signal?.reason) }, { cause: signal?.reason });
     if (signal?.aborted) return reject(cancelled());
-    const deadline = systemClock.now() + timeoutMs;
+    const timed = { deadline: systemClock.now() + timeoutMs, timeoutMs };
     const metadata = new Metadata();
     metadata.set(LEVEL_KEY, String(FEATURE_LEVEL));
     if (author) metadata.set(AUTHOR_KEY, authorHeader(author));
-    const call = (client[method] as Untyped).call(client, request, metadata, { deadline }, (error, response) => {
+    const call = (client[method] as Untyped).call(client, request, metadata, timed, (error, response) => {
       signal?.removeEventListener('abort', abort);
       if (!error) resolve(response as ResponseOf<C, M>);
       else reject(signal?.aborted ? cancelled() : asThrown(client, String(method), unlessCutOff(error)));

@@ -15,7 +15,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { SwarmError, swarmError } from '../../lib/errors.js';
+import { SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { connectionsMax } from '../../lib/open-files.js';
@@ -52,6 +52,16 @@ interface Open {
   isTrusted?: () => boolean;
 }
 
+/** What the cluster's state says about callers with a valid certificate. */
+export interface Standings {
+  /** Whether the node was removed from the cluster. */
+  isRemoved: (nodeId: string) => boolean;
+  /** Whether a node with a manager's certificate has become a worker since that was issued. */
+  wasDemoted: (facts: NodeCertificateFacts) => boolean;
+  /** Whether a worker may read the swarm. */
+  isReader: (nodeId: string) => boolean;
+}
+
 export class RpcServer {
   readonly #clock: Clock;
   readonly #log: Log;
@@ -68,20 +78,7 @@ export class RpcServer {
   #closing = false;
   #lastClosed: (() => void) | undefined;
 
-  /**
-   * `isRemoved`: whether a node with a valid certificate was removed from the cluster. `wasDemoted`: whether a node
-   * with a manager's certificate has become a worker since that was issued. `isReader`: whether a worker may read the
-   * swarm.
-   */
-  constructor(options: {
-    clock: Clock;
-    log: Log;
-    idleMs?: Millis;
-    strangersMax?: number;
-    isRemoved?: (nodeId: string) => boolean;
-    wasDemoted?: (facts: NodeCertificateFacts) => boolean;
-    isReader?: (nodeId: string) => boolean;
-  }) {
+  constructor(options: Partial<Standings> & { clock: Clock; log: Log; idleMs?: Millis; strangersMax?: number }) {
     this.#clock = options.clock;
     this.#log = options.log;
     this.#isRemoved = options.isRemoved ?? (() => false);
@@ -205,12 +202,10 @@ export class RpcServer {
     if (this.#closing) return void socket.destroy();
     const isStranger = caller.kind === 'anonymous';
     const refusals = isStranger ? this.#strangersLog : this.#log;
-    const veto = (id: string): SwarmError | undefined =>
-      this.#isRemoved(id) ? swarmError('NODE_REMOVED', { id }) : undefined;
     const credentials = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
       gate({
         caller,
-        veto,
+        isRemoved: this.#isRemoved,
         ...(wasDemoted && { wasDemoted }),
         isReader: this.#isReader,
         peer,

@@ -7,6 +7,7 @@ import { SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
+import { tlsDialer } from '../../proto/rpc/transport.js';
 import { GrpcRaftTransport } from '../transport-grpc.js';
 
 const told = once(process, 'message');
@@ -16,7 +17,7 @@ const clock = new SystemClock();
 const transport = new GrpcRaftTransport({
   id: identity.nodeId,
   group: () => 'g1',
-  identity: new LiveIdentity(identity),
+  dialer: tlsDialer(new LiveIdentity(identity), clock),
   advertiseAddr: '127.0.0.1:1',
   addrOf: () => addr,
   clock,

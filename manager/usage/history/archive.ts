@@ -9,7 +9,7 @@ import { limits } from '../../../lib/limits.js';
 import { Turns } from '../../../lib/turns.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
-import { SealedDb, type SealedDbOptions } from '../../sealed-db.js';
+import type { HistoryDb, OpenDb } from '../../sealed-db.js';
 import {
   Block,
   COARSE,
@@ -39,16 +39,15 @@ interface Contents {
 
 /** Its methods run one after the other, and reject with HISTORY_UNAVAILABLE. */
 export class Archive {
-  readonly #db: SealedDb;
+  readonly #db: HistoryDb;
   readonly #turns = new Turns();
   #contents: Contents | undefined;
 
-  constructor(options: SealedDbOptions) {
-    const onLost = (): void => {
+  constructor(openDb: OpenDb, onLost: () => void) {
+    this.#db = openDb(() => {
       this.#contents = undefined;
-      options.onLost();
-    };
-    this.#db = new SealedDb({ ...options, onLost });
+      onLost();
+    });
   }
 
   /** Stores a block of one minute, unless it has that minute. */

@@ -10,7 +10,7 @@ import type { ClusterApi } from '../../../model/cluster-api.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { whyRefused } from '../../control/callers.js';
-import type { SealedDbOptions } from '../../sealed-db.js';
+import type { OpenDb } from '../../sealed-db.js';
 import type { StoreView } from '../../store/types.js';
 import type { Minute } from '../minute.js';
 import { answer } from './answer.js';
@@ -20,7 +20,8 @@ import { Copies, type CopiesOptions, type Copy } from './copies.js';
 import { blockOf } from './minute-block.js';
 import { queryOf } from './query.js';
 
-export interface UsageHistoryOptions extends Omit<SealedDbOptions, 'onLost'>, CopiesOptions {
+export interface UsageHistoryOptions extends CopiesOptions {
+  openDb: OpenDb;
   view: StoreView;
 }
 
@@ -34,7 +35,7 @@ export class UsageHistory implements Copy {
   /** Create it before the manager's keys can change. */
   constructor(options: UsageHistoryOptions) {
     this.#options = options;
-    this.#archive = new Archive({ ...options, onLost: () => void this.catchUp() });
+    this.#archive = new Archive(options.openDb, () => void this.catchUp());
     this.#copies = new Copies(this.#archive, options);
   }
 

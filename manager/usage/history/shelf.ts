@@ -9,7 +9,7 @@ import type { StoredUsageBlock } from '../../../proto/gen/swarm/v1/StoredUsageBl
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { codec } from '../../../proto/messages.js';
-import type { SealedDb, Write } from '../../sealed-db.js';
+import type { HistoryDb, Write } from '../../sealed-db.js';
 import { Block, codesOf, MINUTE, namesIn, type Names, type Tier } from './block.js';
 import { WIDTH } from './point.js';
 
@@ -24,17 +24,17 @@ export const timeKey = (at: Millis): string => String(at / MINUTE).padStart(10, 
 /** Its methods reject with HISTORY_UNAVAILABLE. After that, load it again. */
 export class Shelf {
   readonly tier: Tier;
-  readonly #db: SealedDb;
+  readonly #db: HistoryDb;
   readonly #summaries = new Map<Millis, StoredUsageBlock>();
   /** Earlier blocks found no room. */
   #floor: Millis = 0;
 
-  private constructor(db: SealedDb, tier: Tier) {
+  private constructor(db: HistoryDb, tier: Tier) {
     this.#db = db;
     this.tier = tier;
   }
 
-  static async load(db: SealedDb, tier: Tier): Promise<Shelf> {
+  static async load(db: HistoryDb, tier: Tier): Promise<Shelf> {
     const shelf = new Shelf(db, tier);
     const prefix = shelf.#summaryKey();
     for (const [, value] of await db.read({ gt: prefix, lt: `${prefix}~`, limit: Infinity })) {

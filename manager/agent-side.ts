@@ -1,0 +1,87 @@
+/** The side of a manager that agents talk to: their sessions, their log lines, and tunnels to their nodes. */
+import type { TaskContainers } from '../model/cluster-api.js';
+import { Dispatcher as DispatcherService, Tunnels as TunnelsService } from '../proto/load.js';
+import { parseAddr } from '../proto/rpc/address.js';
+import type { NodeQuestions } from './control/through-leader.js';
+import { Dispatcher } from './dispatcher/dispatcher.js';
+import { dispatcherHandlers } from './dispatcher/service.js';
+import type { Foundation } from './foundation.js';
+import type { LoopOptions } from './keyed-loop.js';
+import { PublishedLines } from './logs/published-lines.js';
+import { EngineLines, type TaskLines } from './logs/task-lines.js';
+import { managerAddr, managerAddrs } from './members/addresses.js';
+import type { ManagerOptions } from './options.js';
+import type { Store } from './store/types.js';
+import { AuditEvents } from './tunnels/audit-events.js';
+import { Tunnels } from './tunnels/tunnels.js';
+import { RecentUse } from './usage/recent-use.js';
+
+export interface AgentSide {
+  dispatcher: Dispatcher;
+  recentUse: RecentUse;
+  questions: NodeQuestions;
+  dial: TaskContainers['dial'];
+  lines: TaskLines;
+  visits: AuditEvents;
+  close: () => void;
+}
+
+/** Creates the parts, and adds their services to the server. */
+export function serveAgents(options: ManagerOptions, foundation: Foundation, asLeader: LoopOptions): AgentSide {
+  const { transport: dialer, advertiseAddr, clock, random, log } = options;
+  const { raft, store, server, usage, leaderAddr, barrier } = foundation;
+  const { identity } = dialer;
+  const recentUse = new RecentUse({ view: store.view, clock });
+  recentUse.onMinute((minute) => void usage.record(minute));
+  const dispatcher = new Dispatcher({
+    ...asLeader,
+    managers: () => managerAddrs(store.view, raft.status().leader),
+    leader: { other: leaderAddr, onChange: (listener) => raft.onLeader(listener) },
+    delay: () => raft.delay,
+    barrier: () => raft.readBarrier(),
+    onSample: (nodeId, sample) => recentUse.take(nodeId, sample),
+  });
+  const tunnels = new Tunnels({
+    store,
+    identity,
+    clock,
+    random,
+    barrier,
+    advertiseAddr,
+    leaderAddr,
+    agents: dispatcher,
+  });
+  const visits = new AuditEvents({ store, dialer, advertiseAddr, log });
+  const dial: TaskContainers['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
+  const published = new PublishedLines({ store, random, agents: dispatcher });
+  // A manager's host is the one it advertises. The source address of its agent's connections varies:
+  // loopback to the manager on the same host, perhaps another interface to other leaders.
+  const hostOf = (nodeId: string): string | undefined => {
+    const addr = nodeId === identity.current.nodeId ? advertiseAddr : managerAddr(store.view, nodeId);
+    return addr === undefined ? undefined : parseAddr(addr).host;
+  };
+  server.addService(DispatcherService.service, dispatcherHandlers({ dispatcher, lines: published, addrOf: hostOf }));
+  server.addService(TunnelsService.service, { ...tunnels.handlers, ...visits.handlers });
+  server.onTunnel = (nodeId, id, stream) => tunnels.opened(nodeId, id, stream);
+  return {
+    dispatcher,
+    recentUse,
+    questions: {
+      verifyNetworks: () => dispatcher.verifyNetworks(),
+      findListeners: (request) => dispatcher.findListeners(request),
+    },
+    dial,
+    lines: linesOf(store, new EngineLines(store, dial), published),
+    visits,
+    close: () => {
+      tunnels.close();
+      visits.close();
+    },
+  };
+}
+
+/** Reads each task's lines in the way that its node's version supports. */
+const linesOf = (store: Store, today: TaskLines, earlier: TaskLines): TaskLines => ({
+  read: (task, ...rest) =>
+    (store.view.nodes.get(task.node_id)?.description?.tunnels ? today : earlier).read(task, ...rest),
+});

@@ -1,0 +1,102 @@
+/** What a manager needs before it can decide or serve anything: its store, its raft member and its server. */
+import { swarmError } from '../lib/errors.js';
+import { knownFeatures } from '../model/features/features.js';
+import { isReader } from '../model/node/readers.js';
+import type { Standings } from '../proto/rpc/server.js';
+import type { ClusterServer } from '../proto/rpc/transport.js';
+import { wasDemoted } from './ca/demoted.js';
+import { writeCheck } from './features/guards.js';
+import { managerAddrs } from './members/addresses.js';
+import { Admission } from './members/admission.js';
+import { Departed } from './members/departed.js';
+import { openGroup, type OpenedGroup } from './members/open-group.js';
+import { barrier } from './members/outage.js';
+import type { ManagerOptions } from './options.js';
+import { MemoryStore } from './store/memory-store.js';
+import type { Store } from './store/types.js';
+import { peersOf } from './timeline/peers.js';
+import { Timeline } from './timeline/timeline.js';
+import { UsageHistory } from './usage/history/history.js';
+import { usagePeers } from './usage/history/peers.js';
+
+export interface Foundation extends OpenedGroup {
+  store: MemoryStore;
+  server: ClusterServer;
+  admission: Admission;
+  timeline: Timeline;
+  usage: UsageHistory;
+  /** Aborted when the manager stops. */
+  stopping: AbortController;
+  /** Starts to serve, unless it does already. */
+  listen: () => Promise<void>;
+  /** Resolves once this manager's store has everything that was committed before the call. */
+  barrier: () => Promise<void>;
+  /** Returns host:port of a manager. */
+  addressOf: (nodeId: string) => string | undefined;
+  /** Returns host:port of the leader. Undefined: this manager leads, or there is no leader. */
+  leaderAddr: () => string | undefined;
+}
+
+/** Throws the errors of `openGroup`, and leaves nothing open then. */
+export async function openFoundation(options: ManagerOptions): Promise<Foundation> {
+  const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
+  const store = new MemoryStore({ clock, check: writeCheck(knownFeatures) });
+  const { view } = store;
+  const stopping = new AbortController();
+  const abort = (): void => stopping.abort(swarmError('CANCELLED', { why: 'the manager is stopped' }));
+  if (signal?.aborted) abort();
+  signal?.addEventListener('abort', abort, { once: true });
+  const shared = { dialer, store, view, clock, random, log };
+  const admission = new Admission({
+    ...shared,
+    addr: advertiseAddr,
+    via: () => [...(start.kind === 'found' ? [] : start.via()), ...managerAddrs(view, undefined)],
+    signal: stopping.signal,
+  });
+  let leads = false;
+  const server = dialer.server(standingsIn(store, () => leads));
+  const timeline = new Timeline({
+    ...shared,
+    openDb: (onLost) => disk.history('timeline', onLost),
+    peers: () => peersOf(view, dialer),
+  });
+  const usage = new UsageHistory({
+    ...shared,
+    openDb: (onLost) => disk.history('usage', onLost),
+    peers: () => usagePeers(view, dialer),
+  });
+  let listening: Promise<unknown> | undefined;
+  const listen = async (): Promise<void> => void (await (listening ??= server.listen()));
+  try {
+    const found = start.kind === 'found';
+    const group = await openGroup({ ...shared, disk, advertiseAddr, found, admission, listen, onFatal });
+    const { raft, raftTransport } = group;
+    raft.onLeadership((leading) => (leads = leading));
+    const self = dialer.identity.current.nodeId;
+    return {
+      ...{ ...group, store, server, admission, timeline, usage, stopping, listen },
+      barrier: () => barrier({ ...shared, group: raft, admission }),
+      addressOf: (id) => (id === self ? advertiseAddr : raftTransport.addressOf(id)),
+      leaderAddr: () => {
+        const { leader } = raft.status();
+        return leader === undefined || leader === self ? undefined : raftTransport.addressOf(leader);
+      },
+    };
+  } catch (error) {
+    stopping.abort();
+    await Promise.all([server.close({ graceMs: 0 }), timeline.close(), usage.close()]);
+    throw error;
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+}
+
+function standingsIn(store: Store, leads: () => boolean): Standings {
+  const departed = new Departed(store);
+  return {
+    // Only the leader knows all removed nodes. Another manager may not have received a new node yet.
+    isRemoved: (nodeId) => departed.has(nodeId) || (leads() && !store.view.nodes.get(nodeId)),
+    wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
+    isReader: (nodeId) => isReader(store.view.nodes.get(nodeId)),
+  };
+}

@@ -1,0 +1,60 @@
+import { parseAddr } from '../proto/rpc/address.js';
+import type { AgentSide } from './agent-side.js';
+import { IncidentLoop } from './alerts/incident-loop.js';
+import { AutoUpdater } from './auto-update/auto-update.js';
+import { digestOnHub } from './auto-update/docker-hub.js';
+import { Autoscaler } from './autoscale/autoscaler.js';
+import { CpuUse } from './autoscale/cpu-use.js';
+import { RootRotationLoop } from './ca/root-rotation.js';
+import { Deliverer } from './channels/deliverer.js';
+import { sender } from './channels/send.js';
+import { decidingLoops } from './deciding-loops.js';
+import { TakenOver } from './dispatcher/taken-over.js';
+import type { Foundation } from './foundation.js';
+import { ImageDistributor } from './images/distributor.js';
+import { imageEngines } from './images/engines.js';
+import type { LoopOptions } from './keyed-loop.js';
+import type { LeaderTerm } from './leadership.js';
+import { MembersLoop } from './members/members-loop.js';
+import type { ManagerOptions } from './options.js';
+import type { LeaderLoop } from './store/types.js';
+import { LastLines } from './timeline/last-lines.js';
+import { NewLeader } from './timeline/new-leader.js';
+import { volumeLoops } from './volumes/loops.js';
+import type { CallNode } from './volumes/node-calls.js';
+
+interface Parts {
+  foundation: Foundation;
+  agents: AgentSide;
+  /** Its store writes only during `term`. */
+  asLeader: LoopOptions;
+  term: LeaderTerm;
+  callNode: CallNode;
+  backup: () => Promise<Buffer>;
+}
+
+/** All loops of the leader, in the order in which they start. */
+export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
+  const { transport, registry, advertiseAddr, clock, log, volumeWork = volumeLoops } = options;
+  const { foundation, agents, asLeader, term, callNode, backup } = parts;
+  const { raft, store, addressOf } = foundation;
+  const { dispatcher, recentUse, dial, lines } = agents;
+  const { nodeId } = transport.identity.current;
+  const cpuUse = new CpuUse({ recent: recentUse, view: store.view, dial, clock, log });
+  return [
+    recentUse,
+    ...decidingLoops(asLeader),
+    new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
+    new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
+    new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
+    ...volumeWork({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
+    new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
+    new IncidentLoop({ ...asLeader, useOf: recentUse.ofNode.bind(recentUse) }),
+    new NewLeader({ ...asLeader, nodeId }),
+    new LastLines({ ...asLeader, lines }),
+    new RootRotationLoop(asLeader),
+    new MembersLoop({ ...asLeader, group: raft, addressOf, term }),
+    dispatcher,
+    new TakenOver({ ...asLeader, ask: (addr) => transport.whoAnswers(addr), port: parseAddr(advertiseAddr).port }),
+  ];
+}

@@ -1,0 +1,60 @@
+/** How a manager calls other managers, and serves its cluster port. The simulator has another implementation. */
+import type { Client } from '@grpc/grpc-js';
+import type { Clock } from '../../lib/clock.js';
+import type { Log } from '../../lib/log.js';
+import type { NodeCertificateFacts } from './certificate.js';
+import { connect, type ClientConstructor, type ConnectOptions } from './client.js';
+import type { LiveIdentity } from './identity.js';
+import { probe, whoAnswers } from './probe.js';
+import { RpcServer, type Standings } from './server.js';
+
+export interface DialOptions extends ConnectOptions {
+  /** Which manager it must be. Default: any. */
+  nodeId?: string;
+}
+
+/** Reaches managers at their addresses (host:port), as one node. */
+export interface Dialer {
+  readonly identity: LiveIdentity;
+  /** Returns a client that connects with its first call, and again when needed. Callers must `close()` it. */
+  connect<C extends Client>(Service: ClientConstructor<C>, addr: string, options?: DialOptions): C;
+  /** Resolves if this manager answers there. Throws UNREACHABLE with the reason. */
+  probe(addr: string, nodeId: string): Promise<void>;
+  /** Returns who the manager there claims to be, or undefined if none answers. */
+  whoAnswers(addr: string): Promise<NodeCertificateFacts | undefined>;
+}
+
+/** The server of a cluster port. It checks each call against policy.ts. */
+export interface ClusterServer extends Pick<RpcServer, 'addService' | 'onTunnel' | 'close'> {
+  /** Throws ADDRESS_IN_USE. */
+  listen(): Promise<unknown>;
+}
+
+export interface ClusterTransport extends Dialer {
+  server(standings: Standings): ClusterServer;
+}
+
+export const tlsDialer = (identity: LiveIdentity, clock: Clock): Dialer => ({
+  identity,
+  connect: (Service, addr, { nodeId, ...options } = {}) =>
+    connect(Service, { addr, identity, ...(nodeId !== undefined && { nodeId }) }, options),
+  probe: (addr, nodeId) => probe({ addr, identity, nodeId, clock }),
+  whoAnswers: (addr) => whoAnswers(addr, clock),
+});
+
+/** gRPC over mutual TLS. `listenAddr`: host:port. */
+export function tlsTransport(options: {
+  identity: LiveIdentity;
+  listenAddr: string;
+  clock: Clock;
+  log: Log;
+}): ClusterTransport {
+  const { identity, listenAddr, clock, log } = options;
+  return {
+    ...tlsDialer(identity, clock),
+    server: (standings) => {
+      const server = new RpcServer({ clock, log, ...standings });
+      return Object.assign(server, { listen: () => server.listenTls(listenAddr, identity) });
+    },
+  };
+}
