@@ -4,7 +4,7 @@ import { nextTurn } from './clock.js';
 /** The items of a list, which may be read only once. Those of another node arrive while they are read. */
 export type Listing<Item> = Iterable<Item> | AsyncIterable<Item>;
 
-/** A slice is full at this size. It takes about a millisecond to make, and most lists fit into one. */
+/** A slice is full at this size. It takes a few milliseconds to make, and most lists fit into one. */
 export const SLICE_BYTES = 64 * 1024;
 
 /** Converts each item when it is read, so that an unread list consists of references only. */
@@ -12,9 +12,12 @@ export function* mapLazily<From, To>(items: readonly From[], convert: (item: Fro
   for (const item of items) yield convert(item);
 }
 
+/** For readers that never lag: other events get a turn after this many items. */
+export const SLICE_ITEMS = 250;
+
 export async function collect<Item>(items: Listing<Item>): Promise<Item[]> {
   const all: Item[] = [];
-  for await (const item of items) all.push(item);
+  for await (const item of items) if (all.push(item) % SLICE_ITEMS === 0) await nextTurn();
   return all;
 }
 

@@ -113,9 +113,16 @@ function isStringList(value: object): value is { values: string[] } {
   return 'values' in value && Array.isArray(value.values) && Object.keys(value).length === 1;
 }
 
+/** A long list has the same few names many thousand times. They are those of our fields, never a user's keys. */
+const converted = new Map<string, string>();
+
 function pascal(name: string): string {
-  return name
+  const known = converted.get(name);
+  if (known !== undefined) return known;
+  const made = name
     .split('_')
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1))
     .join('');
+  converted.set(name, made);
+  return made;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { readServiceSpec, withOwnFields } from '../../model/json/service-spec.js';
-import { taskJson } from '../../model/json/task.js';
+import { taskConverter } from '../../model/json/task.js';
 import { makeServiceSpec, makeTask } from '../../proto/objects.js';
 
 test("x-ready: an update by Docker's clients keeps the check, unless it names another", () => {
@@ -14,6 +14,7 @@ test("x-ready: an update by Docker's clients keeps the check, unless it names an
 
 test("x-ready: Docker's clients do not take a task that is not ready for running", () => {
   const stateOf = (not_ready: boolean) =>
-    (taskJson(makeTask({ status: { state: 'running', not_ready } }), []) as { Status: { State: string } }).Status.State;
+    (taskConverter([])(makeTask({ status: { state: 'running', not_ready } })) as { Status: { State: string } }).Status
+      .State;
   assert.deepEqual([stateOf(false), stateOf(true)], ['running', 'starting']);
 });

@@ -13,10 +13,11 @@ import { withNewerFields } from './older-clients.js';
 import { readServiceSpec, readServiceUpdate } from '../../model/json/service-spec.js';
 import { serviceJson } from '../../model/json/service.js';
 import { clusterInfoJson } from '../../model/json/swarm.js';
-import { taskJson } from '../../model/json/task.js';
+import { taskConverter } from '../../model/json/task.js';
 
 test('task json: slots of a job begin at 0, those of a service at 1', () => {
-  const slotOf = (task: Parameters<typeof makeTask>[0]) => (taskJson(makeTask(task), []) as { Slot?: number }).Slot;
+  const slotOf = (task: Parameters<typeof makeTask>[0]) =>
+    (taskConverter([])(makeTask(task)) as { Slot?: number }).Slot;
   assert.equal(slotOf({ slot: 2 }), 2);
   assert.equal(slotOf({ slot: 2, job_iteration: { index: 5 } }), 1);
   assert.equal(slotOf({ slot: 1, job_iteration: { index: 5 } }), undefined);
@@ -25,7 +26,7 @@ test('task json: slots of a job begin at 0, those of a service at 1', () => {
 
 test('task json: a rejected task has an empty container, and one that still waits for its container has none', () => {
   const containerOf = (state: 'preparing' | 'rejected') => {
-    const { Status } = taskJson(makeTask({ status: { state } }), []) as { Status: { ContainerStatus?: object } };
+    const { Status } = taskConverter([])(makeTask({ status: { state } })) as { Status: { ContainerStatus?: object } };
     return Status.ContainerStatus;
   };
   assert.deepEqual(containerOf('rejected'), { ContainerID: '', ExitCode: 0, PID: 0 });
@@ -229,4 +230,19 @@ test('tls json: during a rotation, nodes with a certificate of the new root alre
   assert.equal(wanted.TrustRoot, old.pem);
   assert.deepEqual(ofNode(next.pem), wanted); // "Ready" in `docker node ls`, and counted by `docker swarm ca --rotate`
   assert.notDeepEqual(ofNode(old.pem), wanted);
+});
+
+test('a task shows each of its addresses with its network, as far as that is known', () => {
+  const networks = ['n1', 'gone'].map((network_id) => ({ network_id, addresses: ['10.0.0.2/24'] }));
+  const convert = taskConverter([makeNetwork({ id: 'n1', spec: { name: 'back' } })]);
+  const { NetworksAttachments: shown } = convert(makeTask({ networks })) as {
+    NetworksAttachments: { Network: { ID: string; Spec?: { Name: string } }; Addresses: string[] }[];
+  };
+  assert.deepEqual(
+    shown.map(({ Network, Addresses }) => [Network.ID, Network.Spec?.Name, ...Addresses]),
+    [
+      ['n1', 'back', '10.0.0.2/24'],
+      ['gone', undefined, '10.0.0.2/24'],
+    ],
+  );
 });

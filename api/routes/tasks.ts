@@ -2,21 +2,20 @@ import { collect } from '../../lib/listing.js';
 import type { Network } from '../../proto/types.js';
 import type { Exchange, Route } from '../exchange.js';
 import { ok } from '../../engine/http/answer.js';
-import { taskJson } from '../../model/json/task.js';
+import { taskConverter } from '../../model/json/task.js';
 import { filters } from '../../engine/http/query.js';
 import { sendList } from '../send-list.js';
 
 export const listTasks: Route = async (exchange) => {
   const { reads, query, call } = exchange;
   const { tasks } = await reads().listTasks({ filters: filters(query) }, call);
-  const networks = await networksOf(exchange);
-  return sendList(exchange, tasks, (task) => taskJson(task, networks));
+  return sendList(exchange, tasks, taskConverter(await networksOf(exchange)));
 };
 
 export const inspectTask: Route = async (exchange) => {
   const { reads, params, call } = exchange;
   const task = await reads().getTask({ ref: params.id ?? '' }, call);
-  return ok(taskJson(task, await networksOf(exchange)));
+  return ok(taskConverter(await networksOf(exchange))(task));
 };
 
 async function networksOf({ reads, call }: Exchange): Promise<Network[]> {

@@ -4,37 +4,43 @@ import type { Writable } from 'node:stream';
 import type { Call } from '../../model/cluster-api.js';
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
-import { collect, writeSlices, type Listing } from '../../lib/listing.js';
+import { writeSlices, type Listing } from '../../lib/listing.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import { codec, methodsOf } from '../../proto/messages.js';
 import { contextOf, endWithError, unary } from '../../proto/rpc/handlers.js';
-import { LISTS, type FieldOf, type ListMethod, type Slice } from '../../proto/rpc/lists.js';
+import { LISTS, type FieldOf, type ListMethod } from '../../proto/rpc/lists.js';
 
-type List<Method extends ListMethod, Item> = (
+type List<Method extends ListMethod> = (
   request: ListRequest,
   call: Call,
-) => Promise<Record<FieldOf<Method>, Listing<Item>>>;
+) => Promise<Record<FieldOf<Method>, Listing<object>>>;
 
-export function wholeList<Method extends ListMethod, Item extends object>(
+/** In protobuf, the bytes of several lists in a row are those of one list. So each item is encoded on its own. */
+function encoderOf(method: ListMethod): (item: object) => Buffer {
+  const answer = codec(must(methodsOf('Control')[method], method).responseType);
+  return (item) => answer.encode({ [LISTS[method].field]: [item] });
+}
+
+export function wholeList<Method extends ListMethod>(
   method: Method,
-  list: List<Method, Item>,
-): handleUnaryCall<ListRequest, Slice<Method, Item>> {
+  list: List<Method>,
+): handleUnaryCall<ListRequest, object> {
   const field: FieldOf<Method> = LISTS[method].field;
+  const encode = encoderOf(method);
   return unary(async (request: ListRequest, call) => {
-    const items = (await list(request, call))[field];
-    return { [field]: await collect(items) } as Slice<Method, Item>;
+    const slices: Buffer[] = [];
+    const keep = (slice: Buffer[]): Promise<void> => Promise.resolve(void slices.push(Buffer.concat(slice)));
+    const rest = await writeSlices((await list(request, call))[field], encode, keep);
+    return Buffer.concat([...slices, ...rest]);
   });
 }
 
 export function slicedList<Method extends ListMethod>(
   method: Method,
-  list: List<Method, object>,
+  list: List<Method>,
 ): handleServerStreamingCall<ListRequest, object> {
   const field: FieldOf<Method> = LISTS[method].field;
-  const answer = codec(must(methodsOf('Control')[method], method).responseType);
-  // In protobuf, the bytes of several lists in a row are those of one list. So an item is encoded only once, although
-  // its size decides where a slice ends.
-  const encode = (item: object): Buffer => answer.encode({ [field]: [item] });
+  const encode = encoderOf(method);
   return (stream) => {
     const call = contextOf(stream);
     const write = (slice: Buffer[]): Promise<void> => send(stream, Buffer.concat(slice));

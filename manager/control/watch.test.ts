@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../../lib/clock.js';
+import { nextTurn, SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { SLICE_ITEMS } from '../../lib/listing.js';
 import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import { storeWith } from '../testing/store.js';
@@ -81,4 +82,15 @@ test('watch: a reader that stops reading is disconnected at the limit, however l
     sink.failures.map((error) => 'code' in error && error.code),
     ['LIMIT_REACHED'],
   );
+});
+
+test('watch: a reader that never lags gets a large state in slices, and later changes after it', async () => {
+  const ids = Array.from({ length: SLICE_ITEMS + 1 }, (_, i) => `s${i}`);
+  const store = await storeWith(new SimClock(), ids.map(service));
+  const sink = reader();
+  watchStore(store, { service_ids: [], nodes: false, kinds: [] }, sink);
+  await store.update(() => [service('later')]);
+  assert.equal(sink.seen.length, SLICE_ITEMS);
+  await nextTurn();
+  assert.deepEqual(sink.seen, [...ids.map((id) => `create ${id}`), 'synced', 'create later']);
 });

@@ -1,7 +1,8 @@
 import type { Sink } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { atEndOfTurn, sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { SLICE_ITEMS } from '../../lib/listing.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
@@ -62,31 +63,30 @@ export async function serveWatch(
  */
 export function watchStore(store: Store, request: WatchRequest, sink: WatchSink): () => void {
   const scope = scopeOf(request);
-  const queue: Unsent[] = [];
+  const queue: Unsent[] = [...present(store.view, scope), { synced: { index: store.view.index } }];
   let blocked = false;
   let over = false;
-  let backlog = 0; // events of the present state that are still in the queue
+  // The events of the present state in the queue. They only refer to stored objects, so they count against no limit.
+  let backlog = queue.length;
 
   const flush = (): void => {
     blocked = false;
     let sent = 0;
-    while (!over && !blocked && sent < queue.length) blocked = !sink.write(shown(queue[sent++] as Unsent));
+    const slice = Math.min(queue.length, SLICE_ITEMS);
+    while (!over && !blocked && sent < slice) blocked = !sink.write(shown(queue[sent++] as Unsent));
     queue.splice(0, sent);
     backlog = Math.max(0, backlog - sent);
     if (blocked) sink.onDrain(flush);
+    else if (!over && queue.length > 0) atEndOfTurn(flush);
   };
-  /**
-   * `bounded`: whether the event counts against the limit. Events of the present state do not, since they only refer to
-   * stored objects.
-   */
-  const push = (event: Unsent, bounded: boolean): void => {
+  const push = (event: Unsent): void => {
     if (over) return;
     if (!blocked && queue.length === 0) {
       blocked = !sink.write(shown(event));
       if (blocked) sink.onDrain(flush);
       return;
     }
-    if (bounded && queue.length >= backlog + limits.watch_queue_max) {
+    if (queue.length >= backlog + limits.watch_queue_max) {
       stop();
       sink.fail(
         swarmError('LIMIT_REACHED', { what: 'the queue of unread watch events', limit: limits.watch_queue_max }),
@@ -104,7 +104,7 @@ export function watchStore(store: Store, request: WatchRequest, sink: WatchSink)
     }
     for (const event of commit.events) {
       const message = toMessage(event, scope);
-      if (message) push(message, true);
+      if (message) push(message);
     }
   });
   const stop = (): void => {
@@ -112,9 +112,7 @@ export function watchStore(store: Store, request: WatchRequest, sink: WatchSink)
     unwatch();
   };
 
-  for (const event of present(store.view, scope)) push(event, false);
-  push({ synced: { index: store.view.index } }, false);
-  backlog = queue.length;
+  flush();
   return stop;
 }
 

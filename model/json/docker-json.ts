@@ -17,10 +17,11 @@ export const dockerJson = (message: object): object => sparse(toApiJson(message)
 function sparse(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sparse);
   if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).filter(([name, field]) => !(OMITTED.has(name) && isNothing(field)));
-  return Object.fromEntries(
-    entries.map(([name, field]) => [name, MAPS.has(name) ? (field as unknown) : sparse(field)]),
-  );
+  const fields: Record<string, unknown> = {};
+  for (const [name, field] of Object.entries(value)) {
+    if (!(OMITTED.has(name) && isNothing(field))) fields[name] = MAPS.has(name) ? field : sparse(field);
+  }
+  return fields;
 }
 
 const isNothing = (value: unknown): boolean =>

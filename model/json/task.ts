@@ -5,16 +5,39 @@ import { apparentState } from '../task/readiness.js';
 /** Clients look for a container in a rejected task, even though it never had one. */
 const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
 
-/** A task as the Docker API shows it. */
-export function taskJson(task: Task, networks: readonly Network[]): object {
+/**
+ * Returns a function that gives tasks the form of the Docker API. It converts each network and each template only once:
+ * they are most of a task's size, and many tasks share them.
+ */
+export function taskConverter(networks: readonly Network[]): (task: Task) => object {
+  const byId = new Map(networks.map((network) => [network.id, network]));
+  const networkOf = memoized((network: Network) => dockerJson(described(network)));
+  const templateOf = memoized(templateJson);
+  const attachmentOf = ({ network_id: id, addresses, aliases }: Task['networks'][number]): object => {
+    const network = byId.get(id);
+    return { Network: network ? networkOf(network) : { ID: id }, ...dockerJson({ addresses, aliases }) };
+  };
+  return (task) => taskJson(task, templateOf(task.spec), task.networks.map(attachmentOf));
+}
+
+/** Keeps a result only as long as its key: tasks that arrive from another node share nothing. */
+function memoized<Key extends object>(make: (key: Key) => object): (key: Key) => object {
+  const known = new WeakMap<Key, object>();
+  return (key) => {
+    const made = known.get(key) ?? make(key);
+    known.set(key, made);
+    return made;
+  };
+}
+
+function taskJson(task: Task, Spec: object, attachments: readonly object[]): object {
   const { id, version, created_at, updated_at, service_id, node_id, status, desired_state, job_iteration } = task;
   const state = apparentState(task);
   const { timestamp, message, err, container_status, port_status: ports } = status;
-  const { networks_attachments = [] } = withAttachments(task, networks) as { networks_attachments?: object[] };
   // Docker counts the slots of a job from 0. The docker command waits forever for a job whose slots begin at 1.
   const slot = job_iteration && task.slot > 0 ? task.slot - 1 : task.slot;
   const { Status, ...json } = dockerJson({
-    ...{ id, version, created_at, updated_at, labels: {}, service_id, node_id, desired_state, networks_attachments },
+    ...{ id, version, created_at, updated_at, labels: {}, service_id, node_id, desired_state },
     ...(slot > 0 && { slot }),
     ...(job_iteration && { job_iteration }),
     generic_resources: task.assigned_generic_resources,
@@ -22,7 +45,8 @@ export function taskJson(task: Task, networks: readonly Network[]): object {
   }) as { Status: object };
   return {
     ...json,
-    Spec: templateJson(task.spec),
+    ...(attachments.length > 0 && { NetworksAttachments: attachments }),
+    Spec,
     Status: {
       ...(state === 'rejected' && { ContainerStatus: NO_CONTAINER }),
       ...Status,
@@ -43,9 +67,8 @@ export function templateJson(spec: TaskSpec): object {
 export function withAttachments(task: Task, networks: readonly Network[]): object {
   const { networks: attachments, ...rest } = task;
   if (attachments.length === 0) return rest;
-  const byId = new Map(networks.map((network) => [network.id, network]));
   const networks_attachments = attachments.map(({ network_id: id, addresses, aliases }) => {
-    const network = byId.get(id);
+    const network = networks.find((one) => one.id === id);
     return { network: network ? described(network) : { id }, addresses, aliases };
   });
   return { ...rest, networks_attachments };
