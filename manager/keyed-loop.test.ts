@@ -1,26 +1,30 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../lib/clock.js';
+import { atEndOfTurn, SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
+import { SlowClock } from '../lib/testing/slow-clock.js';
 import { makeSecret } from '../proto/objects.js';
 import { KeyedLoop } from './keyed-loop.js';
 import { localStore } from './testing/store.js';
 import type { StoreEvent } from './store/types.js';
 
-function setUp(reconcile: (key: string, loop: KeyedLoop) => Promise<void>, rest?: number) {
-  const clock = new SimClock();
+function setUp(
+  reconcile: (key: string, loop: KeyedLoop) => Promise<void>,
+  { rest, width = 1, clock = new SimClock() }: { rest?: number; width?: number; clock?: SimClock } = {},
+) {
   const store = localStore(clock);
   const fatal: unknown[] = [];
   class Loop extends KeyedLoop {
     readonly name = 'test';
     protected override readonly rest = rest;
+    protected override readonly width = width;
     protected reconcile(key: string): Promise<void> {
       return reconcile(key, this);
     }
     protected markAll(): void {
-      for (const { id } of this.options.store.view.secrets.values()) this.mark(id);
+      this.markEach(this.options.store.view.secrets.values(), ({ id }) => this.mark(id));
     }
     protected take({ object }: StoreEvent): void {
       this.mark(object.id);
@@ -70,7 +74,7 @@ test('it marks everything that is stored when it starts, and each change until i
 
 test('with a rest, the first mark waits for others; a stop ends the rest', async () => {
   const seen: string[] = [];
-  const { clock, loop } = setUp((key) => Promise.resolve(void seen.push(key)), 10);
+  const { clock, loop } = setUp((key) => Promise.resolve(void seen.push(key)), { rest: 10 });
   loop.start();
   loop.mark('a');
   await clock.advance(9);
@@ -190,4 +194,34 @@ test('stop waits for the running key; nothing runs after it', async () => {
   loop.mark('d');
   await clock.advance(100);
   assert.deepEqual(seen, ['a']);
+});
+
+test('other events run between keys that write nothing', async () => {
+  let seen = '';
+  const { clock, loop } = setUp((key) => Promise.resolve(void (seen += key)), { clock: new SlowClock() });
+  for (const key of 'ab') loop.mark(key);
+  loop.start();
+  atEndOfTurn(() => atEndOfTurn(() => (seen += '|')));
+  while (seen.length < 3) await clock.advance(0);
+  assert.equal(seen, 'a|b');
+});
+
+test('keys run side by side up to the width, but none beside itself; a stop waits for all', async () => {
+  const begun: string[] = [];
+  const ends = new Map<string, () => void>();
+  const reconcile = (key: string): Promise<void> => new Promise((end) => ends.set(key, end) && begun.push(key));
+  const { clock, loop } = setUp(reconcile, { width: 2 });
+  const after = async (action: () => unknown): Promise<string> => {
+    action();
+    await clock.advance(0);
+    return begun.join('');
+  };
+  loop.start();
+  assert.equal(await after(() => loop.mark('a')), 'a');
+  assert.equal(await after(() => ['a', 'b', 'c', 'd'].map((key) => loop.mark(key))), 'ab');
+  assert.equal(await after(() => ends.get('b')?.()), 'abc');
+  assert.equal(await after(() => ends.get('a')?.()), 'abca');
+  void loop.stop().then(() => begun.push('.'));
+  assert.equal(await after(() => ends.get('a')?.()), 'abca');
+  assert.equal(await after(() => ends.get('c')?.()), 'abca.');
 });

@@ -4,11 +4,14 @@ import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { SwarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
+import { eachInSteps, Slicer, type Steps } from '../lib/slices.js';
 import { signed } from './store/origin.js';
 import type { LeaderLoop, Store, StoreEvent } from './store/types.js';
 
 const RETRY_FIRST_MS = 100;
 const RETRY_MOST_MS = 10_000;
+/** The `width` of a loop whose keys do not depend on each other. Raft stores their writes in one round. */
+export const SIDE_BY_SIDE = 16;
 
 /** The dependencies of every leader loop. */
 export interface LoopOptions {
@@ -21,8 +24,8 @@ export interface LoopOptions {
 }
 
 /**
- * The base of the leader's loops. A loop has a queue of keys, such as ids of services, and calls `reconcile` for one
- * after another, in the order they were marked. It never polls.
+ * The base of the leader's loops. A loop has a queue of keys, such as ids of services, and calls `reconcile` for each
+ * in the order they were marked. It never polls, and lets other events run after each slice of its work.
  *
  * A key that is marked twice runs once, and a key that is marked while it runs runs again. After a retryable error, or
  * a write with unknown outcome, the key runs again with growing pauses. Any other expected error is logged, and the key
@@ -36,13 +39,21 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
    * answer.
    */
   protected readonly rest: Millis | undefined;
+  /** How many keys may run at once. The same key never runs twice at once. */
+  protected readonly width: number = 1;
   readonly #queue = new Set<string>();
+  /** The keys that run. */
+  readonly #active = new Set<string>();
+  /** What `markEach` has left to do. */
+  #walks: Steps[] = [];
   readonly #timers = new Map<string, { at: Millis; cancel: Cancel }>();
   readonly #backoffs = new Map<string, Backoff>();
   #started = false;
   #unwatch: Cancel | undefined;
   #running: Promise<void> | undefined;
   #endRest: () => void = () => undefined;
+  /** Ends the wait for a key that can run. */
+  #wake: () => void = () => undefined;
 
   constructor(options: Options) {
     this.options = { ...options, store: signed(options.store, () => ({ loop: this.name })) };
@@ -72,6 +83,11 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     });
     this.#timers.set(key, { at, cancel });
   }
+  /** For many objects: calls `markOf` for each of them soon, in slices. An object may be out of date by then. */
+  protected markEach<T>(objects: Iterable<T>, markOf: (object: T) => void): void {
+    this.#walks.push(eachInSteps(objects, markOf));
+    this.#pump();
+  }
   start(): void {
     assert(!this.#started, `the loop ${this.name} is started once`);
     this.#unwatch = this.options.store.watch((commit) => {
@@ -88,6 +104,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#unwatch = undefined;
     this.#started = false;
     this.#queue.clear();
+    this.#walks = [];
     this.#backoffs.clear();
     this.#endRest();
     await this.#running;
@@ -97,20 +114,46 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
 
   #pump(): void {
     if (!this.#started) return;
-    this.#running ??= this.#run().finally(() => {
-      this.#running = undefined;
-      if (this.#queue.size > 0) this.#pump();
-    });
+    this.#wake();
+    this.#running ??= this.#run()
+      .catch(this.options.onFatal)
+      .finally(() => {
+        this.#running = undefined;
+        if (this.#queue.size + this.#walks.length > 0) this.#pump();
+      });
   }
   async #run(): Promise<void> {
     await this.#rest();
+    const slicer = new Slicer(this.options.clock);
+    for (;;) {
+      if (slicer.isFull) await slicer.pause();
+      if (this.#started && slicer.step(() => this.#walk() || this.#beginKey())) continue;
+      if (this.#active.size === 0) return;
+      await new Promise<void>((resolve) => (this.#wake = resolve));
+    }
+  }
+  /** Returns whether there was a step to take. */
+  #walk(): boolean {
+    const [walk] = this.#walks;
+    if (walk?.next().done) this.#walks.shift();
+    return walk !== undefined;
+  }
+  /** Returns whether there was a key that could begin. */
+  #beginKey(): boolean {
+    if (this.#active.size >= this.width) return false;
     for (const key of this.#queue) {
-      if (!this.#started) return;
+      if (this.#active.has(key)) continue;
       this.#queue.delete(key);
       this.#timers.get(key)?.cancel();
       this.#timers.delete(key);
-      await this.#runOne(key);
+      this.#active.add(key);
+      void this.#runOne(key).finally(() => {
+        this.#active.delete(key);
+        this.#wake();
+      });
+      return true;
     }
+    return false;
   }
   async #rest(): Promise<void> {
     const { rest } = this;

@@ -19,8 +19,8 @@
 import { newId } from '../../lib/id.js';
 import { sameMessage } from '../../proto/objects.js';
 import { isAfter, isWanted } from '../../model/task/state.js';
-import type { Cluster, Node, Task } from '../../proto/types.js';
-import { KeyedLoop } from '../keyed-loop.js';
+import type { Cluster, Node, Service, Task } from '../../proto/types.js';
+import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreEvent } from '../store/types.js';
 import { isGlobal } from '../../model/service/job-runs.js';
@@ -38,12 +38,16 @@ export const REST_MS = 10;
 export class Orchestrator extends KeyedLoop {
   readonly name = 'orchestrator';
   protected override readonly rest = REST_MS;
+  /** A decision writes only its own service and the tasks of that. */
+  protected override readonly width = SIDE_BY_SIDE;
   /** Services that wait for a state change of one of their tasks, according to their last decision. */
   readonly #attentive = new Set<string>();
   /** Services with a task that stays on a node that is down: see isStranded. */
   readonly #stranded = new Set<string>();
   /** Services that waited for others in their last decision, with the names of those. */
   readonly #waiting = new Map<string, readonly string[]>();
+  /** Services with a task on each node. */
+  readonly #global = new Set<string>();
   readonly #zoneWarning = hostZoneWarnings(this.options);
 
   override async stop(): Promise<void> {
@@ -58,30 +62,39 @@ export class Orchestrator extends KeyedLoop {
     let plan: Plan | undefined;
     await store.update((view) => {
       plan = reconcile({ view, now: clock.now(), newId: () => newId(random) }, serviceId, this.#zoneWarning);
+      this.#heed(serviceId, plan);
       return fitTransaction(plan.changes);
     });
     if (!plan) return;
+    if (plan.changes.length > 0) this.mark(serviceId);
+    if (plan.wakeAt !== undefined) this.markAfter(serviceId, plan.wakeAt - clock.now());
+  }
+  /** Notes what the plan waits for. It must be known before the next commit, which may be that of another service. */
+  #heed(serviceId: string, plan: Plan): void {
     if (plan.heeded.length > 0) this.#waiting.set(serviceId, plan.heeded);
     else this.#waiting.delete(serviceId);
     if (plan.isAttentive) this.#attentive.add(serviceId);
     else this.#attentive.delete(serviceId);
     if (plan.isStranded) this.#stranded.add(serviceId);
     else this.#stranded.delete(serviceId);
-    if (plan.changes.length > 0) this.mark(serviceId);
-    if (plan.wakeAt !== undefined) this.markAfter(serviceId, plan.wakeAt - clock.now());
   }
 
   /** Marks every service, and removed services that still have tasks. No other function goes through all tasks. */
   protected markAll(): void {
     const { services, tasks } = this.options.store.view;
-    for (const service of services.values()) this.mark(service.id);
-    for (const task of tasks.values()) if (!services.get(task.service_id)) this.mark(task.service_id);
+    this.#global.clear();
+    for (const service of services.values()) this.#markService(service);
+    this.markEach(tasks.values(), ({ service_id: id }) => {
+      if (!services.get(id)) this.mark(id);
+    });
   }
   protected take(event: StoreEvent): void {
     switch (event.kind) {
       case 'service':
         this.#markWaiting(event.object.spec.name);
-        return this.mark(event.object.id);
+        this.#markService(event.object);
+        if (event.action === 'remove') this.#global.delete(event.object.id);
+        return;
       case 'task':
         if (this.#waiting.size > 0) this.#markWaiting(event.object.service_name);
         if (this.#concerns(event)) this.mark(event.object.service_id);
@@ -142,15 +155,18 @@ export class Orchestrator extends KeyedLoop {
     for (const [serviceId, names] of this.#waiting)
       if (name === undefined || names.includes(name)) this.mark(serviceId);
   }
+  #markService(service: Service): void {
+    if (isGlobal(service)) this.#global.add(service.id);
+    this.mark(service.id);
+  }
   #markUsers(volume: string): void {
     for (const task of this.options.store.view.tasks.byVolume(volume)) if (isWanted(task)) this.mark(task.service_id);
   }
   #markNode(node: Node): void {
     this.#markWaiting(); // a service that they wait for may have tasks on this node, or need one there
     for (const serviceId of this.#stranded) this.mark(serviceId); // the node may be another place for their tasks
-    const { services, tasks } = this.options.store.view;
-    for (const task of tasks.byNode(node.id)) this.mark(task.service_id);
-    for (const service of services.values()) if (isGlobal(service)) this.mark(service.id);
+    for (const task of this.options.store.view.tasks.byNode(node.id)) this.mark(task.service_id);
+    for (const serviceId of this.#global) this.mark(serviceId);
   }
 }
 

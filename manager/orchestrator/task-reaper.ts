@@ -28,8 +28,11 @@ export class TaskReaper extends KeyedLoop {
 
   /** Handles many slots in one transaction, since the tasks of a large service end together. */
   protected async reconcile(): Promise<void> {
-    const batch = [...this.#dirty.values()].slice(0, SLOTS_AT_ONCE);
-    for (const ref of batch) this.#dirty.delete(slotKey(ref));
+    const batch: SlotRef[] = [];
+    for (const [key, ref] of this.#dirty) {
+      this.#dirty.delete(key);
+      if (batch.push(ref) === SLOTS_AT_ONCE) break;
+    }
     let left = false;
     try {
       await this.options.store.update((view) => {
@@ -79,7 +82,7 @@ export class TaskReaper extends KeyedLoop {
     }
   }
   protected markAll(): void {
-    for (const task of this.options.store.view.tasks.values()) this.#markTask(task);
+    this.markEach(this.options.store.view.tasks.values(), (task) => this.#markTask(task));
   }
   #markTask(task: Task): void {
     this.#note([slotRef(task)]);

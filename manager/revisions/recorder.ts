@@ -11,7 +11,7 @@ import { withLoginOf } from '../../model/revision/version.js';
 import { apparentState } from '../../model/task/readiness.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../proto/types.js';
-import { KeyedLoop } from '../keyed-loop.js';
+import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange, StoreEvent } from '../store/types.js';
 import { outcomeOf } from './outcome.js';
@@ -21,6 +21,7 @@ export class RevisionRecorder extends KeyedLoop {
   readonly name = 'revision-recorder';
   /** Each decision goes through all tasks of its service, and nothing waits for it. */
   protected override readonly rest = 1_000;
+  protected override readonly width = SIDE_BY_SIDE;
 
   protected async reconcile(serviceId: string): Promise<void> {
     const { store, clock } = this.options;
@@ -37,7 +38,7 @@ export class RevisionRecorder extends KeyedLoop {
     const { view } = this.options.store;
     if (!keepsRevisions(view)) return;
     for (const { id } of view.services.values()) this.mark(id);
-    for (const { service_id } of view.serviceRevisions.values()) this.mark(service_id);
+    this.markEach(view.serviceRevisions.values(), ({ service_id }) => this.mark(service_id));
   }
   protected take(event: StoreEvent): void {
     const { view } = this.options.store;

@@ -9,7 +9,7 @@
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Service, Task } from '../../proto/types.js';
-import { KeyedLoop } from '../keyed-loop.js';
+import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreEvent } from '../store/types.js';
 import { trackVolume } from './records.js';
@@ -17,6 +17,7 @@ import { trackVolume } from './records.js';
 /** Its keys are names of volumes. */
 export class VolumeTracker extends KeyedLoop {
   readonly name = 'volume-tracker';
+  protected override readonly width = SIDE_BY_SIDE;
 
   protected async reconcile(name: string): Promise<void> {
     await this.options.store.update((view) =>
@@ -25,7 +26,7 @@ export class VolumeTracker extends KeyedLoop {
   }
   protected markAll(): void {
     const { tasks, volumes } = this.options.store.view;
-    for (const task of tasks.values()) this.#markOf(task);
+    this.markEach(tasks.values(), (task) => this.#markOf(task));
     for (const { name } of volumes.values()) this.mark(name);
   }
   protected take(event: StoreEvent): void {

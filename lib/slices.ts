@@ -1,0 +1,77 @@
+/**
+ * Long work in slices, with a turn of the event loop between them: raft's heartbeats share the thread.
+ *
+ * Slices are measured in time, so they also fit a slow machine. Only the time inside the steps counts. Virtual time
+ * stands still there, so a simulation never pauses, and stays the same for its seed.
+ */
+import { nextTurn, type Clock, type Millis } from './clock.js';
+
+/** Several works may take a slice in the same turn. */
+export const SLICE_MS: Millis = 5;
+
+/** Work that may pause wherever it yields. All that it reads may have changed after a `yield`. */
+export type Steps<Result = void> = Generator<undefined, Result, undefined>;
+
+/** Tells when work that runs step by step must wait for `nextTurn`. */
+export class Slicer {
+  readonly #clock: Pick<Clock, 'monotonic'>;
+  #spent: Millis = 0;
+
+  constructor(clock: Pick<Clock, 'monotonic'>) {
+    this.#clock = clock;
+  }
+  /** Of an asynchronous step, only the part before its first `await` counts. */
+  step<Result>(run: () => Result): Result {
+    const start = this.#clock.monotonic();
+    const result = run();
+    this.#spent += this.#clock.monotonic() - start;
+    return result;
+  }
+  get isFull(): boolean {
+    return this.#spent >= SLICE_MS;
+  }
+  /** Resolves when other events have had their turn. */
+  pause(): Promise<void> {
+    this.#spent = 0;
+    return nextTurn();
+  }
+}
+
+/** The first slice runs at once. Rejects with the signal's reason if it was aborted in a pause. */
+export async function inSlices<Result>(
+  steps: Steps<Result>,
+  clock: Pick<Clock, 'monotonic'>,
+  signal?: AbortSignal,
+): Promise<Result> {
+  const slicer = new Slicer(clock);
+  for (;;) {
+    const step = slicer.step(() => steps.next());
+    if (step.done) return step.value;
+    if (!slicer.isFull) continue;
+    await slicer.pause();
+    signal?.throwIfAborted();
+  }
+}
+
+/** For work that is known to be short, or that has the thread to itself. */
+export function atOnce<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
+
+/** Visits the items in a step each. They are listed at the first step, so their source may change meanwhile. */
+export function* eachInSteps<Item>(items: Iterable<Item>, visit: (item: Item) => void): Steps {
+  for (const item of [...items]) {
+    visit(item);
+    yield;
+  }
+}
+
+/** The same for `map`. */
+export function* mapInSteps<From, To>(items: Iterable<From>, convert: (item: From) => To): Steps<To[]> {
+  const all: To[] = [];
+  yield* eachInSteps(items, (item) => all.push(convert(item)));
+  return all;
+}
