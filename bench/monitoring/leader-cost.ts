@@ -1,19 +1,15 @@
 /** Measures a real leader, with two more managers, in a cluster of simulated workers. */
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startFleet, untilRunning } from '../../e2e/fleet/fleet.js';
+import { formManagers, MANAGERS, pidOfSwarmd } from '../../e2e/fleet/managers.js';
 import { nodeNames } from '../../e2e/fleet/workload.js';
-import { processesOf } from '../../e2e/lab/cgroups.js';
 import type { Lab } from '../../e2e/lab/lab.js';
 import { processorSeconds, residentBytes } from '../../e2e/lab/processes.js';
-import { must } from '../../lib/assert.js';
-import { trySystemCall } from '../../lib/system-errors.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { Control } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 
-const MANAGERS = ['h1', 'h2', 'h3'];
 const LEADER = 'h1';
 const FLEET = 'h4';
 export const HOSTS = MANAGERS.length + 1;
@@ -39,22 +35,25 @@ export interface Cost {
 
 /** `release`: the programs of another commit; undefined: those of this checkout. */
 export async function leaderCost(lab: Lab, release: string | undefined, size: Size): Promise<Cost> {
-  await formManagers(lab, release);
-  const swarmd = `/proc/${pidOfLeader(lab)}`;
+  for (const host of MANAGERS) lab.install(host, release);
+  await Promise.all(MANAGERS.map((host) => lab.startSwarmd(host, ['--metrics', '0.0.0.0:9323'])));
+  await formManagers(lab);
+  const swarmd = `/proc/${pidOfSwarmd(lab, LEADER)}`;
   const control = connect(Control, { unix: `${swarmd}/root/run/swarm/swarm.sock` });
   try {
     const fleet = await startFleet(lab, FLEET, nodeNames(size.nodes));
     const services = Math.ceil(size.tasks / REPLICAS);
     for (let i = 0; i < services; i++) await unary(control, 'CreateService', { spec: specOf(i, 0) });
     await untilRunning(fleet, services * REPLICAS);
-    await fleet('sample');
+    await fleet('sample-with-past');
 
     let second = 0;
+    let metricsBytes = 0;
     const work = async (seconds: number): Promise<number[]> => {
       const memory: number[] = [];
       for (const end = second + seconds; second < end; second++) {
         const next = sleep(1000);
-        if (second % EVERY.scrape === 0) await fleet('scrape');
+        if (second % EVERY.scrape === 0) metricsBytes = await fleet('scrape');
         if (second % EVERY.failure === 0) await fleet('fail');
         if (second % EVERY.update === 0) await update(control, (second / EVERY.update) % services, second + 1);
         memory.push(residentBytes(swarmd));
@@ -76,20 +75,11 @@ export async function leaderCost(lab: Lab, release: string | undefined, size: Si
     return {
       processor: (100 * (after.worked - before.worked)) / ((after.at - before.at) / 1000),
       memory: memory.reduce((sum, bytes) => sum + bytes) / memory.length / 1e6,
-      metricsBytes: after.metricsBytes,
+      metricsBytes,
     };
   } finally {
     control.close();
   }
-}
-
-async function formManagers(lab: Lab, release: string | undefined): Promise<void> {
-  for (const host of MANAGERS) lab.install(host, release);
-  await Promise.all(MANAGERS.map((host) => lab.startSwarmd(host, ['--metrics', '0.0.0.0:9323'])));
-  await lab.swarm(LEADER, ['init', '--advertise-addr', lab.address(LEADER), '--availability', 'drain']);
-  const token = (await lab.swarm(LEADER, ['join-token', '-q', 'manager'])).trim();
-  for (const host of MANAGERS.filter((other) => other !== LEADER))
-    await lab.swarm(host, ['join', '--availability', 'drain', '--token', token, `${lab.address(LEADER)}:2377`]);
 }
 
 const specOf = (service: number, version: number): ServiceSpecInput => ({
@@ -106,13 +96,4 @@ async function update(control: ControlClient, service: number, to: number): Prom
 async function leads(lab: Lab): Promise<boolean> {
   const list = await lab.swarm(LEADER, ['node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}']);
   return list.split('\n').includes(`${LEADER} Leader`);
-}
-
-function pidOfLeader(lab: Lab): number {
-  const isSwarmd = (pid: number): boolean =>
-    trySystemCall(
-      () => /^\S*node\0.*\/node\/main\.js/.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8')),
-      () => false, // it has ended
-    );
-  return must([...processesOf(lab.name, LEADER)].find(isSwarmd), 'the process of swarmd');
 }

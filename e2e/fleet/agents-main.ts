@@ -1,61 +1,119 @@
 /**
- * Runs on a lab host: simulated workers. Arguments: a manager's IP address, a join token, and the nodes' names. It
- * answers each line of its input, a `FleetOrder`, with a `FleetState`.
+ * Runs on a lab host: simulated workers. Arguments: a manager's IP address, a join token, the host's IP address, and
+ * the nodes' names. It answers each line of its input, a `FleetOrder`, with a line of JSON, also while the nodes join.
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SystemClock } from '../../lib/clock.js';
+import { SystemClock, type Millis } from '../../lib/clock.js';
+import { hasCode } from '../../lib/errors.js';
+import { formatAddress } from '../../lib/ip.js';
+import { createLog } from '../../lib/log.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import { join } from '../../node/identity/join.js';
-import { LiveIdentity } from '../../proto/rpc/identity.js';
+import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
+import type { FleetAnswers, FleetOrder, FleetState, Run } from './orders.js';
 import { SimulatedNode } from './simulated-node.js';
-
-/**
- * `sample`: all nodes begin to send samples. `fail`: one task fails. `power-off`: one more node falls silent. `scrape`:
- * reads the manager's metrics, as Prometheus would.
- */
-export type FleetOrder = 'count' | 'sample' | 'fail' | 'power-off' | 'scrape';
-export interface FleetState {
-  running: number;
-  sessionsBegun: number;
-  /** Size of the last scrape. */
-  metricsBytes: number;
-}
 
 /** The nodes that are powered off lie this far apart. */
 const STRIDE = 37;
+const WITNESS_EVERY = 50;
+/** The joins of all processes together must stay below `limits.strangers_max`. */
+const JOINS_AT_ONCE = 8;
+const JOIN_ATTEMPTS = 5;
+const LEADERS_WINDOW: Millis = 15 * 60_000;
+/** Each lab host has a share of 100.64.0.0/10 for its nodes' ends of the overlay. Nothing answers there. */
+const DATA_PATHS = { first: 0x64_40_00_00, perHost: 2 ** 14 };
 
-const [manager = '', token = '', ...names] = process.argv.slice(2);
+const [manager = '', token = '', host = '', ...names] = process.argv.slice(2);
 const remoteAddr = `${manager}:2377`;
-const nodes: SimulatedNode[] = [];
-for (const name of names) {
-  const identity = await join({ remoteAddr, token, availability: 'active', clock: new SystemClock() });
-  nodes.push(new SimulatedNode(name, new LiveIdentity(identity), remoteAddr));
-}
-
+const nodes = new Map<string, SimulatedNode>();
+const runs: Run[] = [];
+let endings: Record<string, number> = {};
 let failures = 0;
 let outages = 0;
-let metricsBytes = 0;
-const ORDERS: Record<FleetOrder, () => unknown> = {
-  count: () => undefined,
-  sample: async () => {
-    for (const node of nodes) {
-      node.startSampling();
-      await sleep(SAMPLE_EVERY / nodes.length);
-    }
+
+/** `Sessions` logs the reason of each ending. */
+const log = createLog('debug', {
+  write: (line) => {
+    const { err } = JSON.parse(line) as { err?: string };
+    if (err !== undefined) endings[err] = (endings[err] ?? 0) + 1;
   },
-  fail: () => nodes[failures++ % nodes.length]?.failOneTask(),
-  'power-off': () => nodes.splice((++outages * STRIDE) % nodes.length, 1)[0]?.powerOff(),
-  scrape: async () => (metricsBytes = (await (await fetch(`http://${manager}:9323/metrics`)).text()).length),
-};
-for await (const order of createInterface({ input: process.stdin })) {
-  await ORDERS[order as FleetOrder]();
-  const sum = (of: (node: SimulatedNode) => number): number => nodes.reduce((all, node) => all + of(node), 0);
-  const state: FleetState = {
-    running: sum((node) => node.running.size),
-    sessionsBegun: sum((node) => node.sessionsBegun),
-    metricsBytes,
-  };
-  console.log(JSON.stringify(state));
+});
+
+async function newIdentity(attempt = 1): Promise<Identity> {
+  try {
+    return await join({ remoteAddr, token, availability: 'active', clock: new SystemClock() });
+  } catch (error) {
+    if (attempt === JOIN_ATTEMPTS || hasCode(error, 'TOKEN_INVALID')) throw error;
+    await sleep(1000);
+    return newIdentity(attempt + 1);
+  }
 }
+
+/** Several calls share one queue. */
+async function joinAll(queue: IterableIterator<[number, string]>): Promise<void> {
+  const firstAddress = DATA_PATHS.first + Number(host.split('.').at(-1)) * DATA_PATHS.perHost + 1;
+  for (const [index, hostname] of queue) {
+    const node = new SimulatedNode({
+      hostname,
+      identity: new LiveIdentity(await newIdentity()),
+      manager: remoteAddr,
+      dataPathAddr: formatAddress({ family: 4, value: BigInt(firstAddress + index) }),
+      isWitness: index % WITNESS_EVERY === 0,
+      log,
+      onRun: (run) => runs.push(run),
+    });
+    nodes.set(hostname, node);
+  }
+}
+
+function count(): FleetState {
+  const state: FleetState = { running: 0, unconfirmed: 0, sessionsAt: {}, sessionsBegun: 0 };
+  for (const { tasks, servedBy, sessionsBegun } of nodes.values()) {
+    state.running += tasks.running.size;
+    state.unconfirmed += Number(!tasks.areStored);
+    state.sessionsBegun += sessionsBegun;
+    if (servedBy) state.sessionsAt[servedBy] = (state.sessionsAt[servedBy] ?? 0) + 1;
+  }
+  return state;
+}
+
+async function startSampling(past: Millis): Promise<void> {
+  for (const node of nodes.values()) {
+    node.startSampling(past);
+    await sleep(SAMPLE_EVERY / nodes.size);
+  }
+}
+
+const ORDERS: { [Order in FleetOrder]: () => FleetAnswers[Order] | Promise<FleetAnswers[Order]> } = {
+  count,
+  runs: () => runs.splice(0),
+  testify: () => [...nodes.values()].flatMap((node) => node.testify() ?? []),
+  endings: () => {
+    const all = endings;
+    endings = {};
+    return all;
+  },
+  sample: () => {
+    void startSampling(0);
+    return null;
+  },
+  'sample-with-past': () => startSampling(LEADERS_WINDOW).then(() => null),
+  fail: () => {
+    nodes.get(names[failures++ % names.length] ?? '')?.tasks.failOne();
+    return null;
+  },
+  'power-off': () => {
+    const [name = ''] = names.splice((++outages * STRIDE) % names.length, 1);
+    nodes.get(name)?.powerOff();
+    nodes.delete(name);
+    return null;
+  },
+  scrape: async () => (await (await fetch(`http://${manager}:9323/metrics`)).text()).length,
+};
+
+const queue = names.entries();
+for (let lane = 0; lane < JOINS_AT_ONCE; lane++) void joinAll(queue); // a failure ends the process
+for await (const order of createInterface({ input: process.stdin }))
+  console.log(JSON.stringify(await ORDERS[order as FleetOrder]()));
 process.exit();

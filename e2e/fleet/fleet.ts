@@ -1,27 +1,45 @@
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { DAEMON_FLAGS } from '../../host/daemon-flags.js';
 import { must } from '../../lib/assert.js';
 import type { Lab } from '../lab/lab.js';
 import { hear } from '../lab/patience.js';
 import { until } from '../lab/run.js';
-import type { FleetOrder, FleetState } from './agents-main.js';
+import type { FleetAnswers, FleetOrder } from './orders.js';
 
-export type Fleet = (order: FleetOrder) => Promise<FleetState>;
+export type Fleet = <Order extends FleetOrder>(order: Order) => Promise<FleetAnswers[Order]>;
 
-/** Joins simulated workers with these names to the manager on h1. They run in one process on `host`. */
-export async function startFleet(lab: Lab, host: string, names: readonly string[]): Promise<Fleet> {
+/**
+ * Starts one process on `host`, in which simulated workers with these names begin to join the manager on h1.
+ * `nodeFlags`: further flags of Node.js.
+ */
+export async function launchFleet(
+  lab: Lab,
+  host: string,
+  names: readonly string[],
+  nodeFlags: readonly string[] = [],
+): Promise<Fleet> {
   const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
-  const program = [process.execPath, join(import.meta.dirname, 'agents-main.js')];
-  const child = lab.start(host, [...program, lab.address('h1'), token, ...names]);
-  child.stderr?.pipe(process.stderr);
+  const program = [process.execPath, ...DAEMON_FLAGS, ...nodeFlags, join(import.meta.dirname, 'agents-main.js')];
+  const child = lab.start(host, [...program, lab.address('h1'), token, lab.address(host), ...names]);
+  child.stderr?.pipe(process.stderr, { end: false });
+  child.stdin?.on('error', () => undefined); // the missing answer reports that it has ended
   const answers = createInterface({ input: must(child.stdout, 'its output') })[Symbol.asyncIterator]();
-  const fleet: Fleet = async (order) => {
+  return async <Order extends FleetOrder>(order: Order) => {
     child.stdin?.write(`${order}\n`);
     const answer = await answers.next();
-    if (answer.done) throw new Error('the simulated nodes have ended');
-    return JSON.parse(answer.value) as FleetState;
+    if (answer.done) throw new Error(`the simulated nodes on ${host} have ended`);
+    return JSON.parse(answer.value) as FleetAnswers[Order];
   };
-  await until('all simulated nodes have a session', async () => (await fleet('count')).sessionsBegun >= names.length);
+}
+
+/** Like `launchFleet`, but resolves when all have joined. */
+export async function startFleet(lab: Lab, host: string, names: readonly string[]): Promise<Fleet> {
+  const fleet = await launchFleet(lab, host, names);
+  await until('all simulated nodes have a session', async () => {
+    const sessions = Object.values((await fleet('count')).sessionsAt);
+    return sessions.reduce((sum, each) => sum + each, 0) === names.length;
+  });
   return fleet;
 }
 

@@ -39,7 +39,7 @@ export async function largeCluster(lab: Lab, size: Size, progress: (line: string
   progress(`deploying ${stacks.length} stacks`);
   for (const stack of stacks) await deployData(lab, stack, stackFile(stack), '--detach');
   await untilRunning(fleet, stacks.length * TASKS_PER_STACK);
-  await fleet('sample');
+  await fleet('sample-with-past');
   return { fleet, nodes, stacks };
 }
 

@@ -1,5 +1,5 @@
 /** The names and stacks of a made-up company. */
-import { CRASH_LABEL } from './simulated-node.js';
+import { CRASH_LABEL } from './simulated-tasks.js';
 
 const ZONES = ['ams', 'fra', 'par', 'waw'];
 const TEAMS = 'accounts billing catalog checkout delivery invoices media orders reviews support'.split(' ');
