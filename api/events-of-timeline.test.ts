@@ -32,7 +32,7 @@ const nameIn = (line: string): string | undefined => (JSON.parse(line) as ApiEve
 test('events: the timeline and a watch give the same text', async (t) => {
   const world = await worldOf(t);
   const { store, clock } = world;
-  const copy = world.start('a');
+  const copy = await world.start('a');
   const watch: ClusterReads['watch'] = (request, _, sink) =>
     new Promise((_, fail) => void watchStore(store, request, { ...sink, fail }));
   const today = feedOf(t, world, () => ({ timeline: copy.stream }));
@@ -61,7 +61,7 @@ test('events: the timeline and a watch give the same text', async (t) => {
 
 test('events: a new stream continues where the last one ended', async (t) => {
   const world = await worldOf(t);
-  const copy = world.start('a');
+  const copy = await world.start('a');
   let timeline = copy.stream;
   const { feed, lines } = feedOf(t, world, () => ({ timeline }));
   await world.clock.advance(0);
@@ -80,12 +80,12 @@ test('events: a new stream continues where the last one ended', async (t) => {
 
 test('events: the past reaches beyond a restart, and beyond what a client may leave unread', async (t) => {
   const world = await worldOf(t);
-  const first = world.start('a');
+  const first = await world.start('a');
   const names = Array.from({ length: 1_000 }, (_, i) => String(i).padStart(200, 'x'));
   for (let i = 0; i < names.length; i += 200) await createSecrets(world, ...names.slice(i, i + 200));
   await first.close();
   world.compact();
-  const { socket } = await stage(t, { cluster: { timeline: world.start('a').stream } });
+  const { socket } = await stage(t, { cluster: { timeline: (await world.start('a')).stream } });
   const until = world.clock.now() / 1000 + 1;
   const { text } = await ask(socket, `GET /events?until=${until}&filters={"scope":["swarm"]}`);
   assert.deepEqual(text.trimEnd().split('\n').map(nameIn), names);

@@ -26,7 +26,7 @@ const SLACK_BYTES = 32 * MIB;
 const random = new SeededRandom(1);
 const world = await TimelineWorld.create();
 const { clock, store } = world;
-const copy = world.start('manager');
+const copy = await world.start('manager');
 const bytesOnDisk = (): Promise<number> => sizeOf(join(world.dir, 'manager'));
 
 async function processorMs(work: () => Promise<unknown> | void): Promise<number> {

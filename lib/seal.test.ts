@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE } from './seal.js';
+import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE, sealPieces } from './seal.js';
 
 const key = Buffer.alloc(SEAL_KEY_BYTES, 1);
 const plain = Buffer.from('what nobody else may read');
@@ -36,4 +36,13 @@ test('seal: opens data that another implementation of the standard has sealed', 
   const theirs = Buffer.from('6fb3a52525e5b4b3f6b85983c20bdd41d353ae9ca7', 'hex');
   const plain = openSealed(key, 'here', Buffer.concat([Buffer.alloc(12, 2), theirs]));
   assert.equal(Buffer.from(plain ?? []).toString(), 'hello');
+});
+
+test('seal: pieces have the same format as whole data, and a change is noticed in them too', async () => {
+  const sealed = Buffer.concat(await sealPieces(key, 'here', [plain.subarray(0, 5), plain.subarray(5)]));
+  assert.deepEqual(openSealed(key, 'here', sealed), plain);
+  assert.deepEqual(await openPieces(key, 'here', seal(key, 'here', plain)), [plain]);
+  assert.equal(await openPieces(key, 'there', sealed), undefined);
+  assert.equal(await openPieces(key, 'here', sealed.subarray(0, -1)), undefined);
+  assert.equal(await openPieces(key, 'here', sealed.subarray(0, 3)), undefined);
 });

@@ -2,7 +2,8 @@
  * Authenticated encryption: AES-256-GCM (NIST SP 800-38D) with random nonces. Sealed data consists of the nonce (12
  * bytes), the ciphertext, and the tag (16 bytes).
  */
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, randomBytes, type CipherGCM, type DecipherGCM } from 'node:crypto';
+import { inTurns, type Pieces } from './pieces.js';
 
 export const SEAL_KEY_BYTES = 32;
 const NONCE_BYTES = 12;
@@ -31,21 +32,54 @@ function newNonce(): Buffer {
  */
 export function seal(key: Uint8Array, context: string, plain: Uint8Array): Uint8Array {
   const nonce = newNonce();
-  const cipher = createCipheriv(ALGORITHM, key, nonce, { authTagLength: TAG_BYTES });
-  cipher.setAAD(Buffer.from(context));
+  const cipher = cipherOf(key, context, nonce);
   return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
 /** Returns undefined if the key or the context is wrong, or if the data has changed. */
 export function openSealed(key: Uint8Array, context: string, sealed: Uint8Array): Uint8Array | undefined {
   if (sealed.length < SEALED_BYTES_MORE) return undefined;
-  const decipher = createDecipheriv(ALGORITHM, key, sealed.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES });
-  decipher.setAAD(Buffer.from(context));
-  decipher.setAuthTag(sealed.subarray(-TAG_BYTES));
-  const plain = decipher.update(sealed.subarray(NONCE_BYTES, -TAG_BYTES));
+  const decipher = decipherOf(key, context, sealed);
+  const plain = decipher.update(ciphertextIn(sealed));
+  return isAuthentic(decipher) ? plain : undefined;
+}
+
+/** Like `seal`, with the same format, for data that is too large for one turn of the event loop. */
+export async function sealPieces(key: Uint8Array, context: string, plain: Pieces): Promise<Pieces> {
+  const nonce = newNonce();
+  const cipher = cipherOf(key, context, nonce);
+  const sealed = [nonce];
+  await inTurns(plain, (part) => sealed.push(cipher.update(part)));
+  return [...sealed, cipher.final(), cipher.getAuthTag()];
+}
+
+/** The same for `openSealed`. */
+export async function openPieces(key: Uint8Array, context: string, sealed: Uint8Array): Promise<Pieces | undefined> {
+  if (sealed.length < SEALED_BYTES_MORE) return undefined;
+  const decipher = decipherOf(key, context, sealed);
+  const plain: Uint8Array[] = [];
+  await inTurns([ciphertextIn(sealed)], (part) => plain.push(decipher.update(part)));
+  return isAuthentic(decipher) ? plain : undefined;
+}
+
+const ciphertextIn = (sealed: Uint8Array): Uint8Array => sealed.subarray(NONCE_BYTES, -TAG_BYTES);
+
+function cipherOf(key: Uint8Array, context: string, nonce: Uint8Array): CipherGCM {
+  return createCipheriv(ALGORITHM, key, nonce, { authTagLength: TAG_BYTES }).setAAD(Buffer.from(context));
+}
+
+function decipherOf(key: Uint8Array, context: string, sealed: Uint8Array): DecipherGCM {
+  return createDecipheriv(ALGORITHM, key, sealed.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES })
+    .setAAD(Buffer.from(context))
+    .setAuthTag(sealed.subarray(-TAG_BYTES));
+}
+
+/** Ends the decryption. GCM holds back no bytes, so `final` only checks the tag. */
+function isAuthentic(decipher: DecipherGCM): boolean {
   try {
-    return Buffer.concat([plain, decipher.final()]);
+    decipher.final();
+    return true;
   } catch {
-    return undefined; // final throws only if the tag is wrong
+    return false; // final throws only if the tag is wrong
   }
 }

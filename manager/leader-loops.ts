@@ -1,3 +1,4 @@
+import type { Pieces } from '../lib/pieces.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import type { AgentSide } from './agent-side.js';
 import { IncidentLoop } from './alerts/incident-loop.js';
@@ -30,7 +31,7 @@ interface Parts {
   asLeader: LoopOptions;
   term: LeaderTerm;
   callNode: CallNode;
-  backup: () => Promise<Buffer>;
+  backup: () => Promise<Pieces>;
 }
 
 /** All loops of the leader, in the order in which they start. */

@@ -8,6 +8,7 @@
  */
 import type { Cancel } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
+import type { Pieces } from '../lib/pieces.js';
 import type { SignIns } from '../model/access/sign-ins.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
@@ -169,7 +170,7 @@ export class Manager {
    * Returns everything that the cluster has acknowledged, as a file (proto/backup-file.ts). Throws the errors of
    * `barrier`, and LIMIT_REACHED.
    */
-  async backup(): Promise<Buffer> {
+  async backup(): Promise<Pieces> {
     const { transport, clock } = this.#options;
     await this.#foundation.barrier();
     return backupOf(this.#foundation.store, transport.identity.current.nodeId, clock);

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import test from 'node:test';
 import { hasCode } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { checkBackupSize, decodeBackup, encodeBackup, objectsIn } from './backup-file.js';
+import { checkBackupSize, decodeBackup, objectsIn } from './backup-file.js';
+import { backupFile } from './testing/backup-file.js';
 
 const facts = {
   ...{ cluster: 'c1', version: '0.1.0', created: '2026-01-01T00:00:00.000Z', index: 1234, node: 'n1' },
@@ -13,8 +14,8 @@ const objects = new Uint8Array(Buffer.from('all of the objects\nof the cluster\n
 const key = new Uint8Array(32).fill(7);
 const PATH = '/backups/monday';
 
-test('backup file: it is read back as it was written, and its beginning is readable for people', () => {
-  const file = encodeBackup(facts, objects);
+test('backup file: it is read back as it was written, and its beginning is readable for people', async () => {
+  const file = await backupFile(facts, objects);
   const backup = decodeBackup(file, PATH);
   assert.deepEqual(backup.facts, { ...facts, sealed: false });
   assert.deepEqual(Buffer.from(objectsIn(backup, PATH)), Buffer.from(objects));
@@ -23,8 +24,8 @@ test('backup file: it is read back as it was written, and its beginning is reada
   assert.equal(createHash('sha256').update(rest.join('\n')).digest('hex'), backup.digest);
 });
 
-test('backup file: only the unlock key opens the objects of a sealed one, but its digest is checked without it', () => {
-  const file = encodeBackup(facts, objects, key);
+test('backup file: only the unlock key opens the objects of a sealed one, but its digest is checked without it', async () => {
+  const file = await backupFile(facts, objects, key);
   assert.ok(!file.includes('all of the objects'));
   const backup = decodeBackup(file, PATH);
   assert.equal(backup.facts.sealed, true);
@@ -42,8 +43,8 @@ test('backup file: only the unlock key opens the objects of a sealed one, but it
 });
 
 for (const [title, file] of [
-  ['', encodeBackup(facts, objects)],
-  ['sealed ', encodeBackup(facts, objects, key)],
+  ['', await backupFile(facts, objects)],
+  ['sealed ', await backupFile(facts, objects, key)],
 ] as const) {
   test(`backup file: each flipped bit of a ${title}file is detected`, () => {
     for (let at = 0; at < file.length; at++) {
@@ -66,8 +67,8 @@ for (const [title, file] of [
   });
 }
 
-test('backup file: an error about damage names the file, the digest found and the one expected', () => {
-  const file = encodeBackup(facts, objects);
+test('backup file: an error about damage names the file, the digest found and the one expected', async () => {
+  const file = await backupFile(facts, objects);
   const { digest } = decodeBackup(file, PATH);
   const cut = file.subarray(0, -1);
   const found = createHash('sha256')

@@ -10,7 +10,8 @@
 import { createHash } from 'node:crypto';
 import { messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { openSealed, seal } from '../lib/seal.js';
+import { inTurns, sizeOf, type Pieces } from '../lib/pieces.js';
+import { openSealed, sealPieces } from '../lib/seal.js';
 
 const FORMAT = 1;
 const MAGIC = 'swarm-ts backup';
@@ -51,14 +52,17 @@ export interface Backup {
 }
 
 /** Returns the bytes of a backup. `unlockKey` (32 bytes) seals the objects. Throws LIMIT_REACHED. */
-export function encodeBackup(facts: Omit<BackupFacts, 'sealed'>, objects: Uint8Array, unlockKey?: Uint8Array): Buffer {
-  const payload = unlockKey ? seal(unlockKey, contextOf(facts), objects) : objects;
-  const body = Buffer.concat([
-    Buffer.from(`${JSON.stringify({ ...facts, sealed: unlockKey !== undefined })}\n`),
-    payload,
-  ]);
-  const file = Buffer.concat([Buffer.from(`${MAGIC} ${FORMAT} sha256:${sha256(body)}\n`), body]);
-  checkBackupSize(file.length);
+export async function encodeBackup(
+  facts: Omit<BackupFacts, 'sealed'>,
+  objects: Pieces,
+  unlockKey?: Uint8Array,
+): Promise<Pieces> {
+  const payload = unlockKey ? await sealPieces(unlockKey, contextOf(facts), objects) : objects;
+  const body = [Buffer.from(`${JSON.stringify({ ...facts, sealed: unlockKey !== undefined })}\n`), ...payload];
+  const hash = createHash('sha256');
+  await inTurns(body, (part) => hash.update(part));
+  const file = [Buffer.from(`${MAGIC} ${FORMAT} sha256:${hash.digest('hex')}\n`), ...body];
+  checkBackupSize(sizeOf(file));
   return file;
 }
 
@@ -76,7 +80,7 @@ export function decodeBackup(file: Uint8Array, path: string): Backup {
   if (format !== String(FORMAT)) throw swarmError('BACKUP_FORMAT', { path, found: format, known: FORMAT });
   if (expected === undefined || line !== first)
     throw swarmError('BACKUP_FOREIGN', { path, detail: 'its first line is damaged' });
-  const found = sha256(body);
+  const found = createHash('sha256').update(body).digest('hex');
   if (found !== expected) throw swarmError('BACKUP_DAMAGED', { path, found, expected });
   const [header, payload] = splitLine(body);
   return { facts: parseFacts(header, path), digest: found, payload };
@@ -99,8 +103,6 @@ export function checkBackupSize(bytes: number): void {
 
 /** Binds sealed objects to their cluster. */
 const contextOf = ({ cluster }: Pick<BackupFacts, 'cluster'>): string => `swarm-ts backup of ${cluster}`;
-
-const sha256 = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
 /** Returns the first line without its end, or undefined if there is none, and the rest. */
 function splitLine(bytes: Buffer): [string | undefined, Buffer] {

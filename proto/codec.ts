@@ -23,7 +23,7 @@ export interface Row {
 type Plain = Record<string, unknown>;
 
 /** Wire type of values that begin with their length. */
-const SIZED = 2;
+export const SIZED = 2;
 const tagOf = (id: number, wire: number): number => (id << 3) | wire;
 /** Numbers of the two fields in a map's entry. */
 const KEY = 1;
@@ -164,7 +164,7 @@ function put(entries: Plain, key: string, value: unknown): void {
 }
 
 /** Returns the end of a value that begins with its length. */
-function endOf(reader: Reader): number {
+export function endOf(reader: Reader): number {
   const length = reader.uint32();
   return reader.pos + length;
 }

@@ -37,12 +37,12 @@ async function beginning<R>(options: RaftNodeOptions<R>): Promise<Stored> {
   const group = typeof options.group === 'function' ? await options.group() : options.group;
   const marks = { owner: id, ...(group !== undefined && { group }) };
   if (join) {
-    const snapshot = { index: 0, term: 0, members: [], data: new Uint8Array() };
+    const snapshot = { index: 0, term: 0, members: [], data: [] };
     return { hardState: { term: 0, vote: '', commit: 0, ...marks }, snapshot, entries: [] };
   }
   if (!bootstrap) throw swarmError('RAFT_GROUP_MISSING', { dir });
   assert(bootstrap.includes(id), `${id} is one of the group's first members`);
   // The index is 1, not 0, so that a later member with an empty log always gets this snapshot, and with it the members.
-  const snapshot = { index: 1, term: 1, members: [...bootstrap].sort(), data: stateMachine.snapshot() };
+  const snapshot = { index: 1, term: 1, members: [...bootstrap].sort(), data: [...stateMachine.snapshot()] };
   return { hardState: { term: 1, vote: '', commit: 1, ...marks }, snapshot, entries: [] };
 }

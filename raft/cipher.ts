@@ -1,4 +1,5 @@
 import type { Cancel } from '../lib/clock.js';
+import type { Pieces } from '../lib/pieces.js';
 
 /**
  * Encrypts the stored log. Several keys can be in use at the same time: each sealed record names its key, so a change
@@ -15,6 +16,9 @@ export interface Cipher {
    * Throws SealedElse if the key is missing, and SealBroken if the data was not sealed for this place or has changed.
    */
   open(place: string, sealed: Uint8Array): Uint8Array;
+  /** Like `seal` and `open`, with the same format, for a record that is too large for one turn of the event loop. */
+  sealPieces(place: string, plain: Pieces): Promise<Pieces>;
+  openPieces(place: string, sealed: Uint8Array): Promise<Pieces>;
   /** Returns the id of the key that sealed the data, or undefined if the data is too short to contain one. */
   keyIdOf(sealed: Uint8Array): string | undefined;
   /** Creates a new key for `seal`. It is stored durably when this resolves. */

@@ -26,7 +26,7 @@ function core(members: readonly string[], { index = 1, term = 1, trailingEntries
     uncommittedBytesMax: 1000,
     trailingEntries,
   };
-  const snapshot = { index, term, members, data: new Uint8Array() };
+  const snapshot = { index, term, members, data: [] };
   return new RaftCore(config, { hardState: { term, vote: '', commit: index }, snapshot, entries: [] });
 }
 
@@ -72,7 +72,7 @@ test('raft core: entries covered by a snapshot are not written again, even if th
   const first = follower.ready();
   follower.step(append(3, 2, 2, [entry(3, 3)]));
   follower.advance(first);
-  follower.compact({ index: 2, term: 2, members: ['a', 'b', 'c'], data: new Uint8Array() });
+  follower.compact({ index: 2, term: 2, members: ['a', 'b', 'c'], data: [] });
   assert.deepEqual(follower.ready().entries, [entry(3, 3)]);
 });
 

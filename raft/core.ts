@@ -72,7 +72,7 @@ export interface Ready {
    * same time (thesis, 10.2.1), and the kinds that `takeUrgent` returns.
    */
   readonly early: readonly Message[];
-  /** To apply, in this order. */
+  /** To apply, in this order. Of a long run of entries, the next Ready has more. */
   readonly committed: readonly Entry[];
   /** Reads that may be answered once the entry with this index is applied. */
   readonly reads: ConfirmedReads | undefined;
@@ -374,7 +374,7 @@ export class RaftCore {
       messages: outbox,
       // A leader must not send anything in a term until its disk prevents it from voting or leading in that term again.
       early: this.#mustSaveVote ? [] : outbox.filter((message, i) => i >= others || isUrgent(message)),
-      committed: log.unapplied,
+      committed: log.unapplied(this.#state.config.applyBytesMax ?? Infinity),
       reads: reads.news,
       placements: outbound.news,
     };

@@ -1,5 +1,6 @@
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
+import type { Pieces } from '../lib/pieces.js';
 import { delayIn, noteToldDelay } from './delay.js';
 import type { Append, Heartbeat, InstallSnapshot } from './messages.js';
 import { SnapshotReceiving } from './snapshot-receiving.js';
@@ -49,7 +50,7 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
 }
 
 /** Stores a chunk and reports the progress to the leader. Returns the whole snapshot when it is complete. */
-function assemble(state: CoreState, message: InstallSnapshot): Uint8Array | undefined {
+function assemble(state: CoreState, message: InstallSnapshot): Pieces | undefined {
   const { from, snapshot } = message;
   if (!state.incoming || state.incoming.isBefore(message)) state.incoming = new SnapshotReceiving(message);
   const { incoming } = state;

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { must } from '../lib/assert.js';
 import { silentLog } from '../lib/log.js';
+import type { Pieces } from '../lib/pieces.js';
 import { SystemRandom } from '../lib/random.js';
 import { RaftNode } from './node.js';
 import { LevelStorage } from './storage-level.js';
@@ -24,8 +25,8 @@ class Watched extends Journal {
     this.#changes.emit('change');
     return count;
   }
-  override restore(index: number, snapshot: Uint8Array): void {
-    super.restore(index, snapshot);
+  override async restore(index: number, snapshot: Pieces): Promise<void> {
+    await super.restore(index, snapshot);
     this.#changes.emit('change');
   }
   async until(line: string): Promise<readonly string[]> {

@@ -5,7 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { must } from '../lib/assert.js';
 import type { Cancel } from '../lib/clock.js';
-import { openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE } from '../lib/seal.js';
+import type { Pieces } from '../lib/pieces.js';
+import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE, sealPieces } from '../lib/seal.js';
 import { SealBroken, SealedElse, type Cipher } from './cipher.js';
 
 const ID_BYTES = 4;
@@ -19,6 +20,9 @@ export interface DataKey {
 export function newDataKey(): DataKey {
   return { id: randomBytes(ID_BYTES).toString('hex'), key: randomBytes(SEAL_KEY_BYTES) };
 }
+
+const broken = (place: string, keyId: string): Error =>
+  new SealBroken(`${place} is not what was sealed for it with key ${keyId}`);
 
 export class KeyRing implements Cipher {
   readonly #keep: (keys: readonly DataKey[]) => Promise<void>;
@@ -46,13 +50,19 @@ export class KeyRing implements Cipher {
     return Buffer.concat([Buffer.from(id, 'hex'), seal(key, place, plain)]);
   }
   open(place: string, sealed: Uint8Array): Uint8Array {
-    const id = this.keyIdOf(sealed);
-    if (id === undefined) throw new SealBroken(`${place} has ${sealed.length} bytes, which is too few`);
-    const key = this.#keys.find((each) => each.id === id)?.key;
-    if (!key)
-      throw new SealedElse(`${place} is sealed with key ${id}, here is ${this.#keys.map(({ id }) => id).join()}`);
+    const { id, key } = this.#keyOf(place, sealed);
     const plain = openSealed(key, place, sealed.subarray(ID_BYTES));
-    if (!plain) throw new SealBroken(`${place} is not what was sealed for it with key ${id}`);
+    if (!plain) throw broken(place, id);
+    return plain;
+  }
+  async sealPieces(place: string, plain: Pieces): Promise<Pieces> {
+    const { id, key } = this.#present;
+    return [Buffer.from(id, 'hex'), ...(await sealPieces(key, place, plain))];
+  }
+  async openPieces(place: string, sealed: Uint8Array): Promise<Pieces> {
+    const { id, key } = this.#keyOf(place, sealed);
+    const plain = await openPieces(key, place, sealed.subarray(ID_BYTES));
+    if (!plain) throw broken(place, id);
     return plain;
   }
   keyIdOf(sealed: Uint8Array): string | undefined {
@@ -85,6 +95,13 @@ export class KeyRing implements Cipher {
       () => undefined, // the caller gets the error; the next change starts from the stored keys
     );
     return change;
+  }
+  #keyOf(place: string, sealed: Uint8Array): DataKey {
+    const id = this.keyIdOf(sealed);
+    if (id === undefined) throw new SealBroken(`${place} has ${sealed.length} bytes, which is too few`);
+    const key = this.#keys.find((each) => each.id === id);
+    if (key) return key;
+    throw new SealedElse(`${place} is sealed with key ${id}, here is ${this.#keys.map(({ id }) => id).join()}`);
   }
   get #present(): DataKey {
     return must(this.#keys.at(-1), 'a key');

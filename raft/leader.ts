@@ -157,8 +157,14 @@ function sendNext(state: CoreState, to: string, progress: Progress): void {
 }
 
 function sendChunk(state: CoreState, to: string, sending: SnapshotSending): void {
-  const { data: whole, ...snapshot } = sending.snapshot;
-  send(state, { kind: 'snapshot', to, term: state.term, snapshot, ...sending.take(), total: whole.length });
+  send(state, {
+    kind: 'snapshot',
+    to,
+    term: state.term,
+    snapshot: sending.snapshot,
+    ...sending.take(),
+    total: sending.total,
+  });
 }
 
 /**

@@ -67,10 +67,10 @@ export class RaftLog {
     assert(after >= this.#base.index && to <= this.lastIndex, `entries ${after + 1} to ${to} are in the log`);
     return this.#entries.slice(after - this.#base.index, to - this.#base.index);
   }
-  /** Returns the entries after `after`, at most `bytes` in total, but at least one if there is any. */
-  after(after: number, bytes: number): Entry[] {
+  /** Returns the entries after `after` and up to `to`, at most `bytes` in total, but at least one if there is any. */
+  after(after: number, bytes: number, to = this.lastIndex): Entry[] {
     const out: Entry[] = [];
-    for (let i = after - this.#base.index, size = 0; i < this.#entries.length; i++) {
+    for (let i = after - this.#base.index, size = 0; i < to - this.#base.index; i++) {
       const entry = must(this.#entries[i], `entry ${i} after the base`);
       size += entryBytes(entry);
       if (out.length > 0 && size > bytes) break;
@@ -90,8 +90,9 @@ export class RaftLog {
   get unstable(): Entry[] {
     return this.between(this.stable, this.lastIndex);
   }
-  get unapplied(): Entry[] {
-    return this.between(this.applied, this.committed);
+  /** Returns the next committed entries to apply, at most `bytes` in total, but at least one if there is any. */
+  unapplied(bytes: number): Entry[] {
+    return this.after(this.applied, bytes, this.committed);
   }
   /** Appends an entry. A leader never overwrites or deletes entries of its own log (Leader Append-Only, 5.3). */
   push(entry: Entry): void {

@@ -1,6 +1,7 @@
 /**
  * The data that members store and send. Field names follow figure 2 of the raft paper (Ongaro and Ousterhout, 2014).
  */
+import type { Pieces } from '../lib/pieces.js';
 import type { Refusal } from './forward-state.js';
 import type { Membership } from './membership.js';
 
@@ -40,7 +41,7 @@ export interface HardState {
 export interface Snapshot extends Membership {
   readonly index: number;
   readonly term: number;
-  readonly data: Uint8Array;
+  readonly data: Pieces;
 }
 
 interface Envelope<Kind extends string> {

@@ -4,6 +4,7 @@ import { SimClock } from '../lib/clock.js';
 import { hasCode } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
+import type { Pieces } from '../lib/pieces.js';
 import { SeededRandom } from '../lib/random.js';
 import type { RaftNodeOptions } from './node-options.js';
 import { RaftNode } from './node.js';
@@ -21,11 +22,12 @@ class Counter implements StateMachine<number> {
   apply(): number {
     return ++this.count;
   }
-  snapshot(): Uint8Array {
-    return bytes(String(this.count));
+  snapshot(): Pieces {
+    return [bytes(String(this.count))];
   }
-  restore(_index: number, snapshot: Uint8Array): void {
-    this.count = Number(Buffer.from(snapshot).toString());
+  restore(_index: number, snapshot: Pieces): Promise<void> {
+    this.count = Number(Buffer.concat(snapshot).toString());
+    return Promise.resolve();
   }
 }
 
@@ -108,7 +110,7 @@ test('node: the log of another member is refused', async () => {
 
 test('node: a log of format 1, which names no owner, is recognised by its members', async () => {
   const storage = new MemoryStorage();
-  const snapshot = { index: 1, term: 1, members: ['a'], data: bytes('[]') };
+  const snapshot = { index: 1, term: 1, members: ['a'], data: [bytes('[]')] };
   await storage.save({ hardState: { term: 1, vote: '', commit: 1 }, snapshot, entries: [] });
   await assert.rejects(RaftNode.open(options({ storage, id: 'z' })), (error) => hasCode(error, 'RAFT_FOREIGN'));
   await (await RaftNode.open(options({ storage }))).close();

@@ -16,10 +16,12 @@ import type { Cancel, Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { Announced } from './announced.js';
+import { Applier } from './applier.js';
+import { Compactor } from './compactor.js';
 import { RaftCore, type Ready, type Stored } from './core.js';
 import { loadOrBootstrap } from './bootstrap.js';
 import { decodeMembership, everybodyIn, isJoint, type MemberChange, type Membership } from './membership.js';
-import { entryBytes, type Entry, type Message } from './messages.js';
+import type { Entry, Message } from './messages.js';
 import type { Compaction, RaftNodeOptions, RaftStatus } from './node-options.js';
 import { ProposalWaiters } from './proposal-waiters.js';
 import { TickDelay } from './tick-delay.js';
@@ -38,6 +40,7 @@ const CORE_CONFIG = {
   heartbeatTicks: 1,
   electionTicks: ELECTION_TICKS,
   appendBytesMax: limits.raft_append_bytes_max,
+  applyBytesMax: limits.raft_apply_bytes_max,
   inflightAppendsMax: limits.raft_inflight_appends_max,
   inflightBytesMax: limits.raft_inflight_bytes_max,
   snapshotChunkBytes: limits.raft_snapshot_chunk_bytes,
@@ -65,16 +68,14 @@ export class RaftNode<Result> {
   readonly #membership: Announced<Membership>;
   /** See RaftNodeOptions.group. Empty if none was ever given. */
   readonly group: string;
-  /** The last entry that the state machine has applied. */
-  #applied: { index: number; term: number };
-  /** Bytes of entries applied since the last snapshot. */
-  #grown = 0;
-  #compaction: Compaction;
+  readonly #applier: Applier;
+  readonly #compactor: Compactor;
   #inOffice = false;
   #saving = false;
   #stopped = false;
   #opening: { readonly until: number; resolve(): void; reject(error: Error): void } | undefined;
   #loop = Promise.resolve();
+  #encoding = Promise.resolve();
   #wake: () => void = () => undefined;
   #cancelTick: Cancel = () => undefined;
   #cancelListen: Cancel = () => undefined;
@@ -87,7 +88,10 @@ export class RaftNode<Result> {
    */
   static async open<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>> {
     try {
-      const node = new RaftNode(options, await loadOrBootstrap(options));
+      const stored = await loadOrBootstrap(options);
+      const { index, data } = stored.snapshot;
+      if (index > 0) await options.stateMachine.restore(index, data); // otherwise there is no state yet
+      const node = new RaftNode(options, stored);
       await node.#start();
       return node;
     } catch (error) {
@@ -97,7 +101,7 @@ export class RaftNode<Result> {
   }
 
   private constructor(options: RaftNodeOptions<Result>, stored: Stored) {
-    const { id, random, stateMachine, trustClocks = false } = options;
+    const { id, random, trustClocks = false } = options;
     const leaseTicks = trustClocks ? ELECTION_TICKS - 2 : 0;
     this.#options = options;
     const accepts = (data: Uint8Array, from: string): boolean => this.#applicable(data, from);
@@ -107,10 +111,9 @@ export class RaftNode<Result> {
     options.onGroup?.(this.group);
     this.#tickedAt = options.clock.monotonic();
     this.#tickDelay = new TickDelay(options.clock);
-    const { index, term, data } = stored.snapshot;
-    if (index > 0) stateMachine.restore(index, data); // otherwise there is no state yet
-    this.#applied = { index, term };
-    this.#compaction = { count: 0, took: 0, bytes: data.length };
+    const { index, term } = stored.snapshot;
+    this.#applier = new Applier(options.clock, { index, term }, (entry) => this.#apply(entry));
+    this.#compactor = new Compactor(options, this.#core, stored.snapshot);
   }
 
   /**
@@ -211,7 +214,7 @@ export class RaftNode<Result> {
     return { id: this.#options.id, term, role, ...known, commit, applied: this.#applied.index, last, membership };
   }
   get compaction(): Compaction {
-    return this.#compaction;
+    return this.#compactor.figures;
   }
 
   /**
@@ -221,6 +224,7 @@ export class RaftNode<Result> {
   async close(): Promise<void> {
     this.#halt(swarmError('RAFT_STOPPED', {}));
     await this.#loop;
+    await this.#encoding;
     await this.#options.storage.close();
   }
 
@@ -331,7 +335,8 @@ export class RaftNode<Result> {
         this.#opening.resolve();
         this.#opening = undefined;
       }
-      if (this.#core.hasReady) await this.#process(this.#core.ready());
+      if (this.#compactor.isEncoded) await this.#compactor.store();
+      else if (this.#core.hasReady) await this.#process(this.#core.ready());
       else await new Promise<void>((resolve) => (this.#wake = resolve));
     }
   }
@@ -352,12 +357,12 @@ export class RaftNode<Result> {
     if (rest.length > 0) transport?.send(rest);
     if (ready.snapshot) {
       const { index, term, data } = ready.snapshot;
-      stateMachine.restore(index, data);
-      this.#applied = { index, term };
+      await stateMachine.restore(index, data);
+      this.#applier.last = { index, term };
       this.#proposals.skipTo(index);
-      this.#grown = 0;
+      this.#compactor.noteRestored();
     }
-    for (const entry of ready.committed) if (entry.index > this.#applied.index) this.#apply(entry);
+    if (!(await this.#applyAll(ready.committed))) return;
     for (const placement of ready.placements) this.#proposals.settle(placement, this.#applied.index);
     const answered = ready.placements.at(-1);
     if (answered) this.#proposals.renew(answered.number, this.#patience);
@@ -365,51 +370,47 @@ export class RaftNode<Result> {
     this.#reads.applied(this.#applied.index);
     this.#core.advance(ready);
     this.#core.appliedTo(this.#applied.index);
-    if (this.#compactionDue) await this.#compact();
+    this.#compactIfDue();
+  }
+
+  /** Returns false if the member has stopped meanwhile. */
+  async #applyAll(entries: readonly Entry[]): Promise<boolean> {
+    while (!this.#stopped) {
+      const pause = this.#applier.apply(entries);
+      if (!pause) return true;
+      this.#reads.applied(this.#applied.index);
+      await pause;
+    }
+    return false;
   }
 
   /**
-   * Applies all entries that are committed and stored, and answers their callers, without waiting for the current
+   * Applies entries that are committed and stored, and answers their callers, without waiting for the current
    * write.
    */
   #applyStored(): void {
-    for (const entry of this.#core.committedOnDisk(this.#applied.index)) this.#apply(entry);
+    const pause = this.#applier.apply(this.#core.committedOnDisk(this.#applied.index));
+    void pause?.then(() => this.#tell(() => undefined)); // which continues here, if the write is still under way
     this.#reads.applied(this.#applied.index);
   }
 
   #apply(entry: Entry): void {
     const { index, term, kind, data } = entry;
-    this.#grown += entryBytes(entry);
-    if (kind === 'command') {
-      const value = this.#options.stateMachine.apply(index, data);
-      this.#applied = { index, term };
-      this.#proposals.applied(index, { term, result: { value } });
-    } else {
-      this.#applied = { index, term };
-      this.#proposals.applied(index, { term, result: undefined });
-      if (kind === 'members' && !isJoint(decodeMembership(data))) this.#changes.resolveUpTo(index, undefined);
-    }
+    this.#compactor.noteApplied(entry);
+    const result = kind === 'command' ? { value: this.#options.stateMachine.apply(index, data) } : undefined;
+    this.#proposals.applied(index, { term, result });
+    if (kind === 'members' && !isJoint(decodeMembership(data))) this.#changes.resolveUpTo(index, undefined);
+  }
+  get #applied(): Applier['last'] {
+    return this.#applier.last;
   }
 
-  get #compactionDue(): boolean {
-    const { snapshotEntries: asked } = this.#options;
-    const snapshotEntries = (typeof asked === 'function' ? asked() : asked) || limits.raft_snapshot_entries;
-    const behind = this.#applied.index - this.#core.snapshotIndex; // negative until a received snapshot is applied
-    return behind >= snapshotEntries || (behind > 0 && this.#grown >= limits.raft_snapshot_bytes);
-  }
-
-  async #compact(): Promise<void> {
-    const { clock } = this.#options;
-    const start = clock.monotonic();
-    this.#grown = 0;
-    const membership = this.#core.membershipAt(this.#applied.index);
-    const snapshot = { ...this.#applied, ...membership, data: this.#options.stateMachine.snapshot() };
-    this.#core.beginCompaction();
-    await this.#options.storage.compact(snapshot);
-    this.#core.compact(snapshot);
-    const { count, took } = this.#compaction;
-    this.#compaction = { count: count + 1, took: took + clock.monotonic() - start, bytes: snapshot.data.length };
-    this.#options.log.info({ index: snapshot.index, bytes: snapshot.data.length }, 'compacted the raft log');
+  #compactIfDue(): void {
+    if (!this.#compactor.isDue(this.#applied.index)) return;
+    this.#encoding = this.#compactor.take(this.#applied).then(
+      () => this.#wake(),
+      (error: unknown) => this.#fail(error),
+    );
   }
 
   #noteRole(): void {

@@ -78,7 +78,7 @@ test('raft progress: replicate: the commit index is sent once, and again when it
 });
 
 const snapshotAt = (index: number, bytes = 0): SnapshotSending =>
-  new SnapshotSending({ index, term: 1, members: ['a'], data: new Uint8Array(bytes) }, 10, 2);
+  new SnapshotSending({ index, term: 1, members: ['a'], data: [new Uint8Array(bytes)] }, 10, 2);
 
 test('raft progress: snapshot: nothing else is sent until it is acknowledged, then replication continues after it', () => {
   const progress = new Progress(5, 2);

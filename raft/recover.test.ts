@@ -30,7 +30,7 @@ const alone = { id: 'a', group: 'new' };
 /** The log of `a`, one of three members. It contains two entries more than `a` knows to be committed. */
 const survivor = (...more: Entry[]): Stored => ({
   hardState: { term: 4, vote: 'b', commit: 11, owner: 'a', group: 'old' },
-  snapshot: { index: 10, term: 2, members: ['a', 'b', 'c'], data: bytes('["ten"]') },
+  snapshot: { index: 10, term: 2, members: ['a', 'b', 'c'], data: [Buffer.from('["ten"]')] },
   entries: [command(11, 3, 'eleven'), command(12, 3, 'twelve'), command(13, 4, 'thirteen'), ...more],
 });
 
@@ -75,7 +75,7 @@ const histories: [string, Entry[]][] = [
 for (const [title, more] of histories) {
   test(`raft recover: a member ${title} leads alone, with its whole log, and accepts writes`, async () => {
     const storage = await memoryWith(survivor(...more));
-    await restartAlone(storage, alone, () => bytes('closing'));
+    await restartAlone(storage, alone, () => Promise.resolve(bytes('closing')));
     const { node, journal } = await open(storage);
     assert.equal(node.group, 'new');
     assert.equal(node.status().role, 'leader');
@@ -102,7 +102,7 @@ test('raft recover: refused without a log, without a state, and with the log of 
   await assert.rejects(restartAlone(new MemoryStorage(), alone), { code: 'RAFT_GROUP_MISSING' });
   const joining = await memoryWith({
     hardState: { term: 0, vote: '', commit: 0, owner: 'a' },
-    snapshot: { index: 0, term: 0, members: [], data: new Uint8Array() },
+    snapshot: { index: 0, term: 0, members: [], data: [] },
     entries: [],
   });
   await assert.rejects(restartAlone(joining, alone), { code: 'RAFT_GROUP_MISSING' });
@@ -140,7 +140,7 @@ test('raft recover: a crash at any byte of the write leaves the old group or the
   await first.load();
   await first.save(survivor());
   await first.close();
-  await restartAlone(levelIn(dir), alone, () => bytes('closing'));
+  await restartAlone(levelIn(dir), alone, () => Promise.resolve(bytes('closing')));
   const [name = ''] = (await readdir(dir)).filter((each) => each.endsWith('.log'));
   const { length } = await readFile(join(dir, name));
   assert.ok(length > 100, 'the write is in the write-ahead log');
@@ -165,7 +165,7 @@ test('raft recover: a log that is in use is not changed', async (t) => {
 
 test('raft recover: a group created from a kept state continues after its index, and only in an empty log', async (t) => {
   const dir = await folder(t);
-  const state = { index: 77, data: bytes('["kept"]'), command: bytes('closing') };
+  const state = { index: 77, data: [Buffer.from('["kept"]')], command: bytes('closing') };
   await foundFrom(levelIn(dir), alone, state);
   const { node, journal } = await open(levelIn(dir));
   assert.deepEqual(journal.lines, ['kept', 'closing']);

@@ -8,6 +8,7 @@
  */
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
+import type { Pieces } from '../lib/pieces.js';
 import { ownerOf } from './bootstrap.js';
 import type { Stored } from './core.js';
 import { encodeMembership } from './membership.js';
@@ -26,7 +27,7 @@ export interface NewGroup {
  */
 export interface KeptState {
   readonly index: number;
-  readonly data: Uint8Array;
+  readonly data: Pieces;
   /** The first command to apply. */
   readonly command: Uint8Array;
 }
@@ -58,7 +59,7 @@ export function aloneFrom(stored: Stored, { id, group }: NewGroup, command?: Uin
 export async function restartAlone(
   storage: RaftStorage,
   alone: NewGroup,
-  closing?: (stored: Stored) => Uint8Array | undefined,
+  closing?: (stored: Stored) => Promise<Uint8Array | undefined>,
 ): Promise<void> {
   const { dir } = storage;
   try {
@@ -66,7 +67,7 @@ export async function restartAlone(
     if (!stored || stored.snapshot.index === 0) throw swarmError('RAFT_GROUP_MISSING', { dir });
     const owner = ownerOf(stored, alone.id);
     if (owner !== alone.id) throw swarmError('RAFT_FOREIGN', { dir, id: alone.id, owner });
-    const { hardState, entries } = aloneFrom(stored, alone, closing?.(stored));
+    const { hardState, entries } = aloneFrom(stored, alone, await closing?.(stored));
     await storage.save({ hardState, entries: entries.slice(stored.entries.length) });
   } finally {
     await storage.close();

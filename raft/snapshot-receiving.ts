@@ -1,3 +1,4 @@
+import type { Pieces } from '../lib/pieces.js';
 import type { InstallSnapshot } from './messages.js';
 
 /**
@@ -7,24 +8,25 @@ import type { InstallSnapshot } from './messages.js';
 export class SnapshotReceiving {
   readonly #term: number;
   readonly #index: number;
-  readonly #data: Uint8Array;
+  readonly #total: number;
+  readonly #data: Uint8Array[] = [];
   #received = 0;
 
   constructor({ term, snapshot, total }: InstallSnapshot) {
     this.#term = term;
     this.#index = snapshot.index;
-    this.#data = new Uint8Array(total);
+    this.#total = total;
   }
   /** Number of bytes received without a gap, from the start. */
   get received(): number {
     return this.#received;
   }
   /** The complete snapshot, or undefined while bytes are missing. */
-  get whole(): Uint8Array | undefined {
-    return this.#received === this.#data.length ? this.#data : undefined;
+  get whole(): Pieces | undefined {
+    return this.#received === this.#total ? this.#data : undefined;
   }
   isOf({ term, snapshot, total }: InstallSnapshot): boolean {
-    return term === this.#term && snapshot.index === this.#index && total === this.#data.length;
+    return term === this.#term && snapshot.index === this.#index && total === this.#total;
   }
   /** Whether this snapshot is older than the message's, or from an earlier leader. Then the transfer starts over. */
   isBefore({ term, snapshot }: InstallSnapshot): boolean {
@@ -32,7 +34,7 @@ export class SnapshotReceiving {
   }
   take({ offset, data }: InstallSnapshot): void {
     if (offset > this.#received || offset + data.length <= this.#received) return;
-    this.#data.set(data, offset);
+    this.#data.push(data.subarray(this.#received - offset));
     this.#received = offset + data.length;
   }
 }

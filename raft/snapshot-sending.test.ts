@@ -5,7 +5,7 @@ import { SnapshotSending } from './snapshot-sending.js';
 
 const data = Uint8Array.from({ length: 45 }, (_, i) => i);
 const head = { index: 30, term: 3, members: ['a'] };
-const sending = (bytes = data): SnapshotSending => new SnapshotSending({ ...head, data: bytes }, 10, 2);
+const sending = (bytes = data): SnapshotSending => new SnapshotSending({ ...head, data: [bytes] }, 10, 2);
 
 /** Takes all chunks that may be sent now, and returns their offsets. */
 function take(from: SnapshotSending): number[] {
@@ -58,7 +58,7 @@ test('raft snapshot: the question is an empty chunk if everything has arrived bu
   to.acknowledged(5);
   to.lost();
   assert.equal(to.ask(8), true);
-  assert.deepEqual(to.take(), { offset: 5, data: new Uint8Array() });
+  assert.deepEqual(to.take(), { offset: 5, data: Buffer.alloc(0) });
 });
 
 test('raft snapshot: an empty snapshot is one empty chunk', () => {
@@ -66,6 +66,12 @@ test('raft snapshot: an empty snapshot is one empty chunk', () => {
   assert.deepEqual(take(to), [0]);
   to.acknowledged(0);
   assert.deepEqual(take(to), []);
+});
+
+test('raft snapshot: chunks do not depend on the pieces of the snapshot', () => {
+  const pieces = [data.subarray(0, 3), data.subarray(3, 4), data.subarray(4, 27), data.subarray(27)];
+  const [cut, whole] = [new SnapshotSending({ ...head, data: pieces }, 10, 2), sending()];
+  for (let chunks = 0; chunks < 5; chunks++) assert.deepEqual(cut.take(), whole.take());
 });
 
 const chunk = (offset: number, bytes: number, over = {}): ConstructorParameters<typeof SnapshotReceiving>[0] => ({
@@ -87,7 +93,7 @@ test('raft snapshot: overlapping and repeated chunks give the same result; a chu
   }
   assert.equal(from.whole, undefined);
   from.take(chunk(35, 10));
-  assert.deepEqual(from.whole, data);
+  assert.deepEqual(Buffer.concat(from.whole ?? []), Buffer.from(data));
 });
 
 test('raft snapshot: chunks with another index, term or length belong to another snapshot', () => {

@@ -1,3 +1,4 @@
+import { bytesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
 import type { Snapshot } from './messages.js';
 
 /**
@@ -7,7 +8,10 @@ import type { Snapshot } from './messages.js';
  * back. Otherwise, every late reply would cause chunks to be sent twice.
  */
 export class SnapshotSending {
-  readonly snapshot: Snapshot;
+  readonly snapshot: Omit<Snapshot, 'data'>;
+  /** Size of the data in bytes. */
+  readonly total: number;
+  readonly #data: Pieces;
   readonly #chunkBytes: number;
   readonly #window: number;
   #acknowledged = 0;
@@ -19,19 +23,21 @@ export class SnapshotSending {
   #question: 'none' | 'due' | 'sent' = 'due';
 
   /** Sends at most `chunks` chunks of `chunkBytes` at a time. */
-  constructor(snapshot: Snapshot, chunkBytes: number, chunks: number) {
+  constructor({ data, ...snapshot }: Snapshot, chunkBytes: number, chunks: number) {
     this.snapshot = snapshot;
+    this.total = sizeOf(data);
+    this.#data = data;
     this.#chunkBytes = chunkBytes;
     this.#window = chunks * chunkBytes;
   }
   get due(): boolean {
     if (this.#question !== 'none') return this.#question === 'due';
-    return this.#next < this.snapshot.data.length && this.#next - this.#acknowledged < this.#window;
+    return this.#next < this.total && this.#next - this.#acknowledged < this.#window;
   }
   /** Returns the next chunk. It is empty if everything was sent and only the confirmation is missing. */
   take(): { readonly offset: number; readonly data: Uint8Array } {
     const offset = this.#next;
-    const data = this.snapshot.data.subarray(offset, offset + this.#chunkBytes);
+    const data = bytesBetween(this.#data, offset, offset + this.#chunkBytes);
     this.#next += data.length;
     if (this.#question === 'due') this.#question = 'sent';
     return { offset, data };

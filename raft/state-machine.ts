@@ -1,5 +1,7 @@
+import type { Pieces } from '../lib/pieces.js';
+
 /**
- * The state that raft replicates. All calls are synchronous and deterministic: the same entries in the same order
+ * The state that raft replicates. It is deterministic: the same entries in the same order
  * produce the same state and results on every member.
  */
 export interface StateMachine<Result> {
@@ -13,8 +15,14 @@ export interface StateMachine<Result> {
    * be applied would stop every member, even after a restart. Default: all commands are accepted.
    */
   accepts?(data: Uint8Array): boolean;
-  /** Returns the whole state up to the last applied entry, in the format that `restore` reads. */
-  snapshot(): Uint8Array;
-  /** Replaces the whole state. */
-  restore(index: number, snapshot: Uint8Array): void;
+  /**
+   * Captures the whole state up to the last applied entry, in the format that `restore` reads. The call must be cheap,
+   * and so must each piece. Raft reads the pieces once, over many turns, while it applies further entries.
+   */
+  snapshot(): Iterable<Uint8Array>;
+  /**
+   * Replaces the whole state. The pieces may be cut elsewhere than those of `snapshot`. Raft makes no other call but
+   * `accepts` until this resolves.
+   */
+  restore(index: number, snapshot: Pieces): Promise<void>;
 }

@@ -24,6 +24,8 @@ export interface CoreConfig {
   readonly snapshotChunkBytes?: number;
   /** Maximum number of unanswered snapshot chunks to one follower. Default: 4. */
   readonly snapshotChunksMax?: number;
+  /** Maximum bytes of committed entries in one Ready. One entry may exceed it. Default: unlimited. */
+  readonly applyBytesMax?: number;
   readonly uncommittedBytesMax: number;
   /**
    * Maximum number of this member's proposals that wait for a leader or its reply. Default: 1000. `uncommittedBytesMax`

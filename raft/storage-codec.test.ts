@@ -17,7 +17,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const entry = { index: 7, term: 300, kind: 'command', data: new Uint8Array(Buffer.from('x')) } as const;
 const noop = { index: 8, term: 2 ** 40, kind: 'noop', data: new Uint8Array() } as const;
 const hardState = { term: 3, vote: 'a', commit: 2 };
-const snapshot = { index: 1, term: 1, members: ['a'], data: new Uint8Array([1, 2]) };
+const snapshot = { index: 1, term: 1, members: ['a'], data: [Buffer.from([1, 2])] };
 
 // Data as it is on users' disks. If these bytes change, old logs become unreadable, so a new format is needed.
 const format1 = {
@@ -45,31 +45,31 @@ const format2 = {
 
 const format3 = 'f7d5527f0000000000012c00000001780101000000000000000000';
 
-test('raft storage-codec: format 1 can be read, and its values are still written in the same way', () => {
+test('raft storage-codec: format 1 can be read, and its values are still written in the same way', async () => {
   const now = {
     hardState: hex(encodeHardState(hardState)),
-    snapshot: hex(encodeSnapshot(snapshot)),
+    snapshot: hex(Buffer.concat(await encodeSnapshot(snapshot))),
   };
   const { hardState: state, snapshot: all } = format1;
   assert.deepEqual(now, { hardState: state, snapshot: all });
   assert.deepEqual(decodePlainEntry(7, Buffer.from(format1.entry, 'hex')), entry);
   assert.deepEqual(decodePlainEntry(8, Buffer.from(format1.noop, 'hex')), noop);
   assert.deepEqual(decodeHardState(Buffer.from(format1.hardState, 'hex')), hardState);
-  assert.deepEqual(decodeSnapshot(Buffer.from(format1.snapshot, 'hex')), snapshot);
+  assert.deepEqual(await decodeSnapshot([Buffer.from(format1.snapshot, 'hex')]), snapshot);
   assert.ok(FORMATS_PLAIN.includes('1'));
   assert.equal(entryKey(7), 'entry/0000000000000007');
 });
 
-test('raft storage-codec: format 2, which adds configurations and the owner, is unchanged', () => {
+test('raft storage-codec: format 2, which adds configurations and the owner, is unchanged', async () => {
   const now = {
     owned: hex(encodeHardState(owned)),
-    joint: hex(encodeSnapshot(joint)),
+    joint: hex(Buffer.concat(await encodeSnapshot(joint))),
   };
   assert.deepEqual(now, { owned: format2.owned, joint: format2.joint });
   assert.deepEqual(decodePlainEntry(9, Buffer.from(format2.members, 'hex')), members);
   assert.ok(FORMATS_PLAIN.includes('2'));
   assert.deepEqual(decodeHardState(encodeHardState(owned)), owned);
-  assert.deepEqual(decodeSnapshot(encodeSnapshot(joint)), joint);
+  assert.deepEqual(await decodeSnapshot(await encodeSnapshot(joint)), joint);
 });
 
 test('raft storage-codec: format 3, which stores entries in runs, is unchanged', () => {
@@ -77,11 +77,20 @@ test('raft storage-codec: format 3, which stores entries in runs, is unchanged',
   assert.deepEqual(decodeRun(7, Buffer.from(format3, 'hex')), [entry, noop]);
 });
 
-test('raft storage-codec: encoded values are decoded to the same values', () => {
+test('raft storage-codec: encoded values are decoded to the same values', async () => {
   assert.deepEqual(decodeRun(7, encodeRun([entry, noop, members])), [entry, noop, members]);
   assert.deepEqual(decodeHardState(encodeHardState(hardState)), hardState);
-  assert.deepEqual(decodeSnapshot(encodeSnapshot(snapshot)), snapshot);
+  assert.deepEqual(await decodeSnapshot(await encodeSnapshot(snapshot)), snapshot);
   assert.equal(indexOfKey(entryKey(123_456_789)), 123_456_789);
+});
+
+test('raft storage-codec: a snapshot is read from any pieces, and damage in any of them is noticed', async () => {
+  const record = [...Buffer.from(format1.snapshot, 'hex')].map((byte) => Buffer.of(byte));
+  assert.deepEqual(await decodeSnapshot(record), { ...snapshot, data: [Buffer.of(1), Buffer.of(2)] });
+  for (const at of record.keys()) {
+    await assert.rejects(decodeSnapshot(record.with(at, Buffer.of(0xff))), DamagedValue);
+    await assert.rejects(decodeSnapshot(record.slice(0, at)), DamagedValue);
+  }
 });
 
 test('raft storage-codec: a flipped bit anywhere is noticed', () => {

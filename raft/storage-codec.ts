@@ -3,6 +3,7 @@
  * noticed. Old data must remain readable, so any change here needs a new FORMAT.
  */
 import { crc32 } from 'node:zlib';
+import { bytesBetween, inTurns, piecesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
 import type { Stored } from './core.js';
 import type { Entry, HardState, Snapshot } from './messages.js';
 
@@ -17,6 +18,7 @@ export const FORMATS_PLAIN: readonly string[] = ['1', '2'];
 const KINDS = ['command', 'noop', 'members'] as const; // stored by position
 const CRC_BYTES = 4;
 const RUN_HEAD_BYTES = 1 + 6 + 4; // for each entry: kind, term (48 bits), length of the data
+const JSON_HEAD_BYTES = CRC_BYTES + 4; // with the length of the JSON
 const PLAIN_HEAD_BYTES = CRC_BYTES + 1 + 6;
 
 const ENTRY_PREFIX = 'entry/';
@@ -48,10 +50,17 @@ function seal(bytes: Buffer): Uint8Array {
 
 function unseal(what: string, value: Uint8Array, least: number): Buffer {
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  if (bytes.length < least) throw new DamagedValue(`${what} has ${bytes.length} bytes, at least ${least} are needed`);
-  if (crc32(bytes.subarray(CRC_BYTES)) !== bytes.readUInt32BE(0))
-    throw new DamagedValue(`${what} does not match its checksum`);
+  checkSize(what, bytes.length, least);
+  checkSum(what, bytes, crc32(bytes.subarray(CRC_BYTES)));
   return bytes;
+}
+
+function checkSize(what: string, size: number, least: number): void {
+  if (size < least) throw new DamagedValue(`${what} has ${size} bytes, at least ${least} are needed`);
+}
+
+function checkSum(what: string, head: Buffer, sum: number): void {
+  if (sum !== head.readUInt32BE(0)) throw new DamagedValue(`${what} does not match its checksum`);
 }
 
 /** Encodes consecutive entries as one record, which is stored under the key of the first. */
@@ -98,22 +107,18 @@ function headOf(index: number, bytes: Buffer, at: number): Pick<Entry, 'kind' | 
   return { kind, term: bytes.readUIntBE(at + 1, 6) };
 }
 
-function encodeJson(value: object, data: Uint8Array = new Uint8Array()): Uint8Array {
+/** Returns room for the checksum, the length of the JSON, and the JSON. */
+function jsonRecord(value: object): Buffer {
   const json = Buffer.from(JSON.stringify(value));
-  const bytes = Buffer.alloc(CRC_BYTES + 4 + json.length + data.length);
+  const bytes = Buffer.concat([Buffer.alloc(JSON_HEAD_BYTES), json]);
   bytes.writeUInt32BE(json.length, CRC_BYTES);
-  bytes.set(json, CRC_BYTES + 4);
-  bytes.set(data, CRC_BYTES + 4 + json.length);
-  return seal(bytes);
+  return bytes;
 }
 
-function decodeJson(what: string, value: Uint8Array): { json: object; data: Uint8Array } {
-  const bytes = unseal(what, value, CRC_BYTES + 4);
-  const end = CRC_BYTES + 4 + bytes.readUInt32BE(CRC_BYTES);
-  return {
-    json: JSON.parse(bytes.toString('utf8', CRC_BYTES + 4, end)) as object,
-    data: new Uint8Array(bytes.subarray(end)),
-  };
+const encodeJson = (value: object): Uint8Array => seal(jsonRecord(value));
+
+function decodeJson(what: string, value: Uint8Array): object {
+  return JSON.parse(unseal(what, value, JSON_HEAD_BYTES).toString('utf8', JSON_HEAD_BYTES)) as object;
 }
 
 export function encodeHardState({ term, vote, commit, owner, group }: HardState): Uint8Array {
@@ -121,16 +126,30 @@ export function encodeHardState({ term, vote, commit, owner, group }: HardState)
 }
 
 export function decodeHardState(value: Uint8Array): HardState {
-  return decodeJson('the hard state', value).json as HardState;
+  return decodeJson('the hard state', value) as HardState;
 }
 
-export function encodeSnapshot({ index, term, members, outgoing, learners, data }: Snapshot): Uint8Array {
-  return encodeJson({ index, term, members, outgoing, learners }, data);
+/** The record of a snapshot is JSON, followed by the state machine's data. */
+export async function encodeSnapshot({ index, term, members, outgoing, learners, data }: Snapshot): Promise<Pieces> {
+  const head = jsonRecord({ index, term, members, outgoing, learners });
+  const record = [head, ...data];
+  head.writeUInt32BE(await checksumOf(record), 0);
+  return record;
 }
 
-export function decodeSnapshot(value: Uint8Array): Snapshot {
-  const { json, data } = decodeJson('the snapshot', value);
-  return { ...(json as Omit<Snapshot, 'data'>), data };
+export async function decodeSnapshot(record: Pieces): Promise<Snapshot> {
+  checkSize('the snapshot', sizeOf(record), JSON_HEAD_BYTES);
+  const head = bytesBetween(record, 0, JSON_HEAD_BYTES);
+  checkSum('the snapshot', head, await checksumOf(record));
+  const end = JSON_HEAD_BYTES + head.readUInt32BE(CRC_BYTES);
+  const json = JSON.parse(bytesBetween(record, JSON_HEAD_BYTES, end).toString()) as Omit<Snapshot, 'data'>;
+  return { ...json, data: piecesBetween(record, end) };
+}
+
+async function checksumOf(record: Pieces): Promise<number> {
+  let sum = 0;
+  await inTurns(piecesBetween(record, CRC_BYTES), (part) => (sum = crc32(part, sum)));
+  return sum;
 }
 
 /** Encodes how many records the key `keyId` has sealed so far. This is not secret, so it is not sealed. */
@@ -139,7 +158,7 @@ export function encodeSeals(seals: { keyId: string; count: number }): Uint8Array
 }
 
 export function decodeSeals(value: Uint8Array): { keyId: string; count: number } {
-  return decodeJson('the count of seals', value).json as { keyId: string; count: number };
+  return decodeJson('the count of seals', value) as { keyId: string; count: number };
 }
 
 /**

@@ -39,7 +39,7 @@ async function written(): Promise<string> {
   const dir = await newDir();
   const storage = new LevelStorage(dir, { cipher: testCipher() });
   await storage.load();
-  const snapshot = { index: 1, term: 1, members: ['a'], data: Buffer.from('empty') };
+  const snapshot = { index: 1, term: 1, members: ['a'], data: [Buffer.from('empty')] };
   const entries = [2, 3, 4, 5, 6].map((index) => entry(index, 2));
   const hardState = { term: 2, vote: 'a', commit: 4 };
   await storage.save({ hardState, snapshot, entries: [] });

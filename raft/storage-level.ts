@@ -6,9 +6,11 @@
  */
 import { Level } from 'level';
 import { must } from '../lib/assert.js';
+import { nextTurn } from '../lib/clock.js';
 import { isDiskFull } from '../lib/disk.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
+import { joined, type Pieces } from '../lib/pieces.js';
 import { SealBroken, SealedElse, type Cipher } from './cipher.js';
 import type { Stored } from './core.js';
 import { codeOf, compactFiles, findFlaw, isCorruption } from './level-files.js';
@@ -109,7 +111,7 @@ export class LevelStorage implements RaftStorage {
       if (hardState) operations.push(this.#sealed('hard-state', encodeHardState(hardState)));
       let kept = this.#runs;
       if (snapshot) {
-        operations.push(...kept.map(del), this.#sealed('snapshot', encodeSnapshot(snapshot)));
+        operations.push(...kept.map(del), await this.#sealedPieces('snapshot', await encodeSnapshot(snapshot)));
         kept = [];
       }
       const [next] = entries;
@@ -118,7 +120,10 @@ export class LevelStorage implements RaftStorage {
         kept = kept.filter((first) => first < next.index);
       }
       const added = inRuns(entries);
-      for (const run of added) operations.push(this.#sealed(entryKey(firstOf(run)), encodeRun(run)));
+      for (const [place, run] of added.entries()) {
+        if (place > 0) await nextTurn();
+        operations.push(this.#sealed(entryKey(firstOf(run)), encodeRun(run)));
+      }
       await this.#write(operations);
       this.#marked = true;
       kept.push(...added.map(firstOf));
@@ -142,7 +147,8 @@ export class LevelStorage implements RaftStorage {
       const ends = [...this.#runs.slice(1).map((first) => first - 1), this.#last];
       const isCovered = (_: number, place: number): boolean => must(ends[place], 'the end of a run') <= snapshot.index;
       const covered = this.#runs.filter(isCovered);
-      await this.#write([this.#sealed('snapshot', encodeSnapshot(snapshot)), ...covered.map(del)]);
+      const record = await this.#sealedPieces('snapshot', await encodeSnapshot(snapshot));
+      await this.#write([...covered.map(del), record]);
       this.#runs = this.#runs.slice(covered.length);
     });
   }
@@ -203,14 +209,15 @@ export class LevelStorage implements RaftStorage {
     const [hard, snap, seals] = await this.#db.getMany(['hard-state', 'snapshot', 'seals']);
     if (!hard || !snap) throw new DamagedValue(`the ${hard ? 'snapshot' : 'hard state'} is missing`);
     const hardState = decodeHardState(opened('hard-state', hard));
-    const stored = { hardState, snapshot: decodeSnapshot(opened('snapshot', snap)), entries: [] as Entry[] };
+    const snapshot = await decodeSnapshot(plain ? [snap] : await this.#cipher.openPieces('snapshot', snap));
+    const stored = { hardState, snapshot, entries: [] as Entry[] };
     const runs: number[] = [];
     for await (const [key, value] of this.#db.iterator(entryRange)) {
       const first = indexOfKey(key);
       const run = plain ? [decodePlainEntry(first, value)] : decodeRun(first, opened(key, value));
       runs.push(first);
       // Only the first run may start before the snapshot. `checkWhole` rejects any other that does.
-      stored.entries.push(...(runs.length === 1 ? run.filter(({ index }) => index > stored.snapshot.index) : run));
+      stored.entries.push(...(runs.length === 1 ? run.filter(({ index }) => index > snapshot.index) : run));
     }
     checkWhole(stored);
     this.#runs = runs;
@@ -235,7 +242,7 @@ export class LevelStorage implements RaftStorage {
     let bytes = 0;
     for await (const [key, value] of this.#db.iterator({ gt: after })) {
       if (!isSealed(key) || this.#cipher.keyIdOf(value) === this.#cipher.keyId) continue;
-      operations.push(this.#sealed(key, this.#cipher.open(key, value)));
+      operations.push(await this.#sealedPieces(key, await this.#cipher.openPieces(key, value)));
       bytes += value.length;
       if (bytes < limits.reseal_batch_bytes) continue;
       await this.#write(operations);
@@ -246,9 +253,17 @@ export class LevelStorage implements RaftStorage {
   }
 
   #sealed(key: string, value: Uint8Array): Operation {
+    this.#countSeal();
+    return put(key, this.#cipher.seal(key, value));
+  }
+  /** LevelDB takes a value only in one buffer. */
+  async #sealedPieces(key: string, value: Pieces): Promise<Operation> {
+    this.#countSeal();
+    return put(key, await joined(await this.#cipher.sealPieces(key, value)));
+  }
+  #countSeal(): void {
     const { keyId } = this.#cipher;
     this.#seals = { keyId, count: this.#seals.keyId === keyId ? this.#seals.count + 1 : 1 };
-    return put(key, this.#cipher.seal(key, value));
   }
   async #write(operations: Operation[]): Promise<void> {
     const { keyId, count } = this.#seals;

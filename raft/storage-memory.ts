@@ -13,7 +13,7 @@ export class MemoryStorage implements RaftStorage {
   async save({ hardState, snapshot, entries }: StorageWrite): Promise<void> {
     const none = {
       hardState: { term: 0, vote: '', commit: 0 },
-      snapshot: { index: 0, term: 0, members: [], data: new Uint8Array() },
+      snapshot: { index: 0, term: 0, members: [], data: [] },
     };
     const old = this.#stored ?? { ...none, entries: [] };
     const kept = snapshot ? [] : old.entries;

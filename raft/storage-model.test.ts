@@ -45,7 +45,7 @@ async function check(dir: string, steps: readonly Step[]): Promise<void> {
     await act(storage);
     await act(model);
   };
-  const snapshot = { index: 1, term: 1, members: ['a'], data: data('1') };
+  const snapshot = { index: 1, term: 1, members: ['a'], data: [Buffer.from('1')] };
   await both((each) => each.save({ hardState: { term: 1, vote: '', commit: 1 }, snapshot, entries: [] }));
   let term = 1;
   for (const each of steps) {
@@ -58,10 +58,10 @@ async function check(dir: string, steps: readonly Step[]): Promise<void> {
       await both((one) => one.save({ hardState, entries: added }));
     } else if (each.kind === 'compact' && size > 0) {
       const last = now.entries[each.at % size] as Entry;
-      const compacted = { index: last.index, term: last.term, members: ['a'], data: data(`to ${last.index}`) };
+      const compacted = { index: last.index, term: last.term, members: ['a'], data: [Buffer.from(`to ${last.index}`)] };
       await both((one) => one.compact(compacted));
     } else if (each.kind === 'install') {
-      const given = { index: index + size + each.beyond, term, members: ['a'], data: data('given') };
+      const given = { index: index + size + each.beyond, term, members: ['a'], data: [Buffer.from('given')] };
       const after = entries(given.index + 1, each.count, term);
       await both((one) =>
         one.save({ hardState: { ...hardState, commit: given.index }, snapshot: given, entries: after }),

@@ -38,7 +38,7 @@ const SECRET = 'PASSWORD=correct-horse';
 const secret = (index: number): Buffer => Buffer.from(`${SECRET} ${index}`);
 const log: Stored = {
   hardState: { term: 2, vote: 'voter-of-mine', commit: 4 },
-  snapshot: { index: 1, term: 1, members: ['a'], data: new Uint8Array(secret(1)) },
+  snapshot: { index: 1, term: 1, members: ['a'], data: [secret(1)] },
   entries: [2, 3, 4, 5].map((index) => ({ index, term: 2, kind: 'command', data: new Uint8Array(secret(index)) })),
 };
 
@@ -66,7 +66,7 @@ async function writtenPlain(stored: Stored, format: '1' | '2'): Promise<string> 
   const db = new Level<string, Uint8Array>(dir, { valueEncoding: 'view' });
   await db.put('format', Buffer.from(format));
   await db.put('hard-state', encodeHardState(stored.hardState));
-  await db.put('snapshot', encodeSnapshot(stored.snapshot));
+  await db.put('snapshot', Buffer.concat(await encodeSnapshot(stored.snapshot)));
   for (const entry of stored.entries) await db.put(entryKey(entry.index), plainEntry(entry));
   await db.close();
   return dir;

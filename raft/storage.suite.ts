@@ -16,7 +16,7 @@ const snapshot = (index: number, term: number): Snapshot => ({
   index,
   term,
   members: ['a', 'b'],
-  data: new Uint8Array(Buffer.from(`state at ${index}`)),
+  data: [Buffer.from(`state at ${index}`)],
 });
 
 /** Opens a storage on the same disk each time, so that it reads what the previous one wrote. */
@@ -41,6 +41,11 @@ export function storageSuite(name: string, disk: () => Promise<OpenStorage>): vo
 
   test(`${area}: holds nothing before the first write`, async () => {
     assert.equal(await afterwards(async () => {}), undefined);
+  });
+  test(`${area}: a snapshot of many pieces comes back with the same bytes`, async () => {
+    const data = [3_000_001, 0, 1, 2_000_000].map((size, i) => Buffer.alloc(size, `piece ${i}`));
+    const stored = await afterwards((storage) => storage.save({ ...begin, snapshot: { ...begin.snapshot, data } }));
+    assert.ok(Buffer.concat(stored?.snapshot.data ?? []).equals(Buffer.concat(data)));
   });
   test(`${area}: a new group is its snapshot`, async () => {
     assert.deepEqual(await afterwards((storage) => storage.save(begin)), begin);

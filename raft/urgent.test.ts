@@ -10,7 +10,7 @@ function core(): RaftCore {
     ...{ id: 'a', random: new SeededRandom(1), electionTicks: 10, heartbeatTicks: 1, trailingEntries: 0 },
     ...{ appendBytesMax: 1000, inflightAppendsMax: 4, uncommittedBytesMax: 1000 },
   };
-  const snapshot = { index: 1, term: 1, members: ['a', 'b'], data: new Uint8Array() };
+  const snapshot = { index: 1, term: 1, members: ['a', 'b'], data: [] };
   return new RaftCore(config, { hardState: { term: 1, vote: '', commit: 1 }, snapshot, entries: [] });
 }
 

@@ -1,4 +1,5 @@
 import { assert, must } from '../lib/assert.js';
+import type { Pieces } from '../lib/pieces.js';
 import type { Stored } from '../raft/core.js';
 import type { Entry, HardState, Snapshot } from '../raft/messages.js';
 import type { StorageWrite } from '../raft/storage.js';
@@ -31,8 +32,8 @@ export class SimDisk implements Stored {
    * Creates the disk of a member of a new group, or without `group` that of a joining member. The state is the same as
    * in `raft/bootstrap.ts`.
    */
-  constructor(group?: { readonly members: readonly string[]; readonly machine: Uint8Array }) {
-    const [at, members, data] = group ? [1, group.members, group.machine] : [0, [], new Uint8Array()];
+  constructor(group?: { readonly members: readonly string[]; readonly machine: Pieces }) {
+    const [at, members, data] = group ? [1, group.members, group.machine] : [0, [], []];
     this.hardState = { term: at, vote: '', commit: at };
     this.snapshot = { index: at, term: at, members, data };
   }

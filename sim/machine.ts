@@ -3,7 +3,7 @@
  * or created. So a history of answers reveals much about the order of the commands.
  */
 import { must } from '../lib/assert.js';
-import type { StateMachine } from '../raft/state-machine.js';
+import type { Pieces } from '../lib/pieces.js';
 
 export interface Command {
   readonly kind: 'put' | 'append' | 'get';
@@ -33,7 +33,8 @@ export function obey(text: string, { kind, value }: Command): { text: string; an
   }
 }
 
-export class Machine implements StateMachine<string> {
+/** Like a StateMachine, but it restores at once, since the simulation has no promises. */
+export class Machine {
   #texts = new Map<string, string>();
 
   apply(_index: number, data: Uint8Array): string {
@@ -42,10 +43,11 @@ export class Machine implements StateMachine<string> {
     if (command.kind !== 'get') this.#texts.set(command.key, text);
     return answer;
   }
-  snapshot(): Uint8Array {
-    return Buffer.from(JSON.stringify([...this.#texts]), 'latin1');
+  snapshot(): Pieces {
+    return [...this.#texts].map((pair) => Buffer.from(`${JSON.stringify(pair)}\n`, 'latin1'));
   }
-  restore(_index: number, snapshot: Uint8Array): void {
-    this.#texts = new Map(JSON.parse(Buffer.from(snapshot).toString('latin1')) as [string, string][]);
+  restore(_index: number, snapshot: Pieces): void {
+    const lines = Buffer.concat(snapshot).toString('latin1').split('\n').slice(0, -1);
+    this.#texts = new Map(lines.map((line) => JSON.parse(line) as [string, string]));
   }
 }

@@ -199,7 +199,7 @@ export class Referee {
     else if (known.data !== snapshot.data) {
       const same =
         known.term === snapshot.term &&
-        Buffer.compare(known.data, snapshot.data) === 0 &&
+        Buffer.concat(known.data).equals(Buffer.concat(snapshot.data)) &&
         isDeepStrictEqual(membershipIn(known), membershipIn(snapshot));
       rule(same, 'state machine safety', () => `the snapshot at ${snapshot.index} of ${id} differs from others`);
     }

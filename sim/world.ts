@@ -56,6 +56,7 @@ function chooseLimits(dice: Dice): MemberConfig {
       heartbeatTicks: 1,
       electionTicks: 8,
       appendBytesMax: limits.raft_append_bytes_max,
+      applyBytesMax: limits.raft_apply_bytes_max,
       inflightAppendsMax: limits.raft_inflight_appends_max,
       uncommittedBytesMax: limits.raft_uncommitted_bytes_max,
       snapshotChunkBytes: limits.raft_snapshot_chunk_bytes,
@@ -68,6 +69,7 @@ function chooseLimits(dice: Dice): MemberConfig {
     heartbeatTicks: dice.between(1, 3),
     electionTicks: dice.between(6, 16),
     appendBytesMax: dice.pick([40, 40, 100, 300]),
+    applyBytesMax: dice.pick([1, 100, 1000]),
     inflightAppendsMax: dice.between(1, 8),
     snapshotChunkBytes: dice.pick([10, 30, 100, 1000]),
     snapshotChunksMax: dice.between(1, 4),
@@ -197,7 +199,7 @@ class World {
       const { committed } = this.#referee;
       return current().every(({ applied, core }) => applied.index === committed && core?.last === committed);
     });
-    const [first, ...others] = current().map(({ machine }) => Buffer.from(machine.snapshot()).toString());
+    const [first, ...others] = current().map(({ machine }) => Buffer.concat(machine.snapshot()).toString());
     rule(
       others.every((other) => other === first),
       'state machine safety',

@@ -1,3 +1,4 @@
+import type { Pieces } from '../../lib/pieces.js';
 import type { StateMachine } from '../../raft/state-machine.js';
 import type { PutRequest } from './kv.js';
 
@@ -9,19 +10,20 @@ export class Table implements StateMachine<number> {
     this.#take(data);
     return index;
   }
-  snapshot(): Uint8Array {
-    return Buffer.concat(
-      [...this.#values].flatMap(([key, value]) => frame(encodePut({ key: Buffer.from(key), value }))),
-    );
+  snapshot(): Pieces {
+    return [
+      Buffer.concat([...this.#values].flatMap(([key, value]) => frame(encodePut({ key: Buffer.from(key), value })))),
+    ];
   }
-  restore(_index: number, snapshot: Uint8Array): void {
+  restore(_index: number, snapshot: Pieces): Promise<void> {
     this.#values = new Map();
-    const bytes = asBuffer(snapshot);
+    const bytes = Buffer.concat(snapshot);
     let length: number;
     for (let at = 0; at < bytes.length; at += 4 + length) {
       length = bytes.readUInt32BE(at);
       this.#take(bytes.subarray(at + 4, at + 4 + length));
     }
+    return Promise.resolve();
   }
   #take(data: Uint8Array): void {
     const bytes = asBuffer(data);

@@ -407,7 +407,7 @@ export class FakeSwarm {
       ...recoveryHandlers({
         backup: async () => {
           if (!this.backup) throw swarmError('NOT_A_MANAGER', {});
-          return Promise.resolve(this.backup);
+          return Promise.resolve([this.backup]);
         },
         restore: async (options, file) => {
           this.requests.push({ method: 'Restore', request: { options, file } });

@@ -22,7 +22,7 @@ import { createRequest, generateKeys } from '../../proto/x509.js';
 
 const [path = '', what, ...addrs] = process.argv.slice(2);
 const clock = new SystemClock();
-const { cluster, store } = openBackup(readFileSync(path), { path, clock });
+const { cluster, store } = await openBackup(readFileSync(path), { path, clock });
 
 /** Returns the identity of a node in the cluster with that role. */
 function made(role: NodeRole): Promise<Identity> {

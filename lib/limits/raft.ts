@@ -53,6 +53,11 @@ export const raft = {
    * Bytes of entries in one append. Large enough to use a link fully, and small enough to leave room for heartbeats.
    */
   raft_append_bytes_max: 1024 * 1024,
+  /**
+   * Bytes of entries that a member applies before it stores, votes and answers again. That is about a thousand changes
+   * of tasks.
+   */
+  raft_apply_bytes_max: 256 * 1024,
   /** Unanswered appends to one follower. */
   raft_inflight_appends_max: 64,
   /** The same in bytes. Limits the memory used for a follower that does not read, besides the log itself. */

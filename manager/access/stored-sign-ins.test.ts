@@ -8,7 +8,7 @@ import { SeededRandom } from '../../lib/random.js';
 import { makeCluster } from '../../proto/objects.js';
 import { GrantRemover } from '../cleanup/grant-remover.js';
 import { GrantApi } from '../control/grants.js';
-import { storeWith } from '../testing/store.js';
+import { bytesOf, storeWith } from '../testing/store.js';
 import { StoredSignIns } from './stored-sign-ins.js';
 
 const REFUSED = { code: 'SIGN_IN_REFUSED' };
@@ -32,7 +32,7 @@ test('sign-ins: of two managers that redeem a link at once, one succeeds, and no
   const token = await first;
   assert.equal((await signIns.find(token)).name, 'ana');
   await assert.rejects(signIns.redeem(token), REFUSED);
-  for (const secret of [link, token]) assert.ok(!Buffer.from(store.snapshot()).includes(secret));
+  for (const secret of [link, token]) assert.ok(!bytesOf(store).includes(secret));
   assert.equal(grants.list()[0]?.hash, '');
 });
 

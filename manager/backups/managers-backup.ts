@@ -9,6 +9,7 @@
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import type { Pieces } from '../../lib/pieces.js';
 import type { Repository } from '../../model/volume/calls/backup.js';
 import { MANAGERS } from '../../model/volume/repository.js';
 import type { BackupStatus, BackupTarget } from '../../proto/types.js';
@@ -31,7 +32,7 @@ import { turnAfter, waitFor } from './schedule.js';
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
   /** This manager's node, and its state as the file of `swarm backup`. */
-  own: { nodeId: string; backup: () => Promise<Buffer> };
+  own: { nodeId: string; backup: () => Promise<Pieces> };
 }
 
 /** The agent of a new leader needs a moment to connect to it. */
@@ -112,7 +113,7 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     const { store, callNode, own } = this.options;
     const node = shownNode(store.view, own.nodeId);
     const request = { repository, create, source: { kind: 'upload' } as const, node, generation: 0 };
-    return (await callNode(own.nodeId, 'backup-store', request, { signal, upload: [await own.backup()] })).snapshot;
+    return (await callNode(own.nodeId, 'backup-store', request, { signal, upload: await own.backup() })).snapshot;
   }
 
   #note(id: string, change: (status: BackupStatus) => BackupStatus): Promise<void> {

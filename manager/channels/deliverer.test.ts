@@ -27,7 +27,7 @@ test('delivery: a silent channel delays no other, and a new leader sends only wh
   assert.deepEqual([world.idsAt('quick'), world.idsAt('silent')], [['z', 'a'], ['z']]);
   await first.stop();
   world.receivers.clear();
-  world.store.restore(world.store.view.index, world.store.snapshot());
+  await world.store.restore(world.store.view.index, [...world.store.snapshot()]);
   world.lead();
   await world.pass(0);
   assert.deepEqual([world.idsAt('quick').join(), world.idsAt('silent').join()], ['z,a', 'z,z,a']);

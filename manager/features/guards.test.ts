@@ -156,5 +156,7 @@ test('levels: a node below the level cannot be promoted or join as a manager, bu
 
 test('levels: a backup above the level of this version is refused', async (t) => {
   const { store } = await managerAt(t, FEATURE_LEVEL + 1);
-  assert.throws(() => openBackup(backupOf(store, 'a', clock), { path: 'file', clock }), { code: 'STATE_TOO_NEW' });
+  await assert.rejects(openBackup(Buffer.concat(await backupOf(store, 'a', clock)), { path: 'file', clock }), {
+    code: 'STATE_TOO_NEW',
+  });
 });

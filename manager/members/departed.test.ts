@@ -30,13 +30,13 @@ test("departed: nodes that are missing from the leader's snapshot count as remov
   const departed = new Departed(store);
   await add(store, 'n1');
   for (const id of ['n0', 'n2', 'n3']) await add(leader, id);
-  store.restore(3, leader.snapshot());
+  await store.restore(3, [...leader.snapshot()]);
   assert.deepEqual(
     ['n1', 'n2'].map((id) => departed.has(id)),
     [true, false],
   );
   await remove(leader, 'n2');
-  store.restore(4, leader.snapshot());
+  await store.restore(4, [...leader.snapshot()]);
   assert.ok(departed.has('n2'));
 });
 

@@ -9,6 +9,7 @@ import { SeededRandom } from '../../lib/random.js';
 import { makeCluster } from '../../proto/objects.js';
 import { Allocator } from '../allocator/allocator.js';
 import { holdsAddresses } from '../../model/network/needs.js';
+import { bytesOf } from '../testing/store.js';
 import { Orchestrator, REST_MS } from './orchestrator.js';
 import { TaskReaper } from './task-reaper.js';
 import { World } from '../testing/orchestrator.js';
@@ -160,9 +161,9 @@ test('a new leader continues where the last one stopped', async () => {
   await w.report(w.tasks('web')[0]!, 'failed');
   await w.clock.advance(REST_MS);
   await stop();
-  const before = w.store.snapshot();
+  const before = bytesOf(w.store);
   await w.clock.advance(3_000);
-  assert.deepEqual(w.store.snapshot(), before, 'nothing is written after stop');
+  assert.deepEqual(bytesOf(w.store), before, 'nothing is written after stop');
 
   const next = loopsOf(w, 10);
   for (const loop of next) loop.start();

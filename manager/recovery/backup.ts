@@ -2,6 +2,7 @@
 import { rfc3339, type Clock } from '../../lib/clock.js';
 import { must } from '../../lib/assert.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { gathered, type Pieces } from '../../lib/pieces.js';
 import { BUILD } from '../../lib/version.js';
 import { decodeBackup, encodeBackup, objectsIn, type Backup } from '../../proto/backup-file.js';
 import type { Cluster } from '../../proto/types.js';
@@ -9,10 +10,10 @@ import { checkReadable } from '../features/levels.js';
 import { MemoryStore } from '../store/memory-store.js';
 
 /**
- * Returns the file. It is sealed with the unlock key while autolock is on. Otherwise the file would reveal what the
+ * Returns the file, with the state at the time of the call. It is sealed with the unlock key while autolock is on. Otherwise the file would reveal what the
  * disks protect.
  */
-export function backupOf(store: MemoryStore, nodeId: string, clock: Clock): Buffer {
+export async function backupOf(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
   const { index, nodes, services, tasks, secrets, configs } = store.view;
   const cluster = must(store.view.cluster(), 'the cluster');
   const contents = {
@@ -23,7 +24,7 @@ export function backupOf(store: MemoryStore, nodeId: string, clock: Clock): Buff
     configs: configs.size,
   };
   const facts = { cluster: cluster.id, version: BUILD, created: rfc3339(clock.now()), index, node: nodeId, contents };
-  return encodeBackup(facts, store.snapshot(), unlockKeyOf(cluster));
+  return encodeBackup(facts, await gathered(store.snapshot()), unlockKeyOf(cluster));
 }
 
 /** The content of a backup, completely checked before anything is created from it. */
@@ -35,15 +36,15 @@ export interface OpenedBackup extends Backup {
 }
 
 /** Throws the errors of decodeBackup and objectsIn, STATE_TOO_NEW, and BACKUP_FOREIGN for a file without a cluster. */
-export function openBackup(
+export async function openBackup(
   file: Uint8Array,
   { path, unlockKey, clock }: { path: string; unlockKey?: Uint8Array; clock: Clock },
-): OpenedBackup {
+): Promise<OpenedBackup> {
   const backup = decodeBackup(file, path);
   const objects = objectsIn(backup, path, unlockKey);
   const store = new MemoryStore({ clock });
   try {
-    store.restore(backup.facts.index, objects);
+    await store.restore(backup.facts.index, [objects]);
   } catch (error) {
     throw swarmError('BACKUP_FOREIGN', { path, detail: `its objects cannot be read: ${messageOf(error)}` });
   }

@@ -8,6 +8,7 @@ import { assert, must } from '../../lib/assert.js';
 import { rfc3339, type Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
+import { gathered } from '../../lib/pieces.js';
 import type { Random } from '../../lib/random.js';
 import type { Cluster } from '../../proto/types.js';
 import type { Stored } from '../../raft/core.js';
@@ -42,8 +43,8 @@ export async function forceNewCluster(
   const store = new MemoryStore({ clock });
   let former: string[] = [];
   try {
-    await restartAlone(storageIn(options), { id: survivor.nodeId, group: newId(random) }, (stored) => {
-      replay(stored, store);
+    await restartAlone(storageIn(options), { id: survivor.nodeId, group: newId(random) }, async (stored) => {
+      await replay(stored, store);
       if (!store.view.cluster()) throw swarmError('RECOVERY_NO_STATE', {});
       former = otherManagers(store.view, survivor.nodeId).map(managerName);
       return closing(store, survivor, clock);
@@ -62,7 +63,7 @@ export async function foundRestored(options: OfflineOptions, survivor: Survivor,
   for (let rest = doubtVolumes(kept.view, clock.now()); rest.length > 0; rest = doubtVolumes(kept.view, clock.now()))
     applied(kept, fitTransaction(rest), clock);
   const { index } = kept.view;
-  const data = kept.snapshot();
+  const data = await gathered(kept.snapshot());
   const command = closing(kept, survivor, clock);
   await foundFrom(storageIn(options), { id: survivor.nodeId, group: newId(random) }, { index, data, command });
 }
@@ -74,8 +75,8 @@ const storageIn = ({ dir, keys }: OfflineOptions): LevelStorage =>
  * Builds the state that the state machine will have when the whole log is applied, committed or not: a single member
  * commits everything it has.
  */
-function replay({ snapshot, entries }: Stored, store: MemoryStore): void {
-  store.restore(snapshot.index, snapshot.data);
+async function replay({ snapshot, entries }: Stored, store: MemoryStore): Promise<void> {
+  await store.restore(snapshot.index, snapshot.data);
   for (const { kind, index, data } of entries) if (kind === 'command') store.apply(index, data);
 }
 

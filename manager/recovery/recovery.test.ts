@@ -6,8 +6,8 @@ import test, { type TestContext } from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom, SystemRandom } from '../../lib/random.js';
-import { encodeBackup } from '../../proto/backup-file.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
+import { backupFile } from '../../proto/testing/backup-file.js';
 import type { Cluster, Node } from '../../proto/types.js';
 import { encodeMembership } from '../../raft/membership.js';
 import type { Entry } from '../../raft/messages.js';
@@ -80,7 +80,7 @@ async function writeLog(offline: OfflineOptions, kept: MemoryStore): Promise<voi
   const entry = (place: number, data: Uint8Array): Entry => ({ index: index + place, term: 3, kind: 'command', data });
   await storage.save({
     hardState: { term: 3, vote: 'm2', commit: index + 1, owner: 'm1', group: 'old' },
-    snapshot: { index, term: 2, members, data: kept.snapshot() },
+    snapshot: { index, term: 2, members, data: [...kept.snapshot()] },
     entries: [
       entry(1, encodeTransaction([service('committed')], NOW)),
       entry(2, encodeTransaction([service('acknowledged')], NOW)),
@@ -172,7 +172,7 @@ test('recovery: refused without a state to continue from', async (t) => {
 
 test("recovery: a backup's content is restored, with this manager alone; versions continue from there", async (t) => {
   const kept = await clusterOf();
-  const opened = openBackup(backupOf(kept, 'm3', clock), { path: 'FILE', clock });
+  const opened = await openBackup(Buffer.concat(await backupOf(kept, 'm3', clock)), { path: 'FILE', clock });
   const { node, index, contents, sealed } = opened.facts;
   assert.deepEqual([node, index, sealed], ['m3', kept.view.index, false]);
   assert.deepEqual(contents, { nodes: 4, services: 1, tasks: 1, secrets: 0, configs: 0 });
@@ -195,19 +195,19 @@ test("recovery: a backup's content is restored, with this manager alone; version
 
 test('recovery: with autolock, a backup opens only with the unlock key', async () => {
   const key = Buffer.alloc(32, 5);
-  const file = backupOf(await clusterOf({ unlock_key: key }), 'm1', clock);
-  assert.throws(() => openBackup(file, { path: 'FILE', clock }), { code: 'BACKUP_SEALED' });
-  const { unlockKey, cluster } = openBackup(file, { path: 'FILE', clock, unlockKey: key });
+  const file = Buffer.concat(await backupOf(await clusterOf({ unlock_key: key }), 'm1', clock));
+  await assert.rejects(openBackup(file, { path: 'FILE', clock }), { code: 'BACKUP_SEALED' });
+  const { unlockKey, cluster } = await openBackup(file, { path: 'FILE', clock, unlockKey: key });
   assert.deepEqual(unlockKey, key);
   assert.ok(!file.includes(cluster.root_ca.key));
 });
 
 test('recovery: a backup without a cluster is refused', async () => {
-  const file = backupOf(await clusterOf(), 'm1', clock);
-  const { facts } = openBackup(file, { path: 'FILE', clock });
+  const file = Buffer.concat(await backupOf(await clusterOf(), 'm1', clock));
+  const { facts } = await openBackup(file, { path: 'FILE', clock });
 
-  const empty = encodeBackup(facts, new MemoryStore({ clock }).snapshot());
-  assert.throws(() => openBackup(empty, { path: 'FILE', clock }), { code: 'BACKUP_FOREIGN' });
-  const noise = encodeBackup(facts, Buffer.from('ffffffffffffffffffff', 'hex'));
-  assert.throws(() => openBackup(noise, { path: 'FILE', clock }), { code: 'BACKUP_FOREIGN', message: /FILE/ });
+  const empty = await backupFile(facts, new Uint8Array());
+  await assert.rejects(openBackup(empty, { path: 'FILE', clock }), { code: 'BACKUP_FOREIGN' });
+  const noise = await backupFile(facts, Buffer.from('ffffffffffffffffffff', 'hex'));
+  await assert.rejects(openBackup(noise, { path: 'FILE', clock }), { code: 'BACKUP_FOREIGN', message: /FILE/ });
 });

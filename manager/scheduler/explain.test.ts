@@ -5,7 +5,7 @@ import { SimClock } from '../../lib/clock.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
-import { storeWith } from '../testing/store.js';
+import { bytesOf, storeWith } from '../testing/store.js';
 import { explainTask } from './explain.js';
 
 const NOW = Date.parse('2026-01-01T00:00:00.000Z');
@@ -41,10 +41,10 @@ async function explained(nodes: NodeInput[], tasks: TaskInput[]) {
     ...tasks.map((input) => ({ action: 'create', kind: 'task', object: makeTask(input) }) as const),
   ]);
   const stored = must(store.view.tasks.get('t1'), 't1');
-  const before = store.snapshot();
+  const before = bytesOf(store);
   const { task: answered, summary, nodes: verdicts } = explainTask(store.view, stored, NOW);
   assert.equal(answered, stored);
-  assert.deepEqual(store.snapshot(), before);
+  assert.deepEqual(bytesOf(store), before);
   return { summary, nodes: verdicts.map(({ hostname, refusals }) => [hostname, ...refusals].join(' | ')) };
 }
 

@@ -6,7 +6,7 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeServiceSpec, makeService, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { MemoryStore } from '../store/memory-store.js';
-import { storeWith } from '../testing/store.js';
+import { bytesOf, storeWith } from '../testing/store.js';
 import { preview } from './preview.js';
 
 const clock = new SimClock();
@@ -61,10 +61,10 @@ const nothing = {
 };
 
 function previewed(store: MemoryStore, specs: ServiceSpec[], remove_services: string[] = []) {
-  const before = store.snapshot();
+  const before = bytesOf(store);
   const first = preview(store.view, { specs, remove_services }, clock.now());
   assert.deepEqual(preview(store.view, { specs, remove_services }, clock.now()), first, 'the same question again');
-  assert.deepEqual(store.snapshot(), before, 'nothing is changed');
+  assert.deepEqual(bytesOf(store), before, 'nothing is changed');
   return first.services;
 }
 

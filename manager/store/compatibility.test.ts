@@ -5,6 +5,7 @@ import { SimClock } from '../../lib/clock.js';
 import type { Transaction, TransactionInput } from '../../proto/gen/swarm/v1/Transaction.js';
 import { codec } from '../../proto/messages.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../proto/objects.js';
+import { bytesOf } from '../testing/store.js';
 import { MemoryStore } from './memory-store.js';
 import { encodeTransaction } from './transaction.js';
 
@@ -21,14 +22,14 @@ function fromLog(): MemoryStore {
   return store;
 }
 
-function fromSnapshot(): MemoryStore {
+async function fromSnapshot(): Promise<MemoryStore> {
   const store = new MemoryStore({ clock: new SimClock() });
-  store.restore(written.log.length, Buffer.from(written.snapshot, 'base64'));
+  await store.restore(written.log.length, [Buffer.from(written.snapshot, 'base64')]);
   return store;
 }
 
-test('a log and a snapshot from before secrets, configs and jobs lead to the same state', () => {
-  assert.deepEqual(fromLog().snapshot(), fromSnapshot().snapshot());
+test('a log and a snapshot from before secrets, configs and jobs lead to the same state', async () => {
+  assert.deepEqual(bytesOf(fromLog()), bytesOf(await fromSnapshot()));
   const { tasks } = fromLog().view;
   assert.deepEqual(
     [...tasks.values()].map(({ id, node_id, status }) => [id, node_id, status.state]),
@@ -36,8 +37,8 @@ test('a log and a snapshot from before secrets, configs and jobs lead to the sam
   );
 });
 
-test('their objects are complete: an update that changes nothing finds no difference', () => {
-  for (const { view } of [fromLog(), fromSnapshot()]) {
+test('their objects are complete: an update that changes nothing finds no difference', async () => {
+  for (const { view } of [fromLog(), await fromSnapshot()]) {
     const [node, service, task] = [view.nodes.get('n1')!, view.services.get('s1')!, view.tasks.get('t1')!];
     assert.deepEqual(makeCluster(view.cluster()!), view.cluster());
     assert.deepEqual(makeNode(node), node);

@@ -2,7 +2,7 @@
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Cluster, Service, Task, Volume } from '../../proto/types.js';
 import { claimKeys } from './ports.js';
-import { referencedIds } from './references.js';
+import { namedIds } from './references.js';
 import type { StoreView, Table } from './types.js';
 
 class DraftTable<T extends { id: string }, Stored extends Table<T>> implements Table<T> {
@@ -44,9 +44,10 @@ class Services extends DraftTable<Service, StoreView['services']> {
     return this.values().filter((service) => claimKeys(service).includes(key));
   }
   byNetwork(networkId: string): Service[] {
-    return this.values().filter(({ spec, previous_spec: previous }) =>
-      [spec, previous].some((each) => each && referencedIds(each, 'network').includes(networkId)),
-    );
+    return this.values().filter((service) => namedIds(service, ['network']).includes(networkId));
+  }
+  byPayload(id: string): Service[] {
+    return this.values().filter((service) => namedIds(service, ['secret', 'config']).includes(id));
   }
 }
 

@@ -6,7 +6,7 @@ import { limits } from '../../lib/limits.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
 import { MemoryStore } from './memory-store.js';
-import { localStore } from '../testing/store.js';
+import { bytesOf, localStore } from '../testing/store.js';
 import { encodeTransaction, fitTransaction } from './transaction.js';
 import type { Commit, StoreChange } from './types.js';
 
@@ -149,13 +149,13 @@ for (const [what, changes, code] of refusals) {
   test(`refused: ${what}; valid changes in the same transaction are not applied either`, async () => {
     const store = localStore(new SimClock());
     await store.update(() => [create(service('s1')), task('t1', 's1')]);
-    const before = store.snapshot();
+    const before = bytesOf(store);
     store.watch(() => assert.fail('a refused transaction must not be heard of'));
     await assert.rejects(
       store.update(() => [create(service('good')), ...changes]),
       (e) => hasCode(e, code),
     );
-    assert.deepEqual(store.snapshot(), before);
+    assert.deepEqual(bytesOf(store), before);
   });
 }
 
@@ -306,11 +306,11 @@ test('tasks of one version share one spec also on managers that read a snapshot'
   const other = makeTask({ id: 't2', service_id: 's1', slot: 2, spec: { force_update: 1 }, spec_version });
   await store.update(() => [made, other].map((object) => ({ action: 'create', kind: 'task', object })));
   const reader = new MemoryStore({ clock: new SimClock() });
-  reader.restore(2, store.snapshot());
+  await reader.restore(2, [...store.snapshot()]);
   const { services, tasks } = reader.view;
   assert.equal(tasks.get('t1')!.spec, services.get('s1')!.spec.task_template);
   assert.equal(tasks.get('t2')!.spec.force_update, 1);
-  assert.deepEqual(reader.snapshot(), store.snapshot());
+  assert.deepEqual(bytesOf(reader), bytesOf(store));
 });
 
 test('a task is not created from an outdated spec of its service', async () => {
@@ -334,7 +334,7 @@ test('restore replaces everything and notifies watchers', async () => {
   to.apply(1, encodeTransaction([create(service('gone'))], ''));
   const heard: Commit[] = [];
   to.watch((commit) => heard.push(commit));
-  to.restore(7, from.snapshot());
+  await to.restore(7, [...from.snapshot()]);
   assert.deepEqual([...to.view.services.values()], [...from.view.services.values()]);
   assert.equal(to.view.services.byName('gone'), undefined);
   assert.deepEqual([...to.view.tasks.bySlot('s1', 1)], [...from.view.tasks.values()]);

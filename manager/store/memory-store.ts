@@ -9,31 +9,15 @@
 import { assert, must } from '../../lib/assert.js';
 import { rfc3339, type Cancel, type Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
-import { codec } from '../../proto/messages.js';
+import type { Pieces } from '../../lib/pieces.js';
 import { sameMessage } from '../../proto/objects.js';
 import { isNewRun } from '../../model/service/mode.js';
-import type {
-  AlertChannel,
-  BackupTarget,
-  Cluster,
-  Config,
-  Grant,
-  Incident,
-  Network,
-  Node,
-  Notice,
-  Secret,
-  Service,
-  ServiceRevision,
-  Silence,
-  StackRevision,
-  Task,
-  Volume,
-} from '../../proto/types.js';
+import type { Node, Service, ServiceRevision, Task } from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
+import { frozen } from './frozen.js';
 import { keepsOrigins } from './origin.js';
 import { refusalOf } from './refusal.js';
+import { snapshotOf, tablesFrom } from './snapshot.js';
 import { Tables, type ObjectTable } from './tables.js';
 import {
   completed,
@@ -55,8 +39,6 @@ import type {
   StoreView,
   WriteOptions,
 } from './types.js';
-
-const snapshotCodec = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
 
 /** Throws if a change must not be proposed. It is not asked when the log is applied. */
 export type WriteCheck = (view: StoreView, change: StoreChange) => void;
@@ -147,95 +129,32 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     return { applied: true };
   }
 
-  snapshot(): Uint8Array {
-    const { index, clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
-    const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
-    const { incidents, notices, silences, alertChannels, grants } = this.#tables;
-    return snapshotCodec.encode({
-      index,
-      clusters: [...clusters.values()],
-      nodes: [...nodes.values()],
-      services: [...services.values()],
-      tasks: [...tasks.values()],
-      secrets: [...secrets.values()],
-      configs: [...configs.values()],
-      networks: [...networks.values()],
-      volumes: [...volumes.values()],
-      backup_targets: [...backupTargets.values()],
-      service_revisions: [...serviceRevisions.values()],
-      stack_revisions: [...stackRevisions.values()],
-      incidents: [...incidents.values()],
-      notices: [...notices.values()],
-      silences: [...silences.values()],
-      alert_channels: [...alertChannels.values()],
-      grants: [...grants.values()],
-    });
+  snapshot(): Iterable<Uint8Array> {
+    return snapshotOf(this.#tables);
   }
-  restore(index: number, snapshot: Uint8Array): void {
-    const stored = snapshotCodec.decode(snapshot);
-    assert(stored.index <= index, `a snapshot of index ${stored.index} restored as ${index}`);
-    const { clusters, nodes, services, tasks, secrets, configs, networks } = this.#tables;
-    const { volumes, backupTargets, serviceRevisions, stackRevisions } = this.#tables;
-    const { incidents, notices, silences, alertChannels, grants } = this.#tables;
-    this.#tables.clear();
-    this.#tables.index = stored.index;
-    // Only complete objects were ever stored, see proto/objects.ts.
-    for (const cluster of stored.clusters) clusters.put(frozen(cluster as Cluster));
-    for (const node of stored.nodes) nodes.put(frozen(node as Node));
-    for (const service of stored.services) services.put(frozen(service as Service));
-    for (const task of stored.tasks) tasks.put(frozen(withSharedSpec(task as Task, services.get(task.service_id))));
-    for (const secret of stored.secrets) secrets.put(frozen(secret as Secret));
-    for (const config of stored.configs) configs.put(frozen(config as Config));
-    for (const network of stored.networks) networks.put(frozen(network as Network));
-    for (const volume of stored.volumes) volumes.put(frozen(volume as Volume));
-    for (const target of stored.backup_targets) backupTargets.put(frozen(target as BackupTarget));
-    for (const revision of stored.service_revisions) serviceRevisions.put(frozen(revision as ServiceRevision));
-    for (const revision of stored.stack_revisions) stackRevisions.put(frozen(revision as StackRevision));
-    for (const incident of stored.incidents) incidents.put(frozen(incident as Incident));
-    for (const notice of stored.notices) notices.put(frozen(notice as Notice));
-    for (const silence of stored.silences) silences.put(frozen(silence as Silence));
-    for (const channel of stored.alert_channels) alertChannels.put(frozen(channel as AlertChannel));
-    for (const grant of stored.grants) grants.put(frozen(grant as Grant));
-    this.#emit({ index: stored.index, events: [], reset: true });
+  /** Readers see the old state until the new one is complete. If the snapshot cannot be read, nothing changes. */
+  async restore(index: number, snapshot: Pieces): Promise<void> {
+    const restored = await tablesFrom(snapshot);
+    assert(restored.index <= index, `a snapshot of index ${restored.index} restored as ${index}`);
+    this.#tables.adopt(restored);
+    this.#emit({ index: restored.index, events: [], reset: true });
   }
 
   #write(change: LoggedChange, index: number): StoreEvent {
     const tables = this.#tables;
     switch (change.kind) {
-      case 'cluster':
-        return write(tables.clusters, change, index);
       case 'node':
         return write(tables.nodes, withNodeSpecVersion(change, index, tables.nodes.get(change.object.id)), index);
       case 'service':
         return write(tables.services, withSpecVersion(change, index, tables.services.get(change.object.id)), index);
       case 'task':
         return write(tables.tasks, withTaskTimes({ ...change, object: completed(change, tables) }), index);
-      case 'secret':
-        return write(tables.secrets, change, index);
-      case 'config':
-        return write(tables.configs, change, index);
-      case 'network':
-        return write(tables.networks, change, index);
-      case 'volume':
-        return write(tables.volumes, change, index);
-      case 'backup_target':
-        return write(tables.backupTargets, change, index);
       case 'service_revision': {
         const object = completedRevision(change, tables);
         return write(tables.serviceRevisions, withFirstSpecVersion({ ...change, object }, index), index);
       }
-      case 'stack_revision':
-        return write(tables.stackRevisions, change, index);
-      case 'incident':
-        return write(tables.incidents, change, index);
-      case 'notice':
-        return write(tables.notices, change, index);
-      case 'silence':
-        return write(tables.silences, change, index);
-      case 'alert_channel':
-        return write(tables.alertChannels, change, index);
-      case 'grant':
-        return write(tables.grants, change, index);
+      default:
+        return write(tables.of(change.kind), change, index);
     }
   }
   #emit(commit: Commit): void {
@@ -312,26 +231,4 @@ function withTaskTimes<C extends { action: StoreChange['action']; object: Task }
   const not_ready_since = object.status.not_ready ? object.not_ready_since || object.updated_at : '';
   if (running_since === object.running_since && not_ready_since === object.not_ready_since) return change;
   return { ...change, object: { ...object, running_since, not_ready_since } };
-}
-
-/**
- * Makes tasks of one version share one spec in memory, as when they were created (see `completed`). A snapshot has a
- * copy in each.
- */
-function withSharedSpec(task: Task, service: Service | undefined): Task {
-  const isSame =
-    service?.spec_version.index === task.spec_version.index && sameMessage(service.spec.task_template, task.spec);
-  return isSame ? { ...task, spec: service.spec.task_template } : task;
-}
-
-/**
- * Freezes a stored value, since other code refers to it. Bytes (certificates) cannot be frozen and stay as they are.
- */
-function frozen<T extends object>(value: T): T {
-  if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return value;
-  for (const key in value) {
-    const part = value[key];
-    if (typeof part === 'object' && part !== null) frozen(part);
-  }
-  return Object.freeze(value);
 }

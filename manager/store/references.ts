@@ -15,7 +15,8 @@ export interface Reference {
 /** The stored objects that these rules need. */
 export interface Lookup {
   has(kind: ReferredKind, id: string): boolean;
-  services(): Iterable<Service>;
+  /** Returns services that may use the object. */
+  byReference(kind: ReferredKind, id: string): Iterable<Service>;
   networks(): Iterable<Network>;
   /** Returns services that may claim a port with this key. */
   byPort(key: string): Iterable<Service>;
@@ -43,6 +44,10 @@ export function referencedIds(spec: Pick<ServiceSpec, 'task_template'>, kind: Re
 export const networkIds = (spec: Pick<ServiceSpec, 'task_template'>): string[] =>
   storedNetworks(spec.task_template).map(({ target }) => target);
 
+/** Returns the ids of these kinds that the present or the previous specification names. */
+export const namedIds = ({ spec, previous_spec: previous }: Service, kinds: readonly ReferredKind[]): string[] =>
+  kinds.flatMap((kind) => [...referencedIds(spec, kind), ...(previous ? referencedIds(previous, kind) : [])]);
+
 /**
  * Whether the service needs this secret, config or network: its specification names it, or the previous one does during
  * an update that may still be rolled back.
@@ -57,7 +62,7 @@ export function isUser(service: Service, kind: ReferredKind, id: string): boolea
 
 /** Returns a service that uses it, if there is one. */
 export function userOf(lookup: Lookup, kind: ReferredKind, id: string): Service | undefined {
-  for (const service of lookup.services()) if (isUser(service, kind, id)) return service;
+  for (const service of lookup.byReference(kind, id)) if (isUser(service, kind, id)) return service;
   return undefined;
 }
 

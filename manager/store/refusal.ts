@@ -4,7 +4,7 @@ import { usesMesh } from '../../model/network/needs.js';
 import type { Network, Service } from '../../proto/types.js';
 import { TABLE_OF, tableOf } from './kinds.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
-import { danglingReference, ingressOf, userOf, type Lookup } from './references.js';
+import { danglingReference, ingressOf, userOf, type Lookup, type ReferredKind } from './references.js';
 import type { LoggedChange } from './transaction.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
 
@@ -80,8 +80,9 @@ class Overlay implements Lookup {
     const key = `${kind} ${id}`;
     return (this.#named.has(key) ? this.#named.get(key) : tableOf(this.#view, kind).get(id)) !== undefined;
   }
-  services(): Iterable<Service> {
-    return this.#present('service', this.#view.services.values());
+  byReference(kind: ReferredKind, id: string): Iterable<Service> {
+    const { services } = this.#view;
+    return this.#present('service', kind === 'network' ? services.byNetwork(id) : services.byPayload(id));
   }
   networks(): Iterable<Network> {
     return this.#present('network', this.#view.networks.values());
@@ -131,7 +132,7 @@ class Overlay implements Lookup {
   /** Refuses to remove the mesh's network while a service needs it. */
   #refusalOfMeshless(id: string): SwarmError | undefined {
     if (!this.#view.networks.get(id)?.spec.ingress) return undefined;
-    for (const { spec } of this.services())
+    for (const { spec } of this.#present('service', this.#view.services.values()))
       if (usesMesh(spec)) return swarmError('INGRESS_IN_USE', { service: spec.name });
     return undefined;
   }

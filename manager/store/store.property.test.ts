@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { SimClock } from '../../lib/clock.js';
 import { makeConfig, makeNode, makeSecret, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
+import { bytesOf } from '../testing/store.js';
 import { MemoryStore } from './memory-store.js';
 import { tableOf } from './kinds.js';
 import { encodeTransaction } from './transaction.js';
@@ -82,17 +83,18 @@ function checkIndexes(view: StoreView): void {
       assert.equal(table.byName(name), named[0]);
     }
   }
-  for (const { spec } of services) {
-    for (const { secret_id: id } of spec.task_template.container_spec.secrets) {
+  for (const service of services) {
+    for (const { secret_id: id } of service.spec.task_template.container_spec.secrets) {
+      assert.ok([...view.services.byPayload(id)].includes(service));
       assert.ok(view.secrets.get(id), `secret ${id} is there for as long as a service refers to it`);
     }
   }
 }
 
-test('indexes agree with a full scan, refusals change nothing, a snapshot contains everything', () => {
+test('indexes agree with a full scan, refusals change nothing, a snapshot contains everything', async () => {
   let applied = 0;
-  fc.assert(
-    fc.property(transactions, (all) => {
+  await fc.assert(
+    fc.asyncProperty(transactions, async (all) => {
       const clock = new SimClock();
       const store = new MemoryStore({ clock });
       const replica = new MemoryStore({ clock });
@@ -100,17 +102,17 @@ test('indexes agree with a full scan, refusals change nothing, a snapshot contai
       for (const drawn of all) {
         const changes = drawn.map((d) => (d.fits ? fitting(store.view, d.change) : d.change));
         const bytes = encodeTransaction(changes, '');
-        const before = store.snapshot();
+        const before = bytesOf(store);
         const result = store.apply(++index, bytes);
         assert.deepEqual(replica.apply(index, bytes).applied, result.applied);
         if (result.applied) applied++;
-        else assert.deepEqual(store.snapshot(), before);
+        else assert.deepEqual(bytesOf(store), before);
         checkIndexes(store.view);
       }
-      assert.deepEqual(replica.snapshot(), store.snapshot());
+      assert.deepEqual(bytesOf(replica), bytesOf(store));
       const restored = new MemoryStore({ clock });
-      restored.restore(index, store.snapshot());
-      assert.deepEqual(restored.snapshot(), store.snapshot());
+      await restored.restore(index, [...store.snapshot()]);
+      assert.deepEqual(bytesOf(restored), bytesOf(store));
       assert.deepEqual([...restored.view.tasks.values()], [...store.view.tasks.values()]);
       checkIndexes(restored.view);
     }),

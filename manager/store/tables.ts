@@ -18,20 +18,29 @@ import type {
   Task,
   Volume,
 } from '../../proto/types.js';
+import { KINDS, tableOf } from './kinds.js';
 import { claimKeys } from './ports.js';
-import { networkIds } from './references.js';
-import type { StoreView, Table } from './types.js';
+import { namedIds } from './references.js';
+import type { Kind, ObjectOf, StoreView, Table } from './types.js';
+
+/** What a table needs of its indexes. */
+interface TableIndex<T> {
+  put(row: T, old: T | undefined): void;
+  delete(row: T): void;
+  /** Takes the content of the same index of another table. */
+  adopt(other: this): void;
+}
 
 /**
  * Finds rows by another key than their id, in the order in which they got that key. A lookup costs as much as it finds.
  * Contains only ids, so a write that does not change the key costs only the comparison.
  */
-class Index<T extends { id: string }> {
-  readonly #rows: ReadonlyMap<string, T>;
+class Index<T extends { id: string }> implements TableIndex<T> {
+  #rows: ReadonlyMap<string, T>;
   readonly #keyOf: (row: T) => string;
   readonly #hasSameKey: (a: T, b: T) => boolean;
   /** Most slots have one task: a set for each of them would need more memory than the tasks. */
-  readonly #groups = new Map<string, string | Set<string>>();
+  #groups = new Map<string, string | Set<string>>();
 
   /**
    * Rows whose key is '' are left out. `hasSameKey`: compares the keys of two rows, for keys that are expensive to
@@ -62,6 +71,10 @@ class Index<T extends { id: string }> {
     else if (typeof group !== 'string') group.add(row.id);
     else if (group !== row.id) this.#groups.set(key, new Set([group, row.id]));
   }
+  adopt(other: this): void {
+    this.#rows = other.#rows;
+    this.#groups = other.#groups;
+  }
   delete(row: T): void {
     const key = this.#keyOf(row);
     const group = this.#groups.get(key);
@@ -72,11 +85,11 @@ class Index<T extends { id: string }> {
 }
 
 /** Finds rows by any number of keys. Each write computes all keys of the row, unless `hasSameKeys` spares it. */
-class MultiIndex<T extends { id: string }> {
-  readonly #rows: ReadonlyMap<string, T>;
+class MultiIndex<T extends { id: string }> implements TableIndex<T> {
+  #rows: ReadonlyMap<string, T>;
   readonly #keysOf: (row: T) => readonly string[];
   readonly #hasSameKeys: ((a: T, b: T) => boolean) | undefined;
-  readonly #groups = new Map<string, Set<string>>();
+  #groups = new Map<string, Set<string>>();
 
   constructor(
     rows: ReadonlyMap<string, T>,
@@ -99,6 +112,10 @@ class MultiIndex<T extends { id: string }> {
       else this.#groups.set(key, new Set([row.id]));
     }
   }
+  adopt(other: this): void {
+    this.#rows = other.#rows;
+    this.#groups = other.#groups;
+  }
   delete(row: T): void {
     for (const key of this.#keysOf(row)) {
       const group = this.#groups.get(key);
@@ -109,8 +126,8 @@ class MultiIndex<T extends { id: string }> {
 }
 
 export class ObjectTable<T extends { id: string }> implements Table<T> {
-  readonly #rows = new Map<string, T>();
-  readonly #indexes: Pick<Index<T>, 'put' | 'delete'>[] = [];
+  #rows = new Map<string, T>();
+  readonly #indexes: TableIndex<T>[] = [];
 
   get size(): number {
     return this.#rows.size;
@@ -132,8 +149,10 @@ export class ObjectTable<T extends { id: string }> implements Table<T> {
     this.#rows.delete(id);
     for (const index of this.#indexes) index.delete(row);
   }
-  clear(): void {
-    for (const id of [...this.#rows.keys()]) this.delete(id);
+  /** Takes the content of `other`, which must not be used again. */
+  adopt(other: this): void {
+    this.#rows = other.#rows;
+    for (const [place, index] of this.#indexes.entries()) index.adopt(must(other.#indexes[place], 'the same index'));
   }
   /** Must be called while the table is empty: it does not add existing rows. */
   protected addIndex(keyOf: (row: T) => string, hasSameKey?: (a: T, b: T) => boolean): Index<T> {
@@ -160,15 +179,17 @@ class NamedTable<T extends { id: string; spec: { name: string } }> extends Objec
 
 class ServiceTable extends NamedTable<Service> {
   readonly #byPort = this.addMultiIndex(claimKeys);
-  readonly #byNetwork = this.addMultiIndex(({ spec, previous_spec: previous }) => [
-    ...new Set([...networkIds(spec), ...(previous ? networkIds(previous) : [])]),
-  ]);
+  readonly #byNetwork = this.addMultiIndex((service) => namedIds(service, ['network']));
+  readonly #byPayload = this.addMultiIndex((service) => namedIds(service, ['secret', 'config']));
 
   byPort(key: string): Iterable<Service> {
     return this.#byPort.get(key);
   }
   byNetwork(networkId: string): Iterable<Service> {
     return this.#byNetwork.get(networkId);
+  }
+  byPayload(id: string): Iterable<Service> {
+    return this.#byPayload.get(id);
   }
 }
 
@@ -246,7 +267,12 @@ export class Tables implements StoreView {
     for (const cluster of this.clusters.values()) return cluster;
     return undefined;
   }
-  clear(): void {
-    for (const table of Object.values(this)) if (table instanceof ObjectTable) table.clear();
+  of<K extends Kind>(kind: K): ObjectTable<ObjectOf[K]> {
+    return tableOf(this, kind) as ObjectTable<ObjectOf[K]>;
+  }
+  /** Takes the content of `other` in one step, whatever its size. The view and its tables keep their identity. */
+  adopt(other: Tables): void {
+    this.index = other.index;
+    for (const kind of KINDS) this.of(kind).adopt(other.of(kind));
   }
 }

@@ -102,6 +102,8 @@ export interface StoreView {
     byPort(key: string): Iterable<Service>;
     /** Returns the services that name the network in their present or previous specification. */
     byNetwork(networkId: string): Iterable<Service>;
+    /** The same for a secret or config. */
+    byPayload(id: string): Iterable<Service>;
   };
   readonly tasks: Table<Task> & {
     byService(serviceId: string): Iterable<Task>;

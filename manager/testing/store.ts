@@ -24,3 +24,6 @@ export async function storeWith(clock: Clock, changes: readonly StoreChange[]): 
   for (const change of changes) await store.update(() => [change]);
   return store;
 }
+
+/** Returns the store's snapshot in one buffer, for comparisons. */
+export const bytesOf = (store: MemoryStore): Buffer => Buffer.concat([...store.snapshot()]);

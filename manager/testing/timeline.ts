@@ -46,7 +46,7 @@ export class TimelineWorld {
   readonly dir: string;
   readonly #copies = new Map<string, Copy>();
   #log: Uint8Array[] = [];
-  #snapshot = { index: 0, data: localStore(this.clock).snapshot() };
+  #snapshot = { index: 0, data: [...localStore(this.clock).snapshot()] };
 
   static async create(): Promise<TimelineWorld> {
     const world = new TimelineWorld(await mkdtemp(join(tmpdir(), 'swarm-timeline-')));
@@ -68,12 +68,12 @@ export class TimelineWorld {
 
   /** Replaces the log by a snapshot. */
   compact(): void {
-    this.#snapshot = { index: this.#snapshot.index + this.#log.length, data: this.store.snapshot() };
+    this.#snapshot = { index: this.#snapshot.index + this.#log.length, data: [...this.store.snapshot()] };
     this.#log = [];
   }
 
   /** Starts a manager from the snapshot and the log, with the database that this name has had before. */
-  start(name: string, options: Partial<TimelineOptions & SealedDbOptions> = {}): Copy {
+  async start(name: string, options: Partial<TimelineOptions & SealedDbOptions> = {}): Promise<Copy> {
     const { clock } = this;
     const store = new MemoryStore({ clock });
     const disk = { dir: join(this.dir, name), cipher: testCipher(), clock, log: silentLog, freeBytes: () => 1e12 };
@@ -86,7 +86,7 @@ export class TimelineWorld {
       log: silentLog,
       ...options,
     });
-    store.restore(this.#snapshot.index, this.#snapshot.data);
+    await store.restore(this.#snapshot.index, this.#snapshot.data);
     this.#log.forEach((data, i) => store.apply(this.#snapshot.index + i + 1, data));
     const stream = timeline.stream(() => Promise.resolve());
     const close = (): Promise<void> => {

@@ -58,7 +58,7 @@ function follow({ stream }: Copy, request: Partial<TimelineRequest>, isReading =
 
 test('timeline: entries of both budgets come in order, from the disk and from memory, by any filter', async (t) => {
   const world = await setUp(t);
-  const a = world.start('a');
+  const a = await world.start('a');
   await writeNotes(world.store, change('web'), failure('web'), { type: 'touched', event: { type: 'node' } });
   await a.flush();
   await world.clock.advance(MINUTE);
@@ -86,7 +86,7 @@ test('timeline: entries of both budgets come in order, from the disk and from me
 
 test('timeline: equal failures of a minute are one entry, however they were written', async (t) => {
   const world = await setUp(t);
-  const [a, b] = [world.start('a'), world.start('b')];
+  const [a, b] = [await world.start('a'), await world.start('b')];
   for (let i = 0; i < 9; i++) {
     await writeNotes(
       world.store,
@@ -105,9 +105,9 @@ test('timeline: equal failures of a minute are one entry, however they were writ
 
 test('timeline: a replay adds nothing twice, and what a snapshot has replaced comes from another manager', async (t) => {
   const world = await setUp(t);
-  const a = world.start('a');
+  const a = await world.start('a');
   await writeNotes(world.store, change('first'));
-  await world.start('b').close();
+  await (await world.start('b')).close();
   for (let i = 0; i < 8; i++) await writeNotes(world.store, change(`missed${i}`), bulky(30_000));
   world.compact();
   await writeNotes(world.store, change('replayed'), failure('web'));
@@ -115,18 +115,18 @@ test('timeline: a replay adds nothing twice, and what a snapshot has replaced co
   const whole = await a.read();
   assert.equal(whole.length, 20);
   for (const name of ['b', 'b', 'new']) {
-    const copy = world.start(name);
+    const copy = await world.start(name);
     assert.deepEqual(await copy.read(), whole);
     await copy.close();
   }
   await a.close();
-  assert.deepEqual(await world.start('new').read(), whole, 'it has stored what it has fetched');
+  assert.deepEqual(await (await world.start('new')).read(), whole, 'it has stored what it has fetched');
 });
 
 test('timeline: what nobody has is a gap, until a manager that has it returns', async (t) => {
   const world = await setUp(t);
-  const a = world.start('a');
-  await world.start('b').close();
+  const a = await world.start('a');
+  await (await world.start('b')).close();
   await world.clock.advance(MINUTE);
   await writeNotes(world.store, change('missed'));
   await a.close();
@@ -134,14 +134,14 @@ test('timeline: what nobody has is a gap, until a manager that has it returns', 
   await world.clock.advance(MINUTE);
   await writeNotes(world.store, change('seen'));
 
-  const b = world.start('b');
+  const b = await world.start('b');
   const holed = await b.read({ subjects: ['seen'] });
   assert.deepEqual(brief(holed), ['gap', 'service.updated seen']);
   assert.deepEqual(
     [holed[0]?.time, holed[0]?.last_time, holed[0]?.facts],
     ['2026-01-01T00:00:00.000Z', '2026-01-01T00:02:00.000Z', {}],
   );
-  const whole = await world.start('a').read();
+  const whole = await (await world.start('a')).read();
   await world.clock.advance(1_000);
   assert.deepEqual(brief(whole), ['cluster.created', 'service.updated missed', 'service.updated seen']);
   assert.deepEqual(await b.read(), whole);
@@ -149,20 +149,20 @@ test('timeline: what nobody has is a gap, until a manager that has it returns', 
 
 test('timeline: a damaged database is set aside and filled again', async (t) => {
   const world = await setUp(t);
-  const a = world.start('a');
+  const a = await world.start('a');
   await writeNotes(world.store, change('web'), failure('web'));
-  await world.start('b').close();
+  await (await world.start('b')).close();
   world.compact();
   await writeFile(join(world.dir, 'b', 'CURRENT'), 'nonsense');
 
-  assert.deepEqual(await world.start('b').read(), await a.read());
+  assert.deepEqual(await (await world.start('b')).read(), await a.read());
   assert.ok(existsSync(join(world.dir, 'b.damaged')));
 });
 
 test('timeline: without a database, new entries are still served', async (t) => {
   const world = await setUp(t);
   await writeFile(join(world.dir, 'a'), 'a file in the place of its folder');
-  const a = world.start('a');
+  const a = await world.start('a');
   await writeNotes(world.store, change('web'));
   await world.clock.advance(MINUTE);
   assert.deepEqual(brief(await a.read()), ['cluster.created', 'service.updated web']);
@@ -171,7 +171,7 @@ test('timeline: without a database, new entries are still served', async (t) => 
 test('timeline: a month of crashes stays within the bound on the disk, and pushes out no change', async (t) => {
   const world = await setUp(t);
   const bounds = { changes: { age: 20 * DAY, bytes: 2 ** 20 }, activity: { age: 14 * DAY, bytes: 2 ** 20 } };
-  const a = world.start('a', { bounds });
+  const a = await world.start('a', { bounds });
   let most = 0;
   for (let day = 1; day <= 30; day++) {
     world.clock.adjust(DAY);
@@ -189,7 +189,7 @@ test('timeline: a month of crashes stays within the bound on the disk, and pushe
 test('timeline: it shrinks on a disk that gets full, and fetches the rest again when there is room', async (t) => {
   const world = await setUp(t);
   let free = 1e12;
-  const [a, b] = [world.start('a', { freeBytes: () => free }), world.start('b')];
+  const [a, b] = [await world.start('a', { freeBytes: () => free }), await world.start('b')];
   await writeNotes(world.store, change('web'));
   for (let i = 0; i < 10; i++) await writeNotes(world.store, bulky(300_000));
   await a.flush();
@@ -209,7 +209,7 @@ test('timeline: it shrinks on a disk that gets full, and fetches the rest again 
 
 test('timeline: a follower gets each entry once, and resumes at its position', async (t) => {
   const world = await setUp(t);
-  const [a, b] = [world.start('a'), world.start('b')];
+  const [a, b] = [await world.start('a'), await world.start('b')];
   const first = follow(a, {});
   await writeNotes(world.store, change('meanwhile'));
   await first.synced;
@@ -234,7 +234,7 @@ test('timeline: a follower gets each entry once, and resumes at its position', a
 
 test('timeline: a stream ends with the reason if it would miss entries', async (t) => {
   const world = await setUp(t);
-  const a = world.start('a');
+  const a = await world.start('a');
   const [stuck, waiting] = [
     follow(a, { only_new: true }, () => false),
     follow(a, { only_new: true, subjects: ['db'] }),
@@ -245,12 +245,12 @@ test('timeline: a stream ends with the reason if it would miss entries', async (
   ];
   await Promise.all([stuck.synced, waiting.synced]);
   await writeNotes(world.store, ...Array.from({ length: limits.timeline_waiting_max + 1 }, () => change('web')));
-  a.store.restore(world.store.view.index, world.store.snapshot());
+  await a.store.restore(world.store.view.index, [...world.store.snapshot()]);
   await Promise.all(ends);
 });
 
 test('timeline: it answers without a majority, and says so', async (t) => {
-  const a = (await setUp(t)).start('a');
+  const a = await (await setUp(t)).start('a');
   const alone = follow(
     { ...a, stream: a.timeline.stream(() => Promise.reject(swarmError('RAFT_NO_QUORUM', { seconds: 4 }))) },
     {},
@@ -262,7 +262,7 @@ test('timeline: it answers without a majority, and says so', async (t) => {
 
 test('timeline: a worker that may read gets only the events of objects', async (t) => {
   const world = await setUp(t);
-  const { stream } = world.start('a');
+  const { stream } = await world.start('a');
   const object = makeNode({
     id: 'w',
     spec: { labels: { [READER_LABEL]: READER_VALUE } },
@@ -285,10 +285,10 @@ test('timeline: a worker that may read gets only the events of objects', async (
 test('timeline: keys of a restored cluster follow all earlier ones, although its indexes are lower', async (t) => {
   const [lost, restored] = [await setUp(t), await setUp(t)];
   for (let i = 0; i < 5; i++) await writeNotes(lost.store, change('lost'));
-  const after = (await lost.start('a').read()).at(-1)?.key ?? '';
+  const after = (await (await lost.start('a')).read()).at(-1)?.key ?? '';
   restored.compact();
   await restored.store.update((view) => newEpoch(view, restored.clock.now()));
-  const a = restored.start('a');
+  const a = await restored.start('a');
   assert.deepEqual(brief(await a.read({ after })), ['cluster.recovered']);
   assert.deepEqual((await a.read())[0]?.facts, { beginning: 'true' });
 });

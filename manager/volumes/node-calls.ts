@@ -21,7 +21,7 @@ import { shownNode } from './find.js';
 export interface CallOptions {
   signal: AbortSignal;
   onProgress?: (progress: CallProgress) => void;
-  upload?: AsyncIterable<Buffer> | Iterable<Buffer>;
+  upload?: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   /** Gets the bytes that the node sends. The node waits while it does. */
   download?: (piece: Buffer) => Promise<void>;
 }
@@ -81,7 +81,7 @@ export function nodeCalls({
   };
 }
 
-async function* bodyOf(request: object, upload: Required<CallOptions>['upload']): AsyncGenerator<Buffer> {
+async function* bodyOf(request: object, upload: Required<CallOptions>['upload']): AsyncGenerator<Uint8Array> {
   yield Buffer.from(`${JSON.stringify(request)}\n`);
   yield* upload;
 }

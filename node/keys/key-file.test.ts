@@ -88,7 +88,7 @@ test('key file: a rotation that is interrupted at any point leaves files that on
   await saveIdentity(dir, identity, keys.cipher);
   const storage = new LevelStorage(join(dir, 'raft'), keys);
   const hardState = { term: 1, vote: 'n1', commit: 1 };
-  const snapshot = { index: 1, term: 1, members: ['n1'], data: new Uint8Array(Buffer.from('state')) };
+  const snapshot = { index: 1, term: 1, members: ['n1'], data: [Buffer.from('state')] };
   await storage.load();
   await storage.save({ hardState, snapshot, entries: [] });
 

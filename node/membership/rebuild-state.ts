@@ -113,7 +113,7 @@ export async function restoreCluster(
   checkDataPathAddr(options.data_path_addr, interfaces);
   const advertiseAddr = formatAddr(advertiseAddress(options.advertise_addr, listen, interfaces));
   const unlocking = options.unlock_key === '' ? {} : { unlockKey: parseUnlockKey(options.unlock_key) };
-  const { store, cluster, unlockKey } = openBackup(file, { path: options.file, clock, ...unlocking });
+  const { store, cluster, unlockKey } = await openBackup(file, { path: options.file, clock, ...unlocking });
 
   const formerId = await nodeOfHost(engine, store.view, log);
   const nodeId = formerId ?? newId(random);

@@ -1,6 +1,7 @@
 import type { ServerReadableStream, ServerWritableStream } from '@grpc/grpc-js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { bytesBetween, sizeOf, type Pieces } from '../../lib/pieces.js';
 import { checkBackupSize } from '../backup-file.js';
 import type { BackupRequest } from '../gen/swarm/v1/BackupRequest.js';
 import type { BackupResponseInput } from '../gen/swarm/v1/BackupResponse.js';
@@ -13,7 +14,7 @@ import { endWithError, statusOf } from './handlers.js';
 /** The daemon's functions for backups. */
 export interface RecoveryApi {
   /** Returns the backup file. */
-  backup(): Promise<Buffer>;
+  backup(): Promise<Pieces>;
   restore(options: RestoreOptions, file: Buffer): Promise<RestoreResponseInput>;
 }
 
@@ -38,10 +39,10 @@ export function recoveryHandlers(daemon: RecoveryApi): Pick<LocalNodeHandlers, '
 }
 
 /** Writes as fast as the caller reads. If the caller disconnects, the rest is dropped with the call. */
-function send(call: ServerWritableStream<BackupRequest, BackupResponseInput>, file: Buffer, from: number): void {
+function send(call: ServerWritableStream<BackupRequest, BackupResponseInput>, file: Pieces, from: number): void {
   const size = limits.backup_chunk_bytes;
-  for (let at = from; at < file.length; at += size) {
-    if (call.write({ data: file.subarray(at, at + size) })) continue;
+  for (let at = from; at < sizeOf(file); at += size) {
+    if (call.write({ data: bytesBetween(file, at, at + size) })) continue;
     call.once('drain', () => send(call, file, at + size));
     return;
   }

@@ -44,13 +44,13 @@ export class Group {
   }
   /** Adds a member of the group `ids` with the given stored state. */
   add(id: string, ids: readonly string[], stored: Partial<Stored> = {}): void {
-    const snapshot = { index: 1, term: 1, members: ids, data: Buffer.from('[]') };
+    const snapshot = { index: 1, term: 1, members: ids, data: [Buffer.from('[]')] };
     const disk = { hardState: { term: 1, vote: '', commit: 1 }, snapshot, entries: [], ...stored };
     this.members.set(id, { disk, ...this.#boot(id, disk) });
   }
   /** Adds a member with an empty log, for a leader to fill. */
   join(id: string): void {
-    const snapshot = { index: 0, term: 0, members: [], data: Buffer.from('[]') };
+    const snapshot = { index: 0, term: 0, members: [], data: [Buffer.from('[]')] };
     this.add(id, [], { hardState: { term: 0, vote: '', commit: 0 }, snapshot });
   }
   member(id: string): Member {
@@ -64,7 +64,11 @@ export class Group {
   }
   #boot(id: string, disk: Stored): Omit<Member, 'disk'> {
     const core = new RaftCore({ ...this.#config, id }, disk);
-    return { core, lines: JSON.parse(text(disk.snapshot.data)) as string[], applied: disk.snapshot.index };
+    return {
+      core,
+      lines: JSON.parse(text(Buffer.concat(disk.snapshot.data))) as string[],
+      applied: disk.snapshot.index,
+    };
   }
   store(id: string, { hardState, snapshot, entries }: Ready): void {
     const member = this.member(id);
@@ -80,7 +84,7 @@ export class Group {
     const member = this.member(id);
     if (reads) this.#checkReads(id, reads);
     if (snapshot) {
-      member.lines = JSON.parse(text(snapshot.data)) as string[];
+      member.lines = JSON.parse(text(Buffer.concat(snapshot.data))) as string[];
       member.applied = snapshot.index;
     }
     for (const entry of committed) {
@@ -147,7 +151,7 @@ export class Group {
       index: applied,
       term,
       ...core.membershipAt(applied),
-      data: Buffer.from(JSON.stringify(lines)),
+      data: [Buffer.from(JSON.stringify(lines))],
     };
     member.disk = { ...disk, snapshot, entries: disk.entries.filter((entry) => entry.index > applied) };
     core.compact(snapshot);

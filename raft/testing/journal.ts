@@ -1,3 +1,4 @@
+import type { Pieces } from '../../lib/pieces.js';
 import type { StateMachine } from '../state-machine.js';
 
 /** Records the commands. The result of a command is their new number. The command `bad` cannot be applied. */
@@ -9,10 +10,11 @@ export class Journal implements StateMachine<number> {
     if (line === 'bad') throw new Error('cannot apply');
     return this.lines.push(line);
   }
-  snapshot(): Uint8Array {
-    return Buffer.from(JSON.stringify(this.lines));
+  snapshot(): Iterable<Uint8Array> {
+    return [Buffer.from(JSON.stringify(this.lines))];
   }
-  restore(_index: number, snapshot: Uint8Array): void {
-    this.lines = JSON.parse(Buffer.from(snapshot).toString()) as string[];
+  restore(_index: number, snapshot: Pieces): Promise<void> {
+    this.lines = JSON.parse(Buffer.concat(snapshot).toString()) as string[];
+    return Promise.resolve();
   }
 }

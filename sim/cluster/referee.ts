@@ -2,6 +2,7 @@
 import { TASK_LABEL, NODE_LABEL } from '../../engine/labels.js';
 import { must } from '../../lib/assert.js';
 import type { StoreView } from '../../manager/store/types.js';
+import { bytesOf } from '../../manager/testing/store.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
 import { isJob } from '../../model/service/mode.js';
 import { isTerminal } from '../../model/task/state.js';
@@ -18,7 +19,7 @@ export function checkAtRest(managers: readonly SimManager[], machines: readonly 
   const view = must(first, 'a manager').view;
   for (const [i, other] of others.entries())
     rule(
-      Buffer.compare(must(first, 'a manager').snapshot(), other.snapshot()) === 0,
+      bytesOf(must(first, 'a manager')).equals(bytesOf(other)),
       'one state',
       () => `${String(managers[i + 1]?.id)} has another state than ${String(managers[0]?.id)}`,
     );

@@ -26,8 +26,8 @@ export const commitment: readonly Mutation[] = [
     title: 'applies entries before they are committed',
     section: '5.3',
     file: 'raft/log.ts',
-    find: 'this.between(this.applied, this.committed)',
-    replace: 'this.between(this.applied, this.stable)',
+    find: 'this.after(this.applied, bytes, this.committed)',
+    replace: 'this.after(this.applied, bytes, this.stable)',
   },
   {
     title: 'sends before it has synced',

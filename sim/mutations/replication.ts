@@ -64,7 +64,7 @@ export const replication: readonly Mutation[] = [
     title: 'installs a snapshot before its last chunk is there',
     section: '7, figure 13',
     file: 'raft/snapshot-receiving.ts',
-    find: 'return this.#received === this.#data.length ? this.#data : undefined;',
+    find: 'return this.#received === this.#total ? this.#data : undefined;',
     replace: 'return this.#data;',
   },
   {

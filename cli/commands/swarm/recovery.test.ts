@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { lstat, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
-import { encodeBackup } from '../../../proto/backup-file.js';
+import { backupFile } from '../../../proto/testing/backup-file.js';
 import { formatUnlockKey } from '../../../proto/unlock-key.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
@@ -23,7 +23,7 @@ const objects = Buffer.alloc(3_000_000, 'objects '); // three chunks
 const at = (name: string): string => join(fake.dir, name);
 
 test('backup writes a file that only its owner can read, and describes it', async () => {
-  fake.backup = encodeBackup(facts, objects);
+  fake.backup = await backupFile(facts, objects);
   await writeFile(at('monday'), 'of last week', { mode: 0o644 });
   const { code, out, err } = await fake.swarm(['backup', 'monday']);
   assert.equal(code, 0, err);
@@ -36,7 +36,7 @@ test('backup writes a file that only its owner can read, and describes it', asyn
 });
 
 test('backup to standard output writes only the file there', async () => {
-  fake.backup = encodeBackup(facts, Buffer.from('objects'), key);
+  fake.backup = await backupFile(facts, Buffer.from('objects'), key);
   const { code, out, err } = await fake.swarm(['backup', '-']);
   assert.equal(code, 0);
   assert.match(out, /^swarm-ts backup 1 sha256:/);
@@ -45,14 +45,14 @@ test('backup to standard output writes only the file there', async () => {
 
 test('a backup that is incomplete or cannot be written leaves the old file as it was', async () => {
   await writeFile(at('monday'), 'of last week');
-  fake.backup = encodeBackup(facts, objects).subarray(0, -1);
+  fake.backup = (await backupFile(facts, objects)).subarray(0, -1);
   const damaged = await fake.swarm(['backup', 'monday']);
   assert.equal(damaged.code, 1);
   assert.match(damaged.err, /^Error: monday is damaged or incomplete/);
   fake.backup = undefined;
   assert.match((await fake.swarm(['backup', 'monday'])).err, /^Error: This node is not a swarm manager/);
   assert.equal(await readFile(at('monday'), 'utf8'), 'of last week');
-  fake.backup = encodeBackup(facts, objects);
+  fake.backup = await backupFile(facts, objects);
   await mkdir(at('folder'));
   assert.match((await fake.swarm(['backup', 'folder'])).err, /^Error: cannot write .*folder: it is a folder/);
   const locked = '/proc/self'; // nothing can be created beside it
@@ -70,7 +70,7 @@ test('a backup that is incomplete or cannot be written leaves the old file as it
 });
 
 test('backup follows a link, such as /dev/stdout, and does not replace devices and pipes', async () => {
-  fake.backup = encodeBackup(facts, Buffer.from('objects'));
+  fake.backup = await backupFile(facts, Buffer.from('objects'));
   await writeFile(at('monday'), 'of last week');
   await symlink('monday', at('latest'));
   assert.equal((await fake.swarm(['backup', 'latest'])).code, 0);
@@ -85,7 +85,7 @@ test('backup follows a link, such as /dev/stdout, and does not replace devices a
 });
 
 test('restore --verify checks the file without a request to the daemon', async () => {
-  const file = encodeBackup(facts, objects, key);
+  const file = await backupFile(facts, objects, key);
   await writeFile(at('monday'), file);
   const { code, out } = await fake.swarm(['restore', '--verify', 'monday']);
   assert.equal(code, 0);
@@ -100,8 +100,8 @@ test('restore --verify checks the file without a request to the daemon', async (
 });
 
 test('restore --verify --check-key tells whether an unlock key opens the file', async () => {
-  await writeFile(at('monday'), encodeBackup(facts, Buffer.from('objects'), key));
-  await writeFile(at('open'), encodeBackup(facts, Buffer.from('objects')));
+  await writeFile(at('monday'), await backupFile(facts, Buffer.from('objects'), key));
+  await writeFile(at('open'), await backupFile(facts, Buffer.from('objects')));
   const check = (file: string, text: string) =>
     fake.swarm(['restore', '--verify', '--check-key', file], { readSecret: () => Promise.resolve(text) });
   const fits = await check('monday', `${formatUnlockKey(key)}\n`);
@@ -117,7 +117,7 @@ test('restore --verify --check-key tells whether an unlock key opens the file', 
 });
 
 test('restore sends the file, and says how nodes find the manager and which managers are workers now', async () => {
-  const file = encodeBackup(facts, objects);
+  const file = await backupFile(facts, objects);
   await writeFile(at('monday'), file);
   const { code, out, err } = await fake.swarm(['restore', '--advertise-addr', '10.0.0.9', 'monday']);
   assert.equal(code, 0, err);
@@ -143,7 +143,7 @@ test('restore sends the file, and says how nodes find the manager and which mana
 });
 
 test('restore of a sealed file asks for the unlock key', async () => {
-  await writeFile(at('monday'), encodeBackup(facts, Buffer.from('objects'), key));
+  await writeFile(at('monday'), await backupFile(facts, Buffer.from('objects'), key));
   const asked: string[] = [];
   const give = (text: string) => ({
     readSecret: (prompt: string) => {

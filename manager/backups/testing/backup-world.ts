@@ -40,7 +40,7 @@ export class BackupWorld {
     const options = { ...cluster.options, callNode: this.nodes.call };
     this.backups = new BackupApi(options);
     this.targets = new BackupTargetApi(options);
-    const own = { nodeId: 'h3', backup: () => Promise.resolve(Buffer.from('state')) };
+    const own = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
     const dial = (): Promise<never> => Promise.reject(new Error('no test dials'));
     this.#loops = [new VolumeTracker(options), ...volumeLoops({ ...options, own, dial })];
     cluster.store.watch(({ events }) => {

@@ -19,7 +19,7 @@ const update: Note = { ...web, type: 'service.updated', differences: [{ key: 'im
 /** A real timeline in virtual time, and tabs that apply what they are sent. */
 async function setUp(t: TestContext) {
   const world = await TimelineWorld.create();
-  const { stream } = world.start('h1');
+  const { stream } = await world.start('h1');
   const stop = new AbortController();
   t.after(() => {
     stop.abort();

@@ -1,0 +1,73 @@
+/**
+ * Converts between the tables and an encoded `StoreSnapshot`, a part at a time. Protobuf allows that: encoded messages
+ * that follow each other are one message, with the lists of all.
+ */
+import { nextTurn } from '../../lib/clock.js';
+import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
+import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
+import { partsOf } from '../../proto/message-parts.js';
+import { codec } from '../../proto/messages.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { Task } from '../../proto/types.js';
+import { frozen } from './frozen.js';
+import { KINDS, tableOf } from './kinds.js';
+import { Tables } from './tables.js';
+import type { Kind, ObjectOf, StoreView } from './types.js';
+
+const snapshotCodec = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
+
+const fieldOf = (kind: Kind) => `${kind}s` as const satisfies keyof StoreSnapshot;
+
+/** Captures the present state, which costs a reference to each object. The pieces are encoded when they are read. */
+export function snapshotOf(view: StoreView): Iterable<Uint8Array> {
+  return encoded(
+    view.index,
+    KINDS.map((kind) => ({ field: fieldOf(kind), objects: [...tableOf(view, kind).values()] })),
+  );
+}
+
+function* encoded(
+  index: number,
+  lists: readonly { field: keyof StoreSnapshot; objects: readonly object[] }[],
+): Generator<Uint8Array, void> {
+  const parts = [snapshotCodec.encode({ index })];
+  let bytes = 0;
+  for (const { field, objects } of lists) {
+    for (const object of objects) {
+      const part = snapshotCodec.encode({ [field]: [object] });
+      parts.push(part);
+      bytes += part.length;
+      if (bytes < CODING_BYTES) continue;
+      bytes = 0;
+      yield Buffer.concat(parts.splice(0));
+    }
+  }
+  yield Buffer.concat(parts);
+}
+
+/** Returns new tables with the content of a snapshot. Rejects if it cannot be read. */
+export async function tablesFrom(snapshot: Pieces): Promise<Tables> {
+  const tables = new Tables();
+  for (const part of partsOf(snapshot, CODING_BYTES)) {
+    const stored = snapshotCodec.decode(part);
+    tables.index ||= stored.index;
+    for (const kind of KINDS) {
+      // Only complete objects were ever stored, see proto/objects.ts.
+      for (const object of stored[fieldOf(kind)] as ObjectOf[Kind][])
+        tables.of(kind).put(frozen(kind === 'task' ? withSharedSpec(object as Task, tables) : object));
+    }
+    if (part.length >= CODING_BYTES) await nextTurn();
+  }
+  return tables;
+}
+
+/**
+ * Makes tasks of one version share one spec in memory, as when they were created (see `completed`). A snapshot has a
+ * copy in each, and has the services before the tasks.
+ */
+function withSharedSpec(task: Task, view: StoreView): Task {
+  const service = view.services.get(task.service_id);
+  const isSame =
+    service?.spec_version.index === task.spec_version.index && sameMessage(service.spec.task_template, task.spec);
+  return isSame ? Object.assign(task, { spec: service.spec.task_template }) : task;
+}
