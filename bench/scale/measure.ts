@@ -74,7 +74,8 @@ export class Meter {
     over.abort();
     const events = await attempt(this.#events([...killedBefore, ...managers.killed]));
     if (failure === undefined) await attempt(managers.findLeader());
-    return { step: step.name, marks: stopwatch.marks, span, readings, leader: managers.leader, events, failure };
+    const leader = events?.elected.at(-1) ?? managers.leader;
+    return { step: step.name, marks: stopwatch.marks, span, readings, leader, events, failure };
   }
 
   async #run(step: Step, stopwatch: Stopwatch, signal: AbortSignal): Promise<void> {

@@ -33,7 +33,8 @@ const TICK = { busy: 5, idle: 50 };
 /** The part of the time that a busy process works, at least. */
 const BUSY = 0.2;
 const MEMORY_EVERY: Millis = 250;
-const SAMPLE_MICROSECONDS = 2000;
+/** Each sample wakes a thread, which a manager with a quarter of a core feels. */
+const SAMPLE_MICROSECONDS = 5000;
 
 /** The first number in this file is the thread's processor time in nanoseconds (proc(5)). */
 const schedstat = openSync('/proc/thread-self/schedstat', 'r');

@@ -4,22 +4,19 @@
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SystemClock, type Millis } from '../../lib/clock.js';
-import { hasCode } from '../../lib/errors.js';
+import { must } from '../../lib/assert.js';
+import type { Millis } from '../../lib/clock.js';
 import { formatAddress } from '../../lib/ip.js';
 import { createLog } from '../../lib/log.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
-import { join } from '../../node/identity/join.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
+import { joinAll } from './join-all.js';
 import type { FleetAnswers, FleetOrder, FleetState, Run } from './orders.js';
 import { SimulatedNode } from './simulated-node.js';
 
 /** The nodes that are powered off lie this far apart. */
 const STRIDE = 37;
 const WITNESS_EVERY = 50;
-/** The joins of all processes together must stay below `limits.strangers_max`. */
-const JOINS_AT_ONCE = 8;
-const JOIN_ATTEMPTS = 5;
 const LEADERS_WINDOW: Millis = 15 * 60_000;
 /** Each lab host has a share of 100.64.0.0/10 for its nodes' ends of the overlay. Nothing answers there. */
 const DATA_PATHS = { first: 0x64_40_00_00, perHost: 2 ** 14 };
@@ -40,31 +37,19 @@ const log = createLog('debug', {
   },
 });
 
-async function newIdentity(attempt = 1): Promise<Identity> {
-  try {
-    return await join({ remoteAddr, token, availability: 'active', clock: new SystemClock() });
-  } catch (error) {
-    if (attempt === JOIN_ATTEMPTS || hasCode(error, 'TOKEN_INVALID')) throw error;
-    await sleep(1000);
-    return newIdentity(attempt + 1);
-  }
-}
-
-/** Several calls share one queue. */
-async function joinAll(queue: IterableIterator<[number, string]>): Promise<void> {
-  const firstAddress = DATA_PATHS.first + Number(host.split('.').at(-1)) * DATA_PATHS.perHost + 1;
-  for (const [index, hostname] of queue) {
-    const node = new SimulatedNode({
-      hostname,
-      identity: new LiveIdentity(await newIdentity()),
-      manager: remoteAddr,
-      dataPathAddr: formatAddress({ family: 4, value: BigInt(firstAddress + index) }),
-      isWitness: index % WITNESS_EVERY === 0,
-      log,
-      onRun: (run) => runs.push(run),
-    });
-    nodes.set(hostname, node);
-  }
+function add(index: number, identity: Identity): void {
+  const hostname = must(names[index], 'a name');
+  const address = DATA_PATHS.first + Number(host.split('.').at(-1)) * DATA_PATHS.perHost + index + 1;
+  const node = new SimulatedNode({
+    hostname,
+    identity: new LiveIdentity(identity),
+    manager: remoteAddr,
+    dataPathAddr: formatAddress({ family: 4, value: BigInt(address) }),
+    isWitness: index % WITNESS_EVERY === 0,
+    log,
+    onRun: (run) => runs.push(run),
+  });
+  nodes.set(hostname, node);
 }
 
 function count(): FleetState {
@@ -112,8 +97,7 @@ const ORDERS: { [Order in FleetOrder]: () => FleetAnswers[Order] | Promise<Fleet
   scrape: async () => (await (await fetch(`http://${manager}:9323/metrics`)).text()).length,
 };
 
-const queue = names.entries();
-for (let lane = 0; lane < JOINS_AT_ONCE; lane++) void joinAll(queue); // a failure ends the process
+void joinAll(remoteAddr, token, names.length, add); // a failure ends the process
 for await (const order of createInterface({ input: process.stdin }))
   console.log(JSON.stringify(await ORDERS[order as FleetOrder]()));
 process.exit();

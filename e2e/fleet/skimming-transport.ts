@@ -1,14 +1,15 @@
 /**
- * The agent's transport, except that it drops the records of networks before it decodes a message. A thousand nodes get
- * millions of these, and decoding them would take more processor time than the managers have.
+ * The agent's transport, made cheaper in ways that managers cannot see. It drops the records of networks before it
+ * decodes a message: a thousand nodes get millions of these. And it reads the node's key once, not for each connection.
  */
-import { makeClientConstructor } from '@grpc/grpc-js';
+import { createSecureContext } from 'node:tls';
+import { ChannelCredentials, makeClientConstructor, type ChannelOptions } from '@grpc/grpc-js';
 import protobuf from 'protobufjs/minimal.js';
 import { GrpcLink, grpcTransport } from '../../agent/transport-grpc.js';
 import type { Transport } from '../../agent/transport.js';
 import { Dispatcher } from '../../proto/load.js';
 import { fieldsOf } from '../../proto/messages.js';
-import { connect } from '../../proto/rpc/client.js';
+import { checkManager, connect } from '../../proto/rpc/client.js';
 import type { DaemonStart } from '../../proto/rpc/daemon-start.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 
@@ -19,7 +20,7 @@ const LISTS = new Set(
 );
 
 /** Returns an encoded `ManagerMessage` without its records of networks. */
-export function withoutRecords(message: Buffer, depth = 0): Buffer {
+function withoutRecords(message: Buffer, depth = 0): Buffer {
   const reader = protobuf.Reader.create(message);
   const kept: Uint8Array[] = [];
   while (reader.pos < reader.len) {
@@ -43,7 +44,18 @@ const Skimming = makeClientConstructor(
   'Dispatcher',
 ) as unknown as typeof Dispatcher;
 
-export const skimmingTransport = (identity: LiveIdentity, start: () => DaemonStart): Transport => ({
-  ...grpcTransport(identity),
-  open: (addr) => new GrpcLink(addr, connect(Skimming, { addr, identity }, { keepalive: true }), start()),
-});
+export function skimmingTransport(identity: LiveIdentity, start: () => DaemonStart): Transport {
+  const { rootPem: ca, certificatePem: cert, keyPem: key, clusterId } = identity.current;
+  const credentials = ChannelCredentials.createFromSecureContext(createSecureContext({ ca, cert, key }), {
+    checkServerIdentity: (_, certificate) => checkManager(certificate, clusterId),
+  });
+  class Client extends Skimming {
+    constructor(address: string, _: ChannelCredentials, options?: ChannelOptions) {
+      super(address, credentials, options);
+    }
+  }
+  return {
+    ...grpcTransport(identity),
+    open: (addr) => new GrpcLink(addr, connect(Client, { addr, identity }, { keepalive: true }), start()),
+  };
+}
