@@ -1,8 +1,6 @@
-import { nextTurn, type Clock, type Millis } from '../lib/clock.js';
+import type { Clock } from '../lib/clock.js';
+import { Slicer } from '../lib/slices.js';
 import type { Entry } from './messages.js';
-
-/** How long entries are applied without a pause. A fifth of a tick, so that ticks and heartbeats stay on time. */
-const SLICE_MS = 10;
 
 /**
  * Applies committed entries in order and each once, in slices. A slice is measured in time, since an entry costs what
@@ -11,13 +9,12 @@ const SLICE_MS = 10;
 export class Applier {
   /** The last entry that the state machine has applied, or has restored with a snapshot. */
   last: { readonly index: number; readonly term: number };
-  readonly #clock: Clock;
+  readonly #slicer: Slicer;
   readonly #apply: (entry: Entry) => void;
-  #spent: Millis = 0;
   #pause: Promise<void> | undefined;
 
   constructor(clock: Clock, last: Applier['last'], apply: (entry: Entry) => void) {
-    this.#clock = clock;
+    this.#slicer = new Slicer(clock);
     this.last = last;
     this.#apply = apply;
   }
@@ -29,17 +26,11 @@ export class Applier {
   apply(entries: readonly Entry[]): Promise<void> | undefined {
     for (const entry of entries) {
       if (entry.index <= this.last.index) continue;
-      if (this.#spent >= SLICE_MS) return (this.#pause ??= this.#nextSlice());
-      const start = this.#clock.monotonic();
-      this.#apply(entry);
+      if (this.#slicer.isFull) this.#pause = this.#slicer.pause().then(() => (this.#pause = undefined));
+      if (this.#pause) return this.#pause;
+      this.#slicer.step(() => this.#apply(entry));
       this.last = { index: entry.index, term: entry.term };
-      this.#spent += this.#clock.monotonic() - start;
     }
     return undefined;
-  }
-  async #nextSlice(): Promise<void> {
-    await nextTurn();
-    this.#spent = 0;
-    this.#pause = undefined;
   }
 }

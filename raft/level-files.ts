@@ -32,7 +32,7 @@ export async function findFlaw(dir: string): Promise<string | undefined> {
     }
   }
   for (const name of files.filter((name) => name.endsWith('.log'))) {
-    const damage = findDamage(await readFile(join(dir, name)));
+    const damage = await findDamage(await readFile(join(dir, name)));
     if (damage !== undefined) return `the file ${name} is damaged at byte ${damage}`;
   }
   return damagedTable(dir);

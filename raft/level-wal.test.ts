@@ -32,49 +32,49 @@ function flip(at: number): Buffer {
 }
 const valueOf = (key: number): number => log.indexOf(String(key).repeat(10));
 
-test('raft level-wal: an intact log has no damage', () => {
-  assert.equal(findDamage(log), undefined);
-  assert.equal(findDamage(Buffer.alloc(0)), undefined);
+test('raft level-wal: an intact log has no damage', async () => {
+  assert.equal(await findDamage(log), undefined);
+  assert.equal(await findDamage(Buffer.alloc(0)), undefined);
 });
 
-test('raft level-wal: a log that is cut at any place counts as interrupted, not as damaged', () => {
+test('raft level-wal: a log that is cut at any place counts as interrupted, not as damaged', async () => {
   for (let end = 0; end < log.length; end += end < 200 || end > log.length - 200 ? 1 : 997) {
-    assert.equal(findDamage(log.subarray(0, end)), undefined, `cut at ${end}`);
+    assert.equal(await findDamage(log.subarray(0, end)), undefined, `cut at ${end}`);
   }
 });
 
-test('raft level-wal: damage in any write except the last is found', () => {
+test('raft level-wal: damage in any write except the last is found', async () => {
   for (const key of [0, 1, 2, 3, 4, 5]) {
-    const damage = findDamage(flip(valueOf(key)));
+    const damage = await findDamage(flip(valueOf(key)));
     assert.ok(damage !== undefined && damage < valueOf(key), `write ${key}`);
   }
-  assert.equal(findDamage(flip(valueOf(6))), undefined, 'the last may have been torn');
+  assert.equal(await findDamage(flip(valueOf(6))), undefined, 'the last may have been torn');
 });
 
-test('raft level-wal: damage to a header is found, although the position of the next write is lost with it', () => {
+test('raft level-wal: damage to a header is found, although the position of the next write is lost with it', async () => {
   for (const key of [0, 1, 4, 5]) {
     const lost = Buffer.from(log);
     lost.fill(0xff, valueOf(key) - 27, valueOf(key) + 5);
-    const damage = findDamage(lost);
+    const damage = await findDamage(lost);
     assert.ok(damage !== undefined && damage < valueOf(key), `write ${key}`);
   }
   const torn = Buffer.from(log);
   torn.fill(0xff, valueOf(6) - 27);
-  assert.equal(findDamage(torn), undefined, 'the last may have been torn');
+  assert.equal(await findDamage(torn), undefined, 'the last may have been torn');
 });
 
-test('raft level-wal: damage in the second half of a write over two blocks is found', () => {
-  assert.equal(findDamage(flip(40_000)), 32 * 1024);
+test('raft level-wal: damage in the second half of a write over two blocks is found', async () => {
+  assert.equal(await findDamage(flip(40_000)), 32 * 1024);
 });
 
-test('raft level-wal: a last write with only its second block on the disk counts as interrupted', () => {
+test('raft level-wal: a last write with only its second block on the disk counts as interrupted', async () => {
   const torn = Buffer.from(log.subarray(0, valueOf(4) - 60));
   torn.fill(0, valueOf(3) - 60, 32 * 1024);
-  assert.equal(findDamage(torn), undefined);
+  assert.equal(await findDamage(torn), undefined);
 });
 
-test('raft level-wal: a lost block between others is found', () => {
+test('raft level-wal: a lost block between others is found', async () => {
   const lost = Buffer.from(log);
   lost.fill(0, 0, 32 * 1024);
-  assert.equal(findDamage(lost), 0);
+  assert.equal(await findDamage(lost), 0);
 });

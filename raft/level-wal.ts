@@ -6,9 +6,12 @@
  *
  * Format: blocks of 32 KiB with records of checksum (masked CRC-32C), length, type, data (LevelDB, doc/log_format.md).
  */
+import { nextTurn } from '../lib/clock.js';
 import { maskedCrc32c } from '../lib/level-tables.js';
 
 const BLOCK_BYTES = 32 * 1024;
+/** Checking this much takes a few milliseconds. A log may contain a whole snapshot. */
+const TURN_BYTES = 64 * BLOCK_BYTES;
 const HEADER_BYTES = 7;
 const FULL = 1; // a whole write
 const FIRST = 2; // the first of several records of a write
@@ -19,9 +22,10 @@ const LAST = 4; // the last of them; 3 is a middle one
  * record byte by byte, since the damaged length may not lead there. The checksum accepts wrong data as a record only
  * once in 2^32 positions.
  */
-export function findDamage(log: Buffer): number | undefined {
+export async function findDamage(log: Buffer): Promise<number | undefined> {
   let damaged: number | undefined;
   for (let block = 0; block < log.length; block += BLOCK_BYTES) {
+    if (block > 0 && block % TURN_BYTES === 0) await nextTurn();
     const end = Math.min(block + BLOCK_BYTES, log.length);
     for (let at = block; at + HEADER_BYTES <= end;) {
       const length = wholeRecord(log, at, end);

@@ -111,7 +111,7 @@ export class LevelStorage implements RaftStorage {
       if (hardState) operations.push(this.#sealed('hard-state', encodeHardState(hardState)));
       let kept = this.#runs;
       if (snapshot) {
-        operations.push(...kept.map(del), await this.#sealedPieces('snapshot', await encodeSnapshot(snapshot)));
+        operations.push(...kept.map(del));
         kept = [];
       }
       const [next] = entries;
@@ -124,6 +124,7 @@ export class LevelStorage implements RaftStorage {
         if (place > 0) await nextTurn();
         operations.push(this.#sealed(entryKey(firstOf(run)), encodeRun(run)));
       }
+      if (snapshot) operations.push(await this.#sealedPieces('snapshot', await encodeSnapshot(snapshot)));
       await this.#write(operations);
       this.#marked = true;
       kept.push(...added.map(firstOf));
@@ -265,11 +266,12 @@ export class LevelStorage implements RaftStorage {
     const { keyId } = this.#cipher;
     this.#seals = { keyId, count: this.#seals.keyId === keyId ? this.#seals.count + 1 : 1 };
   }
+  /** A large record should be the last: LevelDB copies the batch again if it grows after one. */
   async #write(operations: Operation[]): Promise<void> {
     const { keyId, count } = this.#seals;
     if (keyId !== this.#reserved.keyId || count > this.#reserved.count) {
       this.#reserved = { keyId, count: count + Math.floor(this.#sealsPerKey * SEALS_AHEAD) };
-      operations.push(put('seals', encodeSeals(this.#reserved)));
+      operations.unshift(put('seals', encodeSeals(this.#reserved)));
     }
     try {
       await this.#db.batch(operations, { sync: true });
