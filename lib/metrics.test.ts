@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { register } from 'prom-client';
+import { SLICE_ITEMS } from './listing.js';
 import { counter, Durations, gauge, histogram, metricsText, only, printers } from './metrics.js';
 
 test('metrics: the text has the format of Prometheus, and no series for what is not known', async () => {
@@ -42,4 +43,13 @@ test('metrics: other work gets a turn between two metrics', async () => {
   };
   await metricsText([printer, printer]);
   assert.deepEqual(order, ['metric', 'other', 'metric']);
+});
+
+test('a metric with many series is printed in slices, and equal labels are added up', async () => {
+  const series = Array.from({ length: SLICE_ITEMS }, () => [{ name: 'a' }, 1] as const);
+  const [print] = printers([gauge('many', ['name'], 'Help', () => series)], undefined);
+  let hasPaused = false;
+  setImmediate(() => (hasPaused = true));
+  assert.equal(await print?.(), `# HELP many Help\n# TYPE many gauge\nmany{name="a"} ${SLICE_ITEMS}\n`);
+  assert.ok(hasPaused);
 });

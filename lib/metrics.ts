@@ -2,8 +2,9 @@
  * Metrics as tables, from which both the answer to Prometheus and the reference are made. Loads prom-client, so only
  * code that `swarmd --metrics` loads may import this file.
  */
-import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { Histogram, Registry } from 'prom-client';
 import { nextTurn, type Millis } from './clock.js';
+import { SLICE_ITEMS } from './listing.js';
 
 export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
@@ -21,6 +22,7 @@ export type Series<Label extends string> = readonly [labels: Readonly<Record<Lab
 /** A metric whose series are read from a source at each scrape. So they go away with the objects that they are about. */
 export interface Reading<Source> extends Metric {
   type: 'gauge' | 'counter';
+  /** Other events run while the result is iterated. */
   read: (source: Source) => Iterable<Series<string>>;
 }
 
@@ -70,13 +72,27 @@ export class Durations {
 export const printers = <Source>(readings: readonly Reading<Source>[], source: Source): Printer[] =>
   readings.map((each) => () => print(each, source));
 
-async function print<Source>({ name, type, labels, help, read }: Reading<Source>, source: Source): Promise<string> {
-  const known = [...read(source)].filter(([, value]) => value !== undefined);
-  if (known.length === 0) return '';
-  const registry = new Registry();
-  const metric = new (type === 'gauge' ? Gauge : Counter)({ name, help, labelNames: labels, registers: [registry] });
-  for (const [values, value] of known) metric.inc(values, Number(value));
-  return registry.metrics();
+/** Series with the same labels are added up. prom-client would print all series of a metric in one turn. */
+async function print<Source>({ name, type, help, read }: Reading<Source>, source: Source): Promise<string> {
+  const sums = new Map<string, number>();
+  let count = 0;
+  for (const [labels, value] of read(source)) {
+    if (++count % SLICE_ITEMS === 0) await nextTurn();
+    if (value === undefined) continue;
+    const series = name + labelsText(labels);
+    sums.set(series, (sums.get(series) ?? 0) + Number(value));
+  }
+  if (sums.size === 0) return '';
+  let text = `# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n`;
+  for (const [series, sum] of sums) text += `${series} ${sum}\n`;
+  return text;
+}
+
+const escaped = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
+
+function labelsText(labels: Readonly<Record<string, string>>): string {
+  const pairs = Object.entries(labels).map(([label, value]) => `${label}="${escaped(value).replaceAll('"', '\\"')}"`);
+  return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
 }
 
 /** Takes a turn of the event loop for each metric, since raft's heartbeats share the thread. */

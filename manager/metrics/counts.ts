@@ -30,10 +30,14 @@ function byOutcome<const Label extends string>(
   { topic, of, label = 'outcome' }: { topic: Topic; of: (view: StoreView) => Subjects<Label>; label?: string },
 ): Reading<Counted> {
   const outcomes: readonly string[] = OUTCOMES[topic];
-  return counter(name, [...labels, label], `${help}: \`${outcomes.join('`, `')}\``, ({ view, count }: Counted) =>
-    of(view).flatMap(({ id, labels: about }) =>
-      outcomes.map((outcome): Series<string> => [{ ...about, [label]: outcome }, count(topic, id, outcome)]),
-    ),
+  return counter(
+    name,
+    [...labels, label],
+    `${help}: \`${outcomes.join('`, `')}\``,
+    function* ({ view, count }: Counted): Iterable<Series<string>> {
+      for (const { id, labels: about } of of(view))
+        for (const outcome of outcomes) yield [{ ...about, [label]: outcome }, count(topic, id, outcome)];
+    },
   );
 }
 

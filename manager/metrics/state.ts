@@ -2,6 +2,7 @@
  * What each manager tells from its own copy of the state. So it also works without a majority, when it is needed most.
  * The names that begin with `swarm_manager_` are those of Docker Swarm, which dashboards know.
  */
+import { mapLazily } from '../../lib/listing.js';
 import { gauge, only, type Reading, type Series } from '../../lib/metrics.js';
 import { modeOf } from '../../model/service/mode.js';
 import { TASK_STATE_ORDER } from '../../model/task/state.js';
@@ -70,7 +71,8 @@ function byState(states: readonly string[], all: Iterable<{ status: { state: str
   return [...counts].sort().map(([state, value]) => [{ state }, value]);
 }
 
-const byService = (view: StoreView, count: keyof TaskCounts): Series<'service'>[] =>
-  [...view.services.values()]
-    .filter((service) => !isJob(service))
-    .map((service) => [{ service: service.spec.name }, taskCounts(view, service)[count]]);
+const byService = (view: StoreView, count: keyof TaskCounts): Iterable<Series<'service'>> =>
+  mapLazily(
+    [...view.services.values()].filter((service) => !isJob(service)),
+    (service) => [{ service: service.spec.name }, taskCounts(view, service)[count]],
+  );
