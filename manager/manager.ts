@@ -24,6 +24,7 @@ import { askOutage, outageHandlers } from './channels/outage-service.js';
 import { sender } from './channels/send.js';
 import { clusterApi } from './control/api.js';
 import { controlHandlers } from './control/grpc.js';
+import { LeaderLink } from './control/leader-link.js';
 import { checkReadable } from './features/levels.js';
 import { openFoundation, type Foundation } from './foundation.js';
 import { leaderLoops } from './leader-loops.js';
@@ -72,6 +73,7 @@ export class Manager {
   readonly #autolock: Autolock;
   readonly #noLeader: NoLeaderAlert;
   readonly #logs: MergedLogs;
+  readonly #leaderLink: LeaderLink;
   #unwatch: Cancel = () => undefined;
   #untold: Cancel = () => undefined;
 
@@ -118,11 +120,14 @@ export class Manager {
     const ask = askOutage(view, dialer);
     this.#noLeader = new NoLeaderAlert({ ...asLeader, store, send: sender(clock), group: raft, ask });
     this.#logs = new MergedLogs({ store, clock, lines });
+    this.#leaderLink = new LeaderLink(dialer);
+    raft.onLeader(() => this.#leaderLink.hangUp());
 
     const ca = { identity, store, clock, random, log, barrier };
     this.api = clusterApi({
       ...{ ...ca, registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
+      leaderLink: this.#leaderLink,
       timeline: timeline.stream(barrier),
       getUsage: usage.getUsage,
       group: raft,
@@ -194,6 +199,7 @@ export class Manager {
     await this.#autolock.stop();
     this.#unwatch();
     await raft.close();
+    this.#leaderLink.hangUp();
     await timeline.close();
     await usage.close();
   }

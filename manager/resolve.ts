@@ -1,5 +1,6 @@
 import { swarmError } from '../lib/errors.js';
 import { idSuggestion, nameSuggestion } from '../lib/suggestion.js';
+import { mapLazily } from '../lib/listing.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -11,7 +12,7 @@ import type {
   Service,
   Task,
 } from '../proto/types.js';
-import { containerName, taskName } from '../model/task/name.js';
+import { containerName, mayName, taskName } from '../model/task/name.js';
 import { isRemoved } from './store/references.js';
 import type { StoreView, Table } from './store/types.js';
 
@@ -51,7 +52,7 @@ function resolve<T extends Candidate>(
   }
   const match = matches[0];
   if (match) return match;
-  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: nameSuggestion(ref, candidates.map(nameOf)) });
+  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: nameSuggestion(ref, mapLazily(candidates, nameOf)) });
 }
 
 type NamedTable<T> = Table<T> & { byName(name: string): T | undefined };
@@ -89,10 +90,12 @@ export function resolveGrants(grants: readonly Grant[], ref: string): Grant[] {
 
 /** Also finds a node by its hostname if it has another name, since clients of Docker know it by the hostname. */
 export function resolveNode(view: StoreView, ref: string): Node {
+  const known = view.nodes.get(ref);
+  if (known) return known;
   const isUsed = (nameOf: (node: Node) => string): boolean =>
     [...view.nodes.values()].some((one) => nameOf(one) === ref);
   const nameOf = !isUsed(nodeName) && isUsed(hostname) ? hostname : nodeName;
-  return resolve('node', ref, view.nodes.get(ref), view.nodes.values(), nameOf, shownState);
+  return resolve('node', ref, undefined, view.nodes.values(), nameOf, shownState);
 }
 
 /**
@@ -102,7 +105,7 @@ export function resolveNode(view: StoreView, ref: string): Node {
 export function resolveTask(view: StoreView, ref: string): Task {
   const known = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => isContainers(task, ref));
   if (known) return known;
-  const named = [...view.tasks.values()].filter((task) => taskName(task) === ref);
+  const named = [...view.tasks.values()].filter((task) => mayName(ref, task) && taskName(task) === ref);
   const wanted = named.filter(({ desired_state: desired }) => desired === 'ready' || desired === 'running');
   const newest = (wanted.length > 0 ? wanted : named).reduce<Task | undefined>(
     (a, b) => (a && a.created_at >= b.created_at ? a : b),
@@ -112,8 +115,8 @@ export function resolveTask(view: StoreView, ref: string): Task {
 }
 
 function isContainers(task: Task, ref: string): boolean {
-  if (containerName(task) === ref) return true;
-  return /^[0-9a-f]{12,64}$/.test(ref) && task.status.container_status?.container_id.startsWith(ref) === true;
+  if (mayName(ref, task) && containerName(task) === ref) return true;
+  return task.status.container_status?.container_id.startsWith(ref) === true && /^[0-9a-f]{12,64}$/.test(ref);
 }
 
 /** Returns the node's given name, else its hostname. */

@@ -13,6 +13,7 @@ import { clusterWithIngress } from './allocator/ingress.js';
 import { createCluster } from './ca/cluster.js';
 import { issueForSelf } from './ca/sign.js';
 import { clusterApi } from './control/api.js';
+import { LeaderLink } from './control/leader-link.js';
 import { controlHandlers } from './control/grpc.js';
 import { validateAddressing } from './control/validate/addressing.js';
 import type { LoopOptions } from './keyed-loop.js';
@@ -49,11 +50,13 @@ export async function startTrialManager({
   await allocated;
 
   const barrier = (): Promise<void> => Promise.resolve();
+  const dialer = tlsDialer(identity, clock);
   const api = clusterApi({
     ...options,
     store,
     identity,
-    dialer: tlsDialer(identity, clock),
+    dialer,
+    leaderLink: new LeaderLink(dialer),
     barrier,
     leaderAddr: () => undefined,
     useOf: () => undefined,

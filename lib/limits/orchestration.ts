@@ -1,10 +1,12 @@
 /** Limits of the loops that create, place and restart tasks. */
 export const orchestration = {
-  /**
-   * Tasks that the scheduler places at once. This takes some tens of milliseconds, in which the manager does nothing
-   * else.
-   */
+  /** Tasks that the scheduler places before it stores them, and reads the changes of the cluster. */
   placements_per_pass_max: 5_000,
+  /**
+   * Additional replicas that one plan places on trial. Each needs memory. Further ones count as having no place if
+   * others of their service have none.
+   */
+  preview_replicas_max: 20_000,
   /**
    * How often a schedule or the load may change a service while a user edits it. Each such change writes all these
    * versions to the log.

@@ -8,14 +8,16 @@
  * make it work more.
  */
 import type { Millis } from '../../lib/clock.js';
+import { SwarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
+import { inSlices, type Steps } from '../../lib/slices.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';
-import { troublesOf } from '../../model/health/causes.js';
+import { trace, troublesOf, type Traced } from '../../model/health/causes.js';
 import { keyOf, type Facts } from '../../model/health/problem.js';
 import { survey } from '../../model/health/rules.js';
 import { timesOf } from '../../model/health/times.js';
 import { clusterLevel } from '../features/levels.js';
-import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
+import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
 import { decide } from './incidents.js';
 import { Sightings } from './sightings.js';
@@ -44,34 +46,35 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'useOf'>> 
   protected async reconcile(): Promise<void> {
     const { store, clock } = this.options;
     if (clusterLevel(store.view) < MONITORING_LEVEL) return;
-    const { settle, delay } = timesOf(store.view.cluster());
+    const times = timesOf(store.view.cluster());
+    const { settle, delay } = times;
     const early = this.#leadsSince + settle - clock.monotonic();
     if (early > 0) return this.markAfter(KEY, early);
     this.markAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
-    await store.update((view) => this.#tryToLook(view), { loop: this.name });
-  }
-
-  /** A rule that stumbles over a stored object would stop each leader in turn. No alert is worth that. */
-  #tryToLook(view: StoreView): StoreChange[] {
+    const facts = { view: store.view, now: clock.now(), times, useOf: this.options.useOf };
     try {
-      return this.#look(view);
+      const traced = await inSlices(this.#look(facts), clock);
+      await store.update((view) => this.#decide(traced, { ...facts, view }));
     } catch (error) {
+      if (error instanceof SwarmError && isPassing(error)) throw error;
+      // A rule that stumbles over a stored object would stop each leader in turn. No alert is worth that.
       this.options.log.error({ loop: this.name, err: error }, 'could not look for problems');
-      return [];
     }
   }
 
-  /** Looking twice does no harm, so the store may repeat it. */
-  #look(view: StoreView): StoreChange[] {
-    const { clock, random, useOf } = this.options;
-    const facts = { view, now: clock.now(), times: timesOf(view.cluster()), useOf };
-    const found = survey(facts);
+  *#look(facts: Facts): Steps<Traced[]> {
+    const found = yield* survey(facts);
     // A service is not well again before its new tasks run.
     const starting = [...found.services.values()]
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
       .map(({ service: { id } }) => keyOf({ kind: 'service', id }, 'tasks'));
-    const kept = [...view.incidents.values()].flatMap(({ problems }) => problems);
-    this.#seen.note(clock.monotonic(), found.problems, kept, new Set(starting));
-    return decide(troublesOf(found, facts), { ...facts, seen: this.#seen, newId: () => newId(random) });
+    const kept = [...facts.view.incidents.values()].flatMap(({ problems }) => problems);
+    this.#seen.note(this.options.clock.monotonic(), found.problems, kept, new Set(starting));
+    return yield* trace(found, facts);
+  }
+
+  #decide(traced: readonly Traced[], facts: Facts & { view: StoreView }): StoreChange[] {
+    const { random } = this.options;
+    return decide(troublesOf(traced, facts), { ...facts, seen: this.#seen, newId: () => newId(random) });
   }
 }

@@ -3,8 +3,10 @@ import { knownFeatures, type Features } from '../../model/features/features.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
+import { inSlices } from '../../lib/slices.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import type { Task } from '../../proto/types.js';
 import { requestCheck } from '../features/guards.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
@@ -52,6 +54,7 @@ interface Options extends LeaderOptions, HealthOptions {
   clock: Clock;
   log: Log;
   registry: Registry;
+  dialer: Dialer;
   logs: MergedLogs;
   visits: Pick<TaskContainers, 'announce' | 'onAuditEvent'>;
   dial: TaskContainers['dial'];
@@ -130,7 +133,7 @@ function methodsOn(options: Options): ClusterApi {
       find: (ref) => findContainer(store.view, ref),
       list: async (refs, call) => {
         await upToDate(call);
-        return listContainers(store.view, refs);
+        return inSlices(listContainers(store.view, refs), clock, call.signal);
       },
       volumeClosed: (name) => whyVolumeClosed(store.view, name),
       node: (ref) => findNode(store.view, ref),
@@ -168,13 +171,15 @@ function methodsOn(options: Options): ClusterApi {
 
     listTasks: read('ListTasks', (request) => ({ tasks: tasks.list(request) })),
     getTask: read('GetTask', ({ ref }) => tasks.get(ref)),
-    explainTask: method('ExplainTask', ({ ref }) => {
+    explainTask: method('ExplainTask', async ({ ref }, { signal }) => {
       const now = clock.now();
-      return explained(explainTask(store.view, tasks.toExplain(ref, now), now));
+      return explained(await inSlices(explainTask(store.view, tasks.toExplain(ref, now), now), clock, signal));
     }),
-    preview: method('Preview', (request) => previewOf(store.view, request, clock.now())),
-    previewDrain: method('PreviewDrain', ({ ref }) =>
-      previewDrain(store.view, resolveNode(store.view, ref), clock.now()),
+    preview: method('Preview', (request, { signal }) =>
+      inSlices(previewOf(store.view, request, clock.now()), clock, signal),
+    ),
+    previewDrain: method('PreviewDrain', ({ ref }, { signal }) =>
+      inSlices(previewDrain(store.view, resolveNode(store.view, ref), clock.now()), clock, signal),
     ),
     previewMove: method('PreviewMove', (request) => previewMove(store.view, request)),
     rebalance: method('Rebalance', (request) => rebalance(options, request)),

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
+import { atOnce } from '../../lib/slices.js';
 import type { Call } from '../../model/cluster-api.js';
+import { healthOf as healthSteps } from '../../model/health/report.js';
+import { timesOf } from '../../model/health/times.js';
 import { makeBackupTarget, makeNode } from '../../proto/objects.js';
 import { createCluster } from '../ca/cluster.js';
 import { issueForSelf } from '../ca/sign.js';
 import { AlertWorld } from '../testing/alerts.js';
 import { shop } from '../testing/deploys.js';
+import { World } from '../testing/orchestrator.js';
 
 const MINUTE = 60_000;
 const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
@@ -179,4 +183,22 @@ test('silences: names and durations are checked, and a second one replaces the f
     silences.map((one) => [one.id, one.until, one.author]),
     [['stack/shop', until, 'ana']],
   );
+});
+
+test('health: a service that is removed between two steps is no problem', async () => {
+  for (let steps = 0, isOver = false; !isOver; steps++) {
+    const world = new World();
+    await world.addNode('n1');
+    for (const id of ['db', 'web']) await world.addService(id, { mode: { replicated: { replicas: 1 } } });
+    await world.settle();
+    const { view } = world.store;
+    const work = healthSteps({ view, now: world.clock.now(), times: timesOf(undefined), useOf: () => undefined });
+    let step = work.next();
+    for (let i = 0; i < steps && !step.done; i++) step = work.next();
+    isOver = step.done === true;
+    await world.removeService('web');
+    await world.settle();
+    const { troubles, counts } = step.done ? step.value : atOnce(work);
+    assert.deepEqual([troubles, counts?.tasks], [[], counts?.tasks_up], `after ${steps} steps`);
+  }
 });

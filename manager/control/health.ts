@@ -1,12 +1,12 @@
 /** Answers whether all is well. Unlike other calls, this one also works without a majority. */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
+import { inSlices } from '../../lib/slices.js';
 import type { Call } from '../../model/cluster-api.js';
 import type { Facts } from '../../model/health/problem.js';
 import { healthOf } from '../../model/health/report.js';
 import { timesOf } from '../../model/health/times.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
-import { Control } from '../../proto/load.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../members/group.js';
 import type { Store } from '../store/types.js';
@@ -15,14 +15,14 @@ import type { LeaderOptions } from './through-leader.js';
 
 const LEADER_TIMEOUT_MS = 5_000;
 
-export interface HealthOptions extends Pick<LeaderOptions, 'leaderAddr' | 'dialer'>, Pick<Facts, 'useOf'> {
+export interface HealthOptions extends Pick<LeaderOptions, 'leaderAddr' | 'leaderLink'>, Pick<Facts, 'useOf'> {
   store: Store;
   group: GroupMember;
   clock: Clock;
   barrier: () => Promise<void>;
 }
 
-export async function getHealth(options: HealthOptions, { caller }: Call): Promise<Health> {
+export async function getHealth(options: HealthOptions, { caller, signal }: Call): Promise<Health> {
   const { store, group, clock, useOf } = options;
   const outage = await options.barrier().then(() => undefined, outageOf);
   const refusal = whyRefused(store.view, caller, 'managers');
@@ -30,7 +30,8 @@ export async function getHealth(options: HealthOptions, { caller }: Call): Promi
   // Only the leader knows how full the nodes are. Another manager's call is never forwarded, or it might come back.
   const answer = outage === undefined && caller.kind !== 'node' ? await askLeader(options) : undefined;
   const { view } = store;
-  const health = answer ?? healthOf({ view, now: clock.now(), times: timesOf(view.cluster()), useOf }, outage);
+  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), useOf };
+  const health = answer ?? (await inSlices(healthOf(facts, outage), clock, signal));
   return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
 }
 
@@ -40,16 +41,13 @@ function outageOf(error: unknown): string {
 }
 
 /** Undefined: this manager leads, or the leader has just gone, or is of an older version. */
-async function askLeader({ leaderAddr, dialer }: HealthOptions): Promise<Health | undefined> {
+async function askLeader({ leaderAddr, leaderLink }: HealthOptions): Promise<Health | undefined> {
   const addr = leaderAddr();
   if (addr === undefined) return undefined;
-  const leader = dialer.connect(Control, addr);
   try {
-    return await unary(leader, 'GetHealth', {}, { timeoutMs: LEADER_TIMEOUT_MS });
+    return await leaderLink.call(addr, (leader) => unary(leader, 'GetHealth', {}, { timeoutMs: LEADER_TIMEOUT_MS }));
   } catch (error) {
     if (error instanceof SwarmError) return undefined;
     throw error;
-  } finally {
-    leader.close();
   }
 }

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
+import { atOnce } from '../../lib/slices.js';
 import type { IpamConfigInput } from '../../proto/gen/swarm/v1/IpamConfig.js';
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -270,7 +271,7 @@ test('service: ports that the cluster needs on its nodes are refused, for old an
     note_reapplied: false,
   } as const;
   await assert.rejects(services.update(request), managers);
-  assert.throws(() => previewOf(store.view, { specs: [spec], remove_services: [], networks: [] }, 0), managers);
+  assert.throws(() => atOnce(previewOf(store.view, { specs: [spec], remove_services: [], networks: [] }, 0)), managers);
 
   // A new manager may listen on a port that a service already has. This must not block other changes of the service.
   const { id, version: had } = await createService({ name: 'early', ...port(2379, 'tcp') });
@@ -282,7 +283,7 @@ test('service: ports that the cluster needs on its nodes are refused, for old an
     task_template: { container_spec: { image: 'y' } },
     ...port(2379, 'tcp'),
   });
-  previewOf(store.view, { specs: [next], remove_services: [], networks: [] }, 0);
+  atOnce(previewOf(store.view, { specs: [next], remove_services: [], networks: [] }, 0));
   await services.update({
     ref: id,
     version: had.index,
@@ -307,7 +308,7 @@ test('service: deploying it again with the names of its networks changes nothing
     note_reapplied: false,
   } as const;
   assert.equal((await services.update(request)).version.index, version.index);
-  const preview = previewOf(store.view, { specs: [spec], remove_services: [], networks: [] }, 0);
+  const preview = atOnce(previewOf(store.view, { specs: [spec], remove_services: [], networks: [] }, 0));
   assert.deepEqual(preview.services[0]?.restarted_task_ids, []);
 });
 
@@ -315,7 +316,7 @@ test('preview: a network that would be refused is refused before anything is cre
   const { store, create } = await setUp();
   await create({ name: 'first', ...ipam({ subnet: '10.7.0.0/24' }) });
   const preview = (spec: NetworkSpecInput) =>
-    previewOf(store.view, { specs: [], remove_services: [], networks: [makeNetwork({ spec }).spec] }, 0);
+    atOnce(previewOf(store.view, { specs: [], remove_services: [], networks: [makeNetwork({ spec }).spec] }, 0));
   preview({ name: 'next', ...ipam({ subnet: '10.8.0.0/24' }) });
   const old = makeNetwork({
     id: 'old',
@@ -343,7 +344,9 @@ test('preview: missing networks that will be created, and ports that move betwee
     ...more,
   });
   const preview = (...specs: ServiceSpecInput[]) =>
-    previewOf(store.view, { specs: specs.map(makeServiceSpec), remove_services: [], networks: [] }, clock.now());
+    atOnce(
+      previewOf(store.view, { specs: specs.map(makeServiceSpec), remove_services: [], networks: [] }, clock.now()),
+    );
   const both = preview(spec('web', inNetworks('later')), spec('other', publishing(8080)));
   assert.deepEqual(
     both.services.map(({ created_tasks, unplaced_tasks }) => [created_tasks, unplaced_tasks]),

@@ -1,5 +1,6 @@
 import type { Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
+import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../proto/objects.js';
@@ -22,7 +23,7 @@ import { checkTargetsExist } from './validate/volumes.js';
  * Predicts the effect of the specifications. It refuses them as applying them would. But secrets, configs and networks
  * may be missing, since they may be created together with the services.
  */
-export function previewOf(view: StoreView, request: PreviewRequest, now: Millis): PreviewResponse {
+export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis): Steps<PreviewResponse> {
   // A deployment waits until the others have disappeared.
   const networks = [...view.networks.values()].filter(({ pending_delete: isGoing }) => !isGoing);
   for (const spec of request.networks) {
@@ -33,10 +34,11 @@ export function previewOf(view: StoreView, request: PreviewRequest, now: Millis)
     } catch (error) {
       throw hasCode(error, 'INVALID_SPEC') ? problem(`network ${network.spec.name}: ${messageOf(error)}`) : error;
     }
+    yield;
   }
   const named = <T>({ name }: ServiceSpec, check: () => T): T =>
     request.specs.length > 1 ? ofService(name, check) : check();
-  const specs = request.specs.map((input) => {
+  const specs = yield* mapInSteps(request.specs, (input) => {
     const spec = withEveryAddress(makeServiceSpec(input));
     const checked = named(spec, () => {
       validateSelf(spec);
@@ -62,7 +64,8 @@ export function previewOf(view: StoreView, request: PreviewRequest, now: Millis)
     const conflict = portConflict(service, () => made);
     if (conflict) throw conflict;
     made.push(service);
+    yield;
   }
   for (const spec of specs) checkDependencyCycle(spec, (name) => wanted.get(name) ?? view.services.byName(name)?.spec);
-  return preview(view, { ...request, specs }, now);
+  return yield* preview(view, { ...request, specs }, now);
 }

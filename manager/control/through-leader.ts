@@ -4,13 +4,12 @@ import type { FindListenersRequest } from '../../proto/gen/swarm/v1/FindListener
 import type { FindListenersResponse } from '../../proto/gen/swarm/v1/FindListenersResponse.js';
 import type { UpdateNodeRequest } from '../../proto/gen/swarm/v1/UpdateNodeRequest.js';
 import type { VerifyNetworksResponse } from '../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
-import { Control } from '../../proto/load.js';
 import { storedNode } from '../../proto/objects.js';
 import type { Caller } from '../../proto/rpc/caller.js';
 import { unary } from '../../proto/rpc/client.js';
-import type { Dialer } from '../../proto/rpc/transport.js';
 import type { Node } from '../../proto/types.js';
 import { notLeader } from '../not-leader.js';
+import type { LeaderLink } from './leader-link.js';
 
 /** Requests to all nodes. Only the leader can make them, since it has the nodes' sessions. */
 export interface NodeQuestions {
@@ -23,7 +22,7 @@ export interface LeaderOptions {
   questions: NodeQuestions;
   /** host:port of the leader. Undefined: this manager leads, or there is no leader. */
   leaderAddr: () => string | undefined;
-  dialer: Dialer;
+  leaderLink: LeaderLink;
 }
 
 /**
@@ -34,17 +33,12 @@ export interface LeaderOptions {
 export async function updateNode(
   nodes: { update: (request: UpdateNodeRequest) => Promise<Node> },
   request: UpdateNodeRequest,
-  { leaderAddr, dialer }: Pick<LeaderOptions, 'leaderAddr' | 'dialer'>,
+  { leaderAddr, leaderLink }: Pick<LeaderOptions, 'leaderAddr' | 'leaderLink'>,
   { caller, author = '' }: Pick<Call, 'caller' | 'author'>,
 ): Promise<Node> {
   const addr = request.drain_time === undefined || caller.kind === 'node' ? undefined : leaderAddr();
   if (addr === undefined) return nodes.update(request);
-  const leader = dialer.connect(Control, addr);
-  try {
-    return storedNode(await unary(leader, 'UpdateNode', request, { author }));
-  } finally {
-    leader.close();
-  }
+  return storedNode(await leaderLink.call(addr, (leader) => unary(leader, 'UpdateNode', request, { author })));
 }
 
 /** The nodes have a few seconds to answer, all at the same time. */
@@ -63,12 +57,7 @@ export function nodeQuestions(options: LeaderOptions, caller: Caller): NodeQuest
     const addr = options.leaderAddr();
     if (addr === undefined) return here();
     if (caller.kind === 'node') throw notLeader(addr);
-    const client = options.dialer.connect(Control, addr);
-    try {
-      return await there(client);
-    } finally {
-      client.close();
-    }
+    return options.leaderLink.call(addr, there);
   };
   const patience = { timeoutMs: TIMEOUT_MS };
   return {

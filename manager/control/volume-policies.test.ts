@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
+import { atOnce } from '../../lib/slices.js';
 import { withOwnFields } from '../../model/json/service-spec.js';
 import { serviceJson } from '../../model/json/service.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
@@ -60,7 +61,9 @@ test('a policy that could not be carried out is refused, by a preview too', asyn
   ];
   for (const [spec, message] of cases) {
     await assert.rejects(api.create({ spec }), { message });
-    assert.throws(() => previewOf(store.view, { specs: [spec], networks: [], remove_services: [] }, 0), { message });
+    assert.throws(() => atOnce(previewOf(store.view, { specs: [spec], networks: [], remove_services: [] }, 0)), {
+      message,
+    });
   }
   const bySlot = 'data-{{.Task.Slot}}';
   await api.create({ spec: db(backedUp(dump, bySlot), { mounts: [mount(bySlot)] }) });

@@ -20,6 +20,7 @@ import { createCluster } from '../ca/cluster.js';
 import { nodeCaHandlers } from '../ca/node-ca.js';
 import { issueForSelf } from '../ca/sign.js';
 import { clusterApi } from '../control/api.js';
+import { LeaderLink } from '../control/leader-link.js';
 import { controlHandlers } from '../control/grpc.js';
 import { MergedLogs } from '../logs/merged-logs.js';
 import { backupOf, openBackup } from '../recovery/backup.js';
@@ -55,8 +56,10 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(each) }]);
   const barrier = (): Promise<void> => Promise.resolve();
   const parts = { store, clock, random, log: silentLog, identity, barrier };
+  const dialer = tlsDialer(identity, clock);
   const api = clusterApi({
-    dialer: tlsDialer(identity, clock),
+    dialer,
+    leaderLink: new LeaderLink(dialer),
     ...parts,
     features,
     leaderAddr: () => undefined,

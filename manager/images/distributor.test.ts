@@ -7,6 +7,7 @@ import { buildsOf } from '../../engine/images/answers.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import { atOnce } from '../../lib/slices.js';
 import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { Node, Task } from '../../proto/types.js';
 import { ServiceApi } from '../control/services.js';
@@ -225,7 +226,10 @@ test('images: records return if an older manager drops them, and end with their 
 
 test('images: a plan expects that nodes can run an image that was not checked yet', async (t) => {
   const { store, spec } = await setUp(t, { m: built() });
-  assert.equal(preview(store.view, { specs: [spec(2)], remove_services: [] }, 0).services[0]?.unplaced_tasks, 0);
+  assert.equal(
+    atOnce(preview(store.view, { specs: [spec(2)], remove_services: [] }, 0)).services[0]?.unplaced_tasks,
+    0,
+  );
 });
 
 test('images: a node that has the image gets tasks if it emulates it, or is too old to say', async (t) => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { atOnce } from '../../lib/slices.js';
 import { whyNoRestart } from '../backups/nodes.js';
 import { planMoves } from '../rebalance/plan.js';
 import { JOB, START_FIRST, VolumeCluster, type Wish } from '../testing/volume-cluster.js';
@@ -226,7 +227,7 @@ test('volumes: a rebalance leaves tasks with their data', async () => {
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'pause' });
   await c.deployAll({ db: { mounts: ['data-{{.Task.Slot}}'], ...replicas(3) }, web: { mounts: [], ...replicas(3) } });
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'active' });
-  const moves = planMoves(c.view, [...c.view.services.values()]);
+  const moves = atOnce(planMoves(c.view, [...c.view.services.values()]));
   assert.deepEqual(
     moves.map(({ service_name }) => service_name),
     ['web', 'web'],

@@ -14,6 +14,7 @@
  */
 import type { Cancel } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { inSlices } from '../../lib/slices.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
@@ -53,17 +54,14 @@ export class RebalanceOnJoin extends KeyedLoop {
   }
   /** Moves tasks of one service that needs it, unless moves are in progress. */
   protected async reconcile(): Promise<void> {
-    const { store, log } = this.options;
+    const { store, clock, log } = this.options;
     while (this.#due.length > 0 && !isAnyMoving(store.view)) {
       const due = this.#due;
       const ids = new Set(due);
-      const moves = await askToMove(this.options, (view) =>
-        firstMoves(
-          view,
-          optedIn(view).filter(({ id }) => ids.has(id)),
-        ),
-      );
-      const [first] = moves;
+      const services = optedIn(store.view).filter(({ id }) => ids.has(id));
+      const planned = await inSlices(firstMoves(store.view, services), clock);
+      const moves = await askToMove(this.options, planned);
+      const [first] = planned;
       if (first) log.info({ service: first.service_name, tasks: moves.length }, 'moving tasks to new nodes');
       // Otherwise, a node has arrived meanwhile.
       if (due === this.#due) this.#due = first ? due.slice(due.indexOf(first.service_id) + 1) : [];

@@ -1,5 +1,6 @@
 import { must } from '../../lib/assert.js';
 import { groupBy } from '../../lib/group-by.js';
+import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { isWanted, occupies } from '../../model/task/state.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -16,18 +17,25 @@ export class Picture {
   readonly nodes = new Map<string, NodeInfo>();
   readonly networks: StoreView['networks'];
   readonly #view: StoreView;
+  /** The tasks that take up room, by service. */
+  readonly #placed = new Map<string, Task[]>();
   /** Tasks that are being replaced, or that were already asked to move. */
   readonly #leaving = new Set<string>();
   /** The tasks that were counted on new nodes for moves, by the id of the original task. */
   readonly #standIns = new Map<string, Task>();
 
-  constructor(view: StoreView) {
+  /** Shows the nodes and tasks as they are at the first step. */
+  static *of(view: StoreView): Steps<Picture> {
+    const picture = new Picture(view);
+    const tasks = [...view.tasks.values()];
+    yield* eachInSteps(view.nodes.values(), (node) => picture.nodes.set(node.id, new NodeInfo(node)));
+    yield* eachInSteps(tasks, (task) => picture.#list(task));
+    for (const own of picture.#placed.values()) yield* eachInSteps(own, (task) => picture.#put(task));
+    return picture;
+  }
+  private constructor(view: StoreView) {
     this.#view = view;
     this.networks = view.networks;
-    for (const node of view.nodes.values()) this.nodes.set(node.id, new NodeInfo(node));
-    const placed = [...view.tasks.values()].filter(occupies);
-    for (const { replaces, follows } of placed.filter(isWanted)) this.#leaving.add(replaces || follows);
-    for (const task of placed) this.#put(task);
   }
 
   /**
@@ -35,7 +43,7 @@ export class Picture {
    * accept more tasks.
    */
   movable(service: Service): Map<string, Task[]> {
-    const movable = [...this.#view.tasks.byService(service.id)].filter((task) => {
+    const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isWanted(task) || !runsReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isOpen(task.node_id) || isDirty(task, service, this.#view)) return false;
       return localVolumes(task.spec).length === 0; // otherwise their data would stay behind
@@ -60,6 +68,13 @@ export class Picture {
     }
   }
 
+  #list(task: Task): void {
+    if (!occupies(task)) return;
+    if (isWanted(task)) this.#leaving.add(task.replaces || task.follows);
+    const own = this.#placed.get(task.service_id);
+    if (own) own.push(task);
+    else this.#placed.set(task.service_id, [task]);
+  }
   #put(task: Task): void {
     const info = this.nodes.get(task.node_id);
     if (!info) return;

@@ -1,3 +1,4 @@
+import { atOnce } from '../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
@@ -138,10 +139,10 @@ test('one service at a time: the first that needs moves, found in one iteration 
   const values = tasks.values.bind(tasks);
   let looks = 0;
   tasks.values = () => (looks++, values());
-  assert.deepEqual(paths(firstMoves(scene.view, [...scene.view.services.values()])), ['a.2: n1 > n2']);
+  assert.deepEqual(paths(atOnce(firstMoves(scene.view, [...scene.view.services.values()]))), ['a.2: n1 > n2']);
   assert.equal(looks, 1);
   const [even] = scene.view.services.values();
-  assert.deepEqual(firstMoves(scene.view, even ? [even] : []), []);
+  assert.deepEqual(atOnce(firstMoves(scene.view, even ? [even] : [])), []);
 });
 
 test('from any spread, the result is even, needs as few moves as possible, and causes no more', () => {

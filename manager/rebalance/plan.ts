@@ -4,6 +4,7 @@
  * So no more moves are planned for the result. Tasks that already move count at their new place.
  */
 import { assert } from '../../lib/assert.js';
+import { type Steps } from '../../lib/slices.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
 import type { Service, Task } from '../../proto/types.js';
 import { Demands } from '../scheduler/demands.js';
@@ -13,25 +14,28 @@ import { nextMove } from './next-move.js';
 import { Picture } from './picture.js';
 
 /** Plans the moves of all `services`, in the given order. Each plan considers the ones before it. */
-export function planMoves(view: StoreView, services: readonly Service[]): TaskMove[] {
-  const picture = new Picture(view);
-  return services.flatMap((service) => movesOf(picture, service));
+export function* planMoves(view: StoreView, services: readonly Service[]): Steps<TaskMove[]> {
+  const picture = yield* Picture.of(view);
+  const moves: TaskMove[][] = [];
+  for (const service of services) moves.push(yield* movesOf(picture, service));
+  return moves.flat();
 }
 
 /**
  * Plans the moves of the first service that has any. It iterates over all tasks of the cluster only once, however many
  * services have none.
  */
-export function firstMoves(view: StoreView, services: readonly Service[]): TaskMove[] {
-  const picture = new Picture(view);
+export function* firstMoves(view: StoreView, services: readonly Service[]): Steps<TaskMove[]> {
+  const picture = yield* Picture.of(view);
   for (const service of services) {
-    const moves = movesOf(picture, service);
+    const moves = yield* movesOf(picture, service);
     if (moves.length > 0) return moves;
   }
   return [];
 }
 
-function movesOf(picture: Picture, service: Service): TaskMove[] {
+function* movesOf(picture: Picture, service: Service): Steps<TaskMove[]> {
+  yield;
   const movable = picture.movable(service);
   const [first] = [...movable.values()].flat();
   if (!first) return [];
@@ -44,6 +48,9 @@ function movesOf(picture: Picture, service: Service): TaskMove[] {
     gives: (node: { id: string }) => (movable.get(node.id)?.length ?? 0) > 0,
     takes: demands.fits.bind(demands),
   };
+  // In a large cluster, most services have at most one task on each node. This spares them the ranking of all nodes.
+  const isCrowded = (id: string): boolean => (picture.nodes.get(id)?.activeOf(service.id) ?? 0) > 1;
+  if (spread.readers.length === 0 && ![...movable.keys()].some(isCrowded)) return [];
   const nodes = [...picture.nodes.values()];
   const moved = new Map<Task, string>();
   const most = [...movable.values()].flat().length * nodes.length;
@@ -55,6 +62,7 @@ function movesOf(picture: Picture, service: Service): TaskMove[] {
     movable.set(to, [...(movable.get(to) ?? []), task]);
     picture.move(task, from, to);
     moved.set(task, to);
+    yield;
   }
   return [...moved]
     .filter(([task, to]) => task.node_id !== to)

@@ -9,7 +9,7 @@ import type { Task } from '../../proto/types.js';
 import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { World } from '../testing/orchestrator.js';
 import { RebalanceOnJoin } from './on-join.js';
-import { rebalance } from './rebalance.js';
+import { askToMove, rebalance } from './rebalance.js';
 
 const request = { services: [], plan_only: false };
 const counts = (w: World, id = 'web'): Record<string, number> => {
@@ -176,4 +176,13 @@ test('a new node gets its share of a service whose image is never pulled when it
     await pass(2 * SETTLING);
     assert.deepEqual(counts(w, 'a'), { n1: 2, n2: 2 });
   });
+});
+
+test('a task that has begun to stop since the plan is not asked to move', async () => {
+  const w = await world(4);
+  const [first, second] = (await rebalance(w, { ...request, plan_only: true })).moves;
+  const stopping = must(w.store.view.tasks.get(first?.task_id ?? ''), 'the first task');
+  await w.write({ action: 'update', kind: 'task', object: { ...stopping, desired_state: 'shutdown' } });
+  assert.deepEqual(await askToMove(w, [first!, second!]), [second]);
+  assert.equal(w.store.view.tasks.get(stopping.id)?.relocation, null);
 });

@@ -1,12 +1,13 @@
-import { must } from '../../lib/assert.js';
-import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { rfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { inSlices } from '../../lib/slices.js';
+import { isWanted } from '../../model/task/state.js';
 import type { RebalanceRequest } from '../../proto/gen/swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponse } from '../../proto/gen/swarm/v1/RebalanceResponse.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
 import type { Service } from '../../proto/types.js';
+import { commitBatches } from '../commit-batches.js';
 import { resolveService } from '../resolve.js';
-import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { planMoves } from './plan.js';
 
@@ -21,37 +22,26 @@ interface Options {
  * Throws NOT_FOUND, AMBIGUOUS and NOT_REPLICATED for the references in `request.services`.
  */
 export async function rebalance(options: Options, request: RebalanceRequest): Promise<RebalanceResponse> {
-  if (request.plan_only) {
-    const { view } = options.store;
-    return { moves: planMoves(view, chosen(view, request.services)) };
-  }
-  return { moves: await askToMove(options, (view) => planMoves(view, chosen(view, request.services))) };
+  const { view } = options.store;
+  const moves = await inSlices(planMoves(view, chosen(view, request.services)), options.clock);
+  return { moves: request.plan_only ? moves : await askToMove(options, moves) };
 }
 
-/** Writes the moves of `plan`, in several transactions if necessary, until it returns no more. */
-export async function askToMove(
-  { store, clock }: Options,
-  plan: (view: StoreView) => readonly TaskMove[],
-): Promise<TaskMove[]> {
-  const asked: TaskMove[] = [];
-  for (let more = true; more;) {
-    let some: TaskMove[] = [];
-    await store.update((view) => {
-      const moves = plan(view);
-      const changes = fitTransaction(moves.map((move) => wish(view, move, clock.now())));
-      some = moves.slice(0, changes.length);
-      more = some.length < moves.length;
-      return changes;
-    });
-    asked.push(...some);
-  }
-  return asked;
-}
-
-function wish(view: StoreView, move: TaskMove, now: Millis): StoreChange {
-  const task = must(view.tasks.get(move.task_id), `task ${move.task_id}`);
-  const relocation = { reason: 'rebalance', requested_at: rfc3339(now), node_id: move.to_node_id };
-  return { action: 'update', kind: 'task', object: { ...task, relocation } };
+/** Returns the moves that it has written. It leaves out tasks that have begun to stop or to move since the plan. */
+export async function askToMove({ store, clock }: Options, moves: readonly TaskMove[]): Promise<TaskMove[]> {
+  const overtaken = new Set<TaskMove>();
+  await commitBatches(store, moves, (view, batch) =>
+    batch.flatMap((move): StoreChange[] => {
+      const task = view.tasks.get(move.task_id);
+      if (!task || !isWanted(task) || task.relocation) {
+        overtaken.add(move);
+        return [];
+      }
+      const relocation = { reason: 'rebalance', requested_at: rfc3339(clock.now()), node_id: move.to_node_id };
+      return [{ action: 'update', kind: 'task', object: { ...task, relocation } }];
+    }),
+  );
+  return moves.filter((move) => !overtaken.has(move));
 }
 
 function chosen(view: StoreView, refs: readonly string[]): Service[] {

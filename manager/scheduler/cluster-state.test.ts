@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { SeededRandom, type Random } from '../../lib/random.js';
+import { atOnce } from '../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import { storeWith } from '../testing/store.js';
@@ -69,11 +70,11 @@ test('scheduler: the state that events keep up to date equals one built from the
       object: makeService({ id, spec: { name: id } }),
     }));
     const store = await storeWith(clock, services);
-    const state = new ClusterState(store.view, clock);
+    const state = atOnce(ClusterState.of(store.view, clock));
     store.watch((commit) => commit.events.forEach((event) => state.apply(event, store.view)));
     for (let step = 0; step < 60; step++) {
       await store.update((view) => [random.int(6) === 0 ? nodeChange(view, random) : taskChange(view, random)]);
-      assert.deepEqual(seen(state), seen(new ClusterState(store.view, clock)), `seed ${seed}, step ${step}`);
+      assert.deepEqual(seen(state), seen(atOnce(ClusterState.of(store.view, clock))), `seed ${seed}, step ${step}`);
     }
   }
 });

@@ -1,5 +1,6 @@
 import { must } from '../../lib/assert.js';
 import type { Clock } from '../../lib/clock.js';
+import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { isWanted, occupies } from '../../model/task/state.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Task } from '../../proto/types.js';
@@ -115,12 +116,18 @@ export class ClusterState {
   /** Waiting tasks that follow another one. */
   readonly #followers = new Set<Entry>();
 
-  constructor(view: StoreView, clock: Pick<Clock, 'now'>) {
+  /** Copies the store as it is at the first step. The caller applies the events since then. */
+  static *of(view: StoreView, clock: Pick<Clock, 'now'>): Steps<ClusterState> {
+    const state = new ClusterState(view, clock);
+    const tasks = [...view.tasks.values()];
+    yield* eachInSteps(view.nodes.values(), (node) => state.nodes.set(node.id, new NodeInfo(node, state.tally)));
+    yield* eachInSteps(tasks, (task) => state.#hold(task));
+    return state;
+  }
+  private constructor(view: StoreView, clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
     this.networks = view.networks;
     this.view = view;
-    for (const node of view.nodes.values()) this.nodes.set(node.id, new NodeInfo(node, this.tally));
-    for (const task of view.tasks.values()) this.#hold(task);
   }
   get hasWork(): boolean {
     return (
@@ -152,7 +159,7 @@ export class ClusterState {
   setDue(group: Group): void {
     (group.nodeId === '' ? this.due : this.dueBound).add(group);
   }
-  /** `view` is the stored state after the event. */
+  /** `view` is the stored state after the event, or a later one. */
   apply(event: StoreEvent, view: StoreView): void {
     if (event.kind === 'node') {
       if (event.action === 'remove') this.#removeNode(event.object.id);

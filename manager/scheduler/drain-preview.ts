@@ -1,6 +1,7 @@
 /** Predicts where the tasks of a node would go if it were drained. */
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
+import { type Steps } from '../../lib/slices.js';
 import { nodeName } from '../../model/node/name.js';
 import { taskReason } from '../../model/reasons.js';
 import { isGlobal } from '../../model/service/job-runs.js';
@@ -13,14 +14,14 @@ import { movesWithVolume } from '../orchestrator/volumes.js';
 import { Draft } from '../store/draft.js';
 import type { StoreView } from '../store/types.js';
 import { ClusterState } from './cluster-state.js';
-import { draftVolumes } from './preview.js';
-import { schedule, type Decision } from './schedule.js';
+import { decisionsIn, draftVolumes } from './preview.js';
+import type { Decision } from './schedule.js';
 import { arriving, isLive } from './succession.js';
 
 /** It places all successors at once. A real drain moves them in turns, so equally good nodes may get other tasks. */
-export function previewDrain(view: StoreView, node: Node, now: Millis): DrainPreview {
+export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<DrainPreview> {
   const draft = new Draft(view);
-  const state = new ClusterState(draft, { now: () => now });
+  const state = yield* ClusterState.of(draft, { now: () => now });
   const drained: Node = { ...node, spec: { ...node.spec, availability: 'drain' } };
   const info = state.nodes.get(node.id);
   if (info) info.node = drained;
@@ -36,8 +37,8 @@ export function previewDrain(view: StoreView, node: Node, now: Millis): DrainPre
   });
   for (const task of successors.keys()) state.restore(task.id, undefined);
   for (const task of successors.values()) state.restore(task.id, task);
-  draftVolumes(draft, changes);
-  const decisions = new Map(schedule(state, now).map((decision) => [decision.from.id, decision]));
+  yield* draftVolumes(draft, changes);
+  const decisions = yield* decisionsIn(state, now);
   const fateOf = (task: Task): Partial<DrainedTask> => {
     const next = successors.get(task);
     if (next) return placed(decisions.get(next.id));
@@ -51,7 +52,7 @@ export function previewDrain(view: StoreView, node: Node, now: Millis): DrainPre
 }
 
 function successorOf({ slot }: Task, service: Service, view: StoreView, now: Millis, at: number): Task {
-  const before = [...view.tasks.byService(service.id)].filter((task) => task.slot === slot);
+  const before = [...view.tasks.bySlot(service.id, slot)];
   return arriving(versionFor(before, service, view), view, now, at, { slot }, before);
 }
 

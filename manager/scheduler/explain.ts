@@ -1,6 +1,7 @@
 /** Explains why a task is where it is, for each node and in a summary. */
 import type { Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
+import { mapInSteps, type Steps } from '../../lib/slices.js';
 import { taskReason } from '../../model/reasons.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { NodeVerdict } from '../../proto/gen/swarm/v1/NodeVerdict.js';
@@ -23,12 +24,12 @@ const NO_ADDRESSES = 'it waits for its network addresses';
  * Returns each node's reasons against the task at this time, as if the task itself had no place yet, and a summary of
  * its state or of what it waits for. Iterates over all tasks of all nodes. `task`: as it is stored.
  */
-export function explainTask(view: StoreView, task: Task, now: Millis): ExplainTaskResponse {
+export function* explainTask(view: StoreView, task: Task, now: Millis): Steps<ExplainTaskResponse> {
   const demands = new Demands(task, view.networks);
   const terms = new VolumeTerms(view, task);
-  const verdicts = [...view.nodes.values()].map((node) => verdictOn(node, task, view, demands, terms));
+  const verdicts = yield* mapInSteps(view.nodes.values(), (node) => verdictOn(node, task, view, demands, terms));
   verdicts.sort((a, b) => compare(a.hostname, b.hostname) || compare(a.node_id, b.node_id));
-  const nodes = verdicts.map((verdict) => ({
+  const nodes = yield* mapInSteps(verdicts, (verdict) => ({
     ...verdict,
     refusals: [...verdict.refusals, ...experience(view, task, verdict.node_id)],
   }));

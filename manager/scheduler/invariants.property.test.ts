@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { SimClock } from '../../lib/clock.js';
+import { atOnce } from '../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { GenericResource, Node, Task } from '../../proto/types.js';
 import { storeWith } from '../testing/store.js';
@@ -103,7 +104,7 @@ async function stored(clock: SimClock, all: readonly Node[], waiting: readonly T
 
 /** Writes the decisions, and returns the stored tasks. */
 async function place(store: MemoryStore, clock: SimClock): Promise<Task[]> {
-  const decisions = schedule(new ClusterState(store.view, clock), clock.now());
+  const decisions = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
   await store.update(() => decisions.map(({ to }) => ({ action: 'update', kind: 'task', object: to })));
   return [...store.view.tasks.values()];
 }
@@ -205,10 +206,10 @@ test('scheduler: the same cluster always gets the same placement, and then no fu
     fc.asyncProperty(nodes, tasks, async (all, waiting) => {
       const clock = new SimClock();
       const store = await stored(clock, all, waiting);
-      const first = schedule(new ClusterState(store.view, clock), clock.now());
-      assert.deepEqual(schedule(new ClusterState(store.view, clock), clock.now()), first);
+      const first = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
+      assert.deepEqual(atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now())), first);
       await place(store, clock);
-      const again = schedule(new ClusterState(store.view, clock), clock.now());
+      const again = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
       assert.deepEqual(again, [], 'who waits has been told why, and the others are placed');
     }),
     { numRuns: 100 },

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
+import { atOnce } from '../../lib/slices.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeServiceSpec, makeService, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -62,8 +63,12 @@ const nothing = {
 
 function previewed(store: MemoryStore, specs: ServiceSpec[], remove_services: string[] = []) {
   const before = bytesOf(store);
-  const first = preview(store.view, { specs, remove_services }, clock.now());
-  assert.deepEqual(preview(store.view, { specs, remove_services }, clock.now()), first, 'the same question again');
+  const first = atOnce(preview(store.view, { specs, remove_services }, clock.now()));
+  assert.deepEqual(
+    atOnce(preview(store.view, { specs, remove_services }, clock.now())),
+    first,
+    'the same question again',
+  );
   assert.deepEqual(bytesOf(store), before, 'nothing is changed');
   return first.services;
 }
@@ -169,4 +174,19 @@ test('preview: with start first, it counts the old tasks that occupy their succe
   const agent = { mode: { global: {} }, update_config };
   const before = spec('agent', { ...agent, ...image('a', 3) });
   assert.equal(await inTheWay(before, spec('agent', { ...agent, ...image('b', 3) })), 2);
+});
+
+test('preview: replicas beyond the limit are counted, and have no place if others have none', async () => {
+  const store = await running(web);
+  const beside = spec('full', { ...replicas(1_000_000), ...image('b', 2) });
+  const specs = [spec('free', replicas(1_000_000)), spec('few', { ...replicas(5), ...image('b', 5) })];
+  const counts = (wanted: ServiceSpec[]) =>
+    atOnce(preview(store.view, { specs: wanted, remove_services: [] }, 0)).services.map(
+      ({ created_tasks, unplaced_tasks }) => [created_tasks, unplaced_tasks],
+    );
+  assert.deepEqual(counts([beside]), [[1_000_000, 999_998]]);
+  assert.deepEqual(counts(specs), [
+    [1_000_000, 0],
+    [5, 5],
+  ]);
 });

@@ -2,6 +2,8 @@
  * Predicts the effect of specifications: which tasks are created, restarted and stopped, and which would find no node.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
 import { isWanted } from '../../model/task/state.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
@@ -36,41 +38,55 @@ export interface PreviewWish {
  * start-first update, both need room for a short time.) Changes nothing, and depends only on the arguments. Returns one
  * entry for each spec, and then one for each removed service.
  */
-export function preview(
+export function* preview(
   view: StoreView,
   { specs, remove_services, skips_jobs }: PreviewWish,
   now: Millis,
-): PreviewResponse {
+): Steps<PreviewResponse> {
   const clock: Pick<Clock, 'now'> = { now: () => now };
   const draft = new Draft(view);
-  const state = new ClusterState(draft, clock);
+  const state = yield* ClusterState.of(draft, clock);
   const images = specs.flatMap(({ task_template: { container_spec: it } }) => (it.never_pull ? [it.image] : []));
   for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);
-  const wishes = specs.map((spec, at): Change => {
+  const wishes: Change[] = [];
+  const inTheWay = new Map<Service, number>();
+  let room: number = limits.preview_replicas_max;
+  for (const [at, spec] of specs.entries()) {
     const service = wishedService(view, spec, at);
-    return {
-      service,
-      succession: skips_jobs && isOneOffJob(spec) ? removalOf(service, view) : successionOf(service, view, now),
-    };
-  });
-  const inTheWay = new Map(wishes.map((wish) => [wish.service, tasksInTheWay(state, wish)]));
+    const isSkipped = skips_jobs && isOneOffJob(spec);
+    // One task of each service is always tried, since it shows demands that no node meets.
+    const succession = isSkipped
+      ? removalOf(service, view)
+      : yield* successionOf(service, view, now, Math.max(1, room));
+    room -= Math.max(0, succession.coming.length - succession.restarted.length);
+    wishes.push({ service, succession });
+    inTheWay.set(service, tasksInTheWay(state, { service, succession }));
+    yield;
+  }
   const removals = remove_services.flatMap((name) => {
     const service = view.services.byName(name);
     return service ? [{ service, succession: removalOf(service, view) }] : [];
   });
   const all = [...wishes, ...removals];
-  for (const { succession } of all) for (const task of succession.leaving) state.restore(task.id, undefined);
-  for (const { succession } of all) for (const task of succession.coming) state.restore(task.id, task);
+  for (const { succession } of all) yield* eachInSteps(succession.leaving, ({ id }) => state.restore(id, undefined));
+  for (const { succession } of all) yield* eachInSteps(succession.coming, (task) => state.restore(task.id, task));
   for (const { service } of wishes) draft.services.put(service);
   for (const { service } of removals) draft.services.remove(service.id);
-  draftVolumes(draft, all);
-  const decisions = new Map(schedule(state, now).map((decision) => [decision.from.id, decision]));
+  yield* draftVolumes(draft, all);
+  const decisions = yield* decisionsIn(state, now);
   return {
-    services: all.map(({ service, succession }) => ({
+    services: yield* mapInSteps(all, ({ service, succession }) => ({
       ...report(service.spec.name, succession, decisions),
       stopped_first_tasks: inTheWay.get(service) ?? 0,
     })),
   };
+}
+
+/** Places all tasks that wait. Returns the decisions by the ids of their tasks. */
+export function* decisionsIn(state: ClusterState, now: Millis): Steps<Map<string, Decision>> {
+  const byTask = new Map<string, Decision>();
+  yield* eachInSteps(yield* schedule(state, now), (decision) => byTask.set(decision.from.id, decision));
+  return byTask;
 }
 
 interface Change {
@@ -82,7 +98,7 @@ interface Change {
  * Gives the draft the records that the tracker would make. Holds and surveys count as over. No node is asked, so a
  * volume that no record knows counts as new.
  */
-export function draftVolumes(draft: Draft, changes: readonly Change[]): void {
+export function* draftVolumes(draft: Draft, changes: readonly Change[]): Steps {
   if (!tracksVolumes(draft.cluster())) return;
   const names = new Set<string>();
   for (const { service, succession } of changes) {
@@ -94,6 +110,7 @@ export function draftVolumes(draft: Draft, changes: readonly Change[]): void {
     }
     for (const task of starting) draft.tasks.put(task);
     for (const name of [...stopping, ...starting].flatMap(volumeNamesOf)) names.add(name);
+    yield;
   }
   for (const name of names) {
     for (const change of trackVolume(draft, name)) {
@@ -101,6 +118,7 @@ export function draftVolumes(draft: Draft, changes: readonly Change[]): void {
       else if (change.kind === 'volume') draft.volumes.put(change.object);
     }
     for (const volume of draft.volumes.byName(name)) draft.volumes.put({ ...volume, survey: 'done', hold: null });
+    yield;
   }
 }
 
@@ -154,7 +172,7 @@ function report(
     restarted_task_ids: succession.restarted.map((task) => task.id),
     moved_task_ids: movedOf(succession, decisions).map((task) => task.id),
     stopped_tasks: succession.stopped.length,
-    unplaced_tasks: unplaced.length,
+    unplaced_tasks: unplaced.length === 0 ? 0 : unplaced.length + (succession.untried ?? 0),
     unplaced_reason: reasonOf(unplaced, decisions),
   };
 }
@@ -164,6 +182,7 @@ function report(
  * on their node.
  */
 function movedOf({ restarted, coming }: Succession, decisions: ReadonlyMap<string, Decision>): Task[] {
+  if (restarted.length === 0) return [];
   const nodes = new Map(coming.map((task) => [task.slot, decisions.get(task.id)?.node?.id]));
   return restarted.filter(({ slot, node_id }) => slot > 0 && (nodes.get(slot) ?? node_id) !== node_id);
 }

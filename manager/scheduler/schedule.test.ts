@@ -5,6 +5,7 @@ import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { swarmError } from '../../lib/errors.js';
 import { SeededRandom } from '../../lib/random.js';
+import { atOnce } from '../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Node, Task } from '../../proto/types.js';
 import { localStore, storeWith } from '../testing/store.js';
@@ -87,7 +88,7 @@ test('scheduler: the placement equals that of a check of every node for every ta
       service,
       ...tasks.map((one) => create('task', one)),
     ]);
-    const decisions = schedule(new ClusterState(store.view, clock), clock.now());
+    const decisions = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
     const placed = new Map(decisions.flatMap((d) => (d.node ? [[d.from.id, d.node.id] as const] : [])));
     assert.deepEqual(placed, slowly(nodes, tasks), `seed ${seed}`);
     assert.equal(decisions.length, tasks.length, `every task is placed or told why (seed ${seed})`);
@@ -99,27 +100,27 @@ test('scheduler: tasks beyond the limit of one pass stay due, and the next passe
   const waiting = Array.from({ length: 9 }, (_, i) => create('task', task(i + 1, { cpus: 1, max: 0, spread: true })));
   const nodes = [node('n1', 'a', 2), node('n2', 'b', 3), node('n3', 'b', 2)].map((one) => create('node', one));
   const store = await storeWith(clock, [...nodes, service, ...waiting]);
-  const state = new ClusterState(store.view, clock);
+  const state = atOnce(ClusterState.of(store.view, clock));
   const passes = [];
-  while (state.hasWork) passes.push(schedule(state, clock.now(), 2));
+  while (state.hasWork) passes.push(atOnce(schedule(state, clock.now(), 2)));
   assert.deepEqual(
     passes.map((decisions) => decisions.length),
     [2, 2, 2, 3],
     'the last one tells those that are left why',
   );
-  const atOnce = schedule(new ClusterState(store.view, clock), clock.now());
+  const inOnePass = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
   const nodesOf = (decisions: Decision[]) => decisions.map((d) => [d.from.id, d.node?.id, d.to.status.err]);
-  assert.deepEqual(nodesOf(passes.flat()), nodesOf(atOnce));
+  assert.deepEqual(nodesOf(passes.flat()), nodesOf(inOnePass));
 });
 
 test('scheduler: a second pass over the same state decides nothing', async () => {
   const clock = new SimClock();
   const waiting = [1, 2, 3].map((id) => create('task', task(id, { cpus: 2, max: 0, spread: false })));
   const store = await storeWith(clock, [create('node', node('n1', 'a', 2)), service, ...waiting]);
-  const state = new ClusterState(store.view, clock);
-  assert.equal(schedule(state, clock.now()).length, 3);
+  const state = atOnce(ClusterState.of(store.view, clock));
+  assert.equal(atOnce(schedule(state, clock.now())).length, 3);
   state.nodesChanged = true;
-  assert.deepEqual(schedule(state, clock.now()), []);
+  assert.deepEqual(atOnce(schedule(state, clock.now())), []);
 });
 
 function started(store: MemoryStore, clock: SimClock): Scheduler {
@@ -205,7 +206,7 @@ test('scheduler: a task goes to the node with its data, however full that is, un
     const spec = makeTask({ spec: { ...one.spec, container_spec: { mounts } } }).spec;
     const all = [...others, { ...one, spec, data_node_id }].map((each) => create('task', each));
     const store = await storeWith(new SimClock(), [create('node', home), create('node', empty), service, ...all]);
-    return schedule(new ClusterState(store.view, new SimClock()), 0)[0]?.to.node_id;
+    return atOnce(schedule(atOnce(ClusterState.of(store.view, new SimClock())), 0))[0]?.to.node_id;
   };
   assert.equal(await placed(1, ''), 'n2');
   assert.equal(await placed(1, 'n1'), 'n1');

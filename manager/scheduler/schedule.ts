@@ -1,5 +1,6 @@
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { NO_ERROR, type TaskError } from '../../model/reasons.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Node, Task, TaskStatus } from '../../proto/types.js';
@@ -28,30 +29,33 @@ export interface Decision {
  * Places the tasks that are due in `state`, and counts the room that they take there at once. Places about `most`
  * tasks; the others stay due. The result depends only on the arguments. The pass checks each node once for each kind of
  * demand. After that, the cost for each task, and for each node on which its service has tasks, is the logarithm of the
- * number of nodes.
+ * number of nodes. Nothing else may change `state` until the last step.
  */
-export function schedule(state: ClusterState, now: Millis, most = Infinity): Decision[] {
-  noteDue(state);
+export function* schedule(state: ClusterState, now: Millis, most = Infinity): Steps<Decision[]> {
+  yield* noteDue(state);
   const pass = new Pass(state, now, most);
-  for (const group of state.due) pass.returnToData(group);
+  for (const group of state.due) yield* pass.returnToData(group);
   // Tasks that fit only one node come before those with a choice.
   for (const due of [state.dueBound, state.due]) {
     for (const group of due) {
       if (pass.isFull) break;
       due.delete(group);
-      pass.place(group);
+      yield* pass.place(group);
+      yield;
     }
   }
-  pass.placeFollowers();
-  pass.explain();
+  yield* pass.placeFollowers();
+  yield* pass.explain();
   pass.close();
   return pass.decisions;
 }
 
 /** Makes groups due: all of them if a node changed, otherwise those that fit where room was freed. */
-function noteDue(state: ClusterState): void {
+function* noteDue(state: ClusterState): Steps {
   if (state.nodesChanged || state.freed.size > 0) {
-    for (const group of state.groups()) if (state.nodesChanged || mayFitFreed(state, group)) state.setDue(group);
+    yield* eachInSteps(state.groups(), (group) => {
+      if (state.nodesChanged || mayFitFreed(state, group)) state.setDue(group);
+    });
   }
   state.freed.clear();
   state.nodesChanged = false;
@@ -104,21 +108,22 @@ class Pass {
   }
 
   /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
-  returnToData(group: Group): void {
+  *returnToData(group: Group): Steps {
     if (localVolumes(group.sample.spec).length === 0) return;
     const demands = new Demands(group.sample, this.#state.networks);
-    for (const task of group.tasks()) if (!this.isFull) this.#goHome(task, demands, this.#termsOf(task));
+    yield* eachInSteps(group.tasks(), (task) => this.isFull || this.#goHome(task, demands, this.#termsOf(task)));
   }
 
-  place(group: Group): void {
+  *place(group: Group): Steps {
     if (isImageUnchecked(group.sample, this.#state.nodes)) return; // the result changes the nodes, so it is due again
     const demands = new Demands(group.sample, this.#state.networks);
-    if (group.volumes.length > 0 && this.#termsOf(group.sample).isBinding) return this.#placeByTerms(group, demands);
+    if (group.volumes.length > 0 && this.#termsOf(group.sample).isBinding)
+      return yield* this.#placeByTerms(group, demands);
     const key = `${demands.key}\n${group.nodeId}`;
     if (!this.#hopeless.has(key)) {
       const own = this.#state.nodes.get(group.nodeId);
-      if (group.nodeId === '') this.#choose(group, demands);
-      else if (own) this.#confirm(group, demands, own);
+      if (group.nodeId === '') yield* this.#choose(group, demands);
+      else if (own) yield* this.#confirm(group, demands, own);
       if (group.isEmpty) return;
       if (this.isFull) return this.#state.setDue(group);
       this.#hopeless.add(key);
@@ -127,13 +132,14 @@ class Pass {
   }
 
   /** Assigns tasks that found no other place to that of the task that they follow, if they fit there. */
-  placeFollowers(): void {
+  *placeFollowers(): Steps {
     for (const task of [...this.#state.followers()]) {
       const node = this.#predecessors.nodeOf(task);
       const isFree = task.node_id === '' || task.node_id === node?.id;
       const demands = new Demands(task, this.#state.networks);
       if (node && isFree && this.#fits(task, demands, node) && this.#termsOf(task).allows(node.id))
         this.#assign(task, node, ASSIGNED);
+      yield;
     }
   }
 
@@ -143,18 +149,20 @@ class Pass {
   }
 
   /** Writes into the status of waiting tasks why they wait. This comes after all others have their nodes. */
-  explain(): void {
+  *explain(): Steps {
     const refusals = new Map<string, string>();
     for (const { group, demands, key } of this.#waiting) {
       const err = refusals.get(key) ?? this.#refusal(group, demands);
       refusals.set(key, err);
-      for (const task of group.tell(err)) this.#tell(task, { err, reason_code: 'no_node' });
+      yield* eachInSteps(group.tell(err), (task) => this.#tell(task, { err, reason_code: 'no_node' }));
+      yield;
     }
     for (const { group, demands } of this.#restricted) {
       group.forgetTold();
       for (const task of group.tasks()) {
         const error = this.#termsOf(task).error((nodeId) => this.#refusalsOn(nodeId, task, demands));
         this.#tell(task, error ?? { err: this.#refusal(group, demands), reason_code: 'no_node' });
+        yield;
       }
     }
   }
@@ -178,9 +186,10 @@ class Pass {
   }
 
   /** Places the tasks one by one, since each may claim a volume for its node. */
-  #placeByTerms(group: Group, demands: Demands): void {
+  *#placeByTerms(group: Group, demands: Demands): Steps {
     const own = this.#state.nodes.get(group.nodeId);
     for (const task of group.tasks()) {
+      yield;
       if (this.isFull) return this.#state.setDue(group);
       const terms = this.#termsOf(task);
       if (terms.delay) continue;
@@ -208,20 +217,22 @@ class Pass {
     return this.#predecessors.without(task, info, () => demands.refusals(info));
   }
 
-  #choose(group: Group, demands: Demands): void {
+  *#choose(group: Group, demands: Demands): Steps {
     const choice = this.#candidates(group.sample, demands);
     const hasRoom = (info: NodeInfo): boolean => demands.hasRoom(info);
     for (const task of group.tasks()) {
       const place = (info: NodeInfo): void => this.#assign(task, info, ASSIGNED);
       if (this.isFull || !choice.next(hasRoom, place)) break;
+      yield;
     }
     choice.close();
   }
 
-  #confirm(group: Group, demands: Demands, node: NodeInfo): void {
+  *#confirm(group: Group, demands: Demands, node: NodeInfo): Steps {
     for (const task of group.tasks()) {
       if (this.isFull || !demands.fits(node)) return;
       this.#assign(task, node, CONFIRMED);
+      yield;
     }
   }
 

@@ -9,6 +9,9 @@
  *
  * It never waits before it places: the first event starts a pass at once, and the events that arrive while that pass is
  * being committed form the next one. So a single task is placed without delay, and many are placed in large batches.
+ *
+ * A pass runs in slices, and its copy of the cluster must not change meanwhile. So events wait for the next one. A
+ * decision that they have overtaken is not written.
  */
 import { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
@@ -16,10 +19,11 @@ import { sleep } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
+import { eachInSteps, inSlices, type Steps } from '../../lib/slices.js';
 import type { Volume } from '../../proto/types.js';
 import { commitBatches } from '../commit-batches.js';
 import type { LoopOptions } from '../keyed-loop.js';
-import type { Commit, LeaderLoop, Store, StoreChange, StoreView } from '../store/types.js';
+import type { Commit, LeaderLoop, Store, StoreChange, StoreEvent, StoreView } from '../store/types.js';
 import { updated } from '../volumes/operation.js';
 import { ClusterState } from './cluster-state.js';
 import { schedule, type Decision } from './schedule.js';
@@ -31,7 +35,12 @@ export class Scheduler implements LeaderLoop {
   readonly #log: Log;
   readonly #onFatal: (error: unknown) => void;
   readonly #backoff: Backoff;
+  /** Undefined: it must be read from the store. */
   #state: ClusterState | undefined;
+  /** The whole store was replaced since `#state` was read. */
+  #isOutdated = false;
+  /** The events that `#state` lacks. */
+  #events: StoreEvent[] = [];
   #unwatch: Cancel | undefined;
   #stopping = new AbortController();
   #work: Promise<void> | undefined;
@@ -46,7 +55,6 @@ export class Scheduler implements LeaderLoop {
 
   start(): void {
     this.#stopping = new AbortController();
-    this.#state = new ClusterState(this.#store.view, this.#clock);
     this.#unwatch = this.#store.watch((commit) => this.#note(commit));
     this.#wake();
   }
@@ -56,26 +64,44 @@ export class Scheduler implements LeaderLoop {
     this.#stopping.abort();
     await this.#work;
     this.#state = undefined;
+    this.#events = [];
   }
 
   #note(commit: Commit): void {
-    if (commit.reset) this.#state = new ClusterState(this.#store.view, this.#clock);
-    for (const event of commit.events) this.#state?.apply(event, this.#store.view);
+    if (commit.reset) this.#isOutdated = true;
+    this.#events.push(...commit.events);
     this.#wake();
   }
 
   #wake(): void {
-    if (!this.#state?.hasWork || this.#work || this.#stopping.signal.aborted) return;
-    this.#work = this.#run().catch(this.#onFatal);
+    this.#work ??= this.#run().catch(this.#onFatal);
   }
 
   async #run(): Promise<void> {
     await Promise.resolve(); // leaves the watch's callback first
-    for (let state = this.#state; state?.hasWork && !this.#stopping.signal.aborted; state = this.#state) {
-      const decisions = schedule(state, this.#clock.now(), limits.placements_per_pass_max);
-      await this.#commit(state, decisions);
+    while (!this.#stopping.signal.aborted && (this.#isBehind || this.#state?.hasWork)) {
+      const state = await inSlices(this.#catchUp(), this.#clock);
+      if (!state.hasWork) continue;
+      const pass = schedule(state, this.#clock.now(), limits.placements_per_pass_max);
+      await this.#commit(state, await inSlices(pass, this.#clock));
     }
     this.#work = undefined;
+  }
+
+  get #isBehind(): boolean {
+    return !this.#state || this.#isOutdated || this.#events.length > 0;
+  }
+
+  *#catchUp(): Steps<ClusterState> {
+    const { view } = this.#store;
+    if (!this.#state || this.#isOutdated) {
+      this.#isOutdated = false;
+      this.#events = [];
+      this.#state = yield* ClusterState.of(view, this.#clock);
+    }
+    const state = this.#state;
+    yield* eachInSteps(this.#events.splice(0), (event) => state.apply(event, view));
+    return this.#isBehind ? yield* this.#catchUp() : state;
   }
 
   async #commit(state: ClusterState, decisions: readonly Decision[]): Promise<void> {

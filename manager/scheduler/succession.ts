@@ -2,6 +2,7 @@
 import type { Millis } from '../../lib/clock.js';
 import { must } from '../../lib/assert.js';
 import { groupBy } from '../../lib/group-by.js';
+import { mapInSteps, type Steps } from '../../lib/slices.js';
 import { isWanted } from '../../model/task/state.js';
 import { jobSize, modeOf } from '../../model/service/mode.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -21,25 +22,27 @@ export interface Succession {
   coming: Task[];
   /** Number of all tasks that the change creates. For a job, this can be more than run at once. */
   created: number;
+  /** Further tasks that need a node at once, but were too many for `coming`. */
+  untried?: number;
 }
 
-/** `service`: as it would be stored. */
-export function successionOf(service: Service, view: StoreView, now: Millis): Succession {
+/** `service`: as it would be stored. `most`: how many additional replicas `coming` may have. */
+export function* successionOf(service: Service, view: StoreView, now: Millis, most: number): Steps<Succession> {
   const isForLater = service.spec.schedule !== '' && !service.job_status;
   if (isForLater || service.stopped) return { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
   switch (modeOf(service.spec)) {
     case 'replicated':
-      return ofReplicas(service, view, now);
+      return yield* ofReplicas(service, view, now, most);
     case 'global':
-      return ofNodes(service, view, now, (task) => isDirty(task, service, view));
+      return yield* ofNodes(service, view, now, (task) => isDirty(task, service, view));
     case 'replicated_job':
-      return ofReplicatedJob(service, view, now);
+      return yield* ofReplicatedJob(service, view, now, most);
     case 'global_job':
-      return ofNodes(service, view, now, (task) => task.job_iteration?.index !== iterationOf(service));
+      return yield* ofNodes(service, view, now, (task) => task.job_iteration?.index !== iterationOf(service));
   }
 }
 
-function ofReplicas(service: Service, view: StoreView, now: Millis): Succession {
+function* ofReplicas(service: Service, view: StoreView, now: Millis, most: number): Steps<Succession> {
   const replicas = must(service.spec.mode.replicated, 'the mode').replicas;
   const slots = [...groupBy(view.tasks.byService(service.id), (task) => task.slot)].map(([slot, tasks]) => ({
     place: { slot },
@@ -58,25 +61,30 @@ function ofReplicas(service: Service, view: StoreView, now: Millis): Succession 
   const leaving = kept.flatMap(({ live }) => live.filter((task) => isDirty(task, service, view)));
   const taken = new Set(kept.map(({ place }) => place.slot));
   const numbers = restarted.map((task) => task.slot);
-  for (let number = 1; taken.size < replicas; number++) {
+  const tried = Math.min(replicas, taken.size + most);
+  for (let number = 1; taken.size < tried; number++) {
     if (taken.has(number)) continue;
     taken.add(number);
     numbers.push(number);
   }
   const tasksOf = new Map(slots.map(({ place, tasks }) => [place.slot, tasks]));
-  const coming = numbers.map((slot, at) => arriving(service, view, now, at, { slot }, tasksOf.get(slot)));
-  return { restarted, stopped, leaving: [...leaving, ...stopped], coming, created: coming.length };
+  const coming = yield* mapInSteps(numbers.entries(), ([at, slot]) =>
+    arriving(service, view, now, at, { slot }, tasksOf.get(slot)),
+  );
+  const untried = replicas - tried;
+  return { restarted, stopped, leaving: [...leaving, ...stopped], coming, created: coming.length + untried, untried };
 }
 
 /**
  * Predicts one task for each node that may have one. `isOld`: whether a task has another specification, or belongs to
  * another run of the job.
  */
-function ofNodes(service: Service, view: StoreView, now: Millis, isOld: (task: Task) => boolean): Succession {
+function* ofNodes(service: Service, view: StoreView, now: Millis, isOld: (task: Task) => boolean): Steps<Succession> {
   const byNode = groupBy(view.tasks.byService(service.id), (task) => task.node_id);
   const result: Succession = { restarted: [], stopped: [], leaving: [], coming: [], created: 0 };
   const isJob = modeOf(service.spec) === 'global_job';
-  for (const node of view.nodes.values()) {
+  for (const node of [...view.nodes.values()]) {
+    yield;
     const tasks = byNode.get(node.id) ?? [];
     if (node.spec.availability === 'drain' || !fitsPlacement(node, service)) continue;
     if (node.status.state === 'down' && isJob) continue;
@@ -96,7 +104,7 @@ function ofNodes(service: Service, view: StoreView, now: Millis, isOld: (task: T
   return result;
 }
 
-function ofReplicatedJob(service: Service, view: StoreView, now: Millis): Succession {
+function* ofReplicatedJob(service: Service, view: StoreView, now: Millis, most: number): Steps<Succession> {
   const { concurrent, completions: total } = jobSize(service.spec);
   const tasks = [...view.tasks.byService(service.id)];
   // A run that is in progress continues unchanged.
@@ -105,8 +113,17 @@ function ofReplicatedJob(service: Service, view: StoreView, now: Millis): Succes
   }
   const first = Math.min(concurrent, total);
   const leaving = tasks.filter(isLive);
-  const coming = Array.from({ length: first }, (_, at) => arriving(service, view, now, at, { slot: at + 1 }));
-  return { restarted: leaving.slice(0, total), stopped: leaving.slice(total), leaving, coming, created: total };
+  const tried = Array<undefined>(Math.min(first, most)).keys();
+  const coming = yield* mapInSteps(tried, (at) => arriving(service, view, now, at, { slot: at + 1 }));
+  const untried = first - coming.length;
+  return {
+    restarted: leaving.slice(0, total),
+    stopped: leaving.slice(total),
+    leaving,
+    coming,
+    created: total,
+    untried,
+  };
 }
 
 const iterationOf = (service: Service): number | undefined => service.job_status?.job_iteration?.index;

@@ -1,3 +1,4 @@
+import { atOnce } from '../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpec, VolumeCopy } from '../../proto/types.js';
@@ -10,9 +11,9 @@ import { preview } from './preview.js';
 const on = (host: string) => ({ constraints: [`node.hostname==${host}`] });
 const NONE = { mode: { replicated: { replicas: 0 } } };
 const copy = (node_id: string, state: VolumeCopy['state']): VolumeCopy => ({ node_id, state, since: '', name: '' });
-const why = (c: VolumeCluster, name: string) => explainTask(c.view, c.task(name), c.clock.now());
+const why = (c: VolumeCluster, name: string) => atOnce(explainTask(c.view, c.task(name), c.clock.now()));
 const plan = (c: VolumeCluster, ...specs: ServiceSpec[]) =>
-  preview(c.view, { specs, remove_services: [] }, c.clock.now()).services;
+  atOnce(preview(c.view, { specs, remove_services: [] }, c.clock.now())).services;
 
 /** The service db runs on h1. So does another one, so that a task with a choice would go to h2. */
 async function withDatabase(...settings: Parameters<typeof VolumeCluster.start>): Promise<VolumeCluster> {

@@ -21,6 +21,7 @@ class DraftTable<T extends { id: string }, Stored extends Table<T>> implements T
     return this.#changed.has(id) ? this.#changed.get(id) : (this.#added.get(id) ?? this.stored.get(id));
   }
   values(): T[] {
+    if (this.#changed.size === 0) return [...this.stored.values(), ...this.#added.values()];
     return this.select(this.stored.values(), () => true);
   }
   put(object: T): void {
@@ -72,7 +73,7 @@ class Volumes extends DraftTable<Volume, StoreView['volumes']> {
   }
 }
 
-/** Services, tasks and volumes can be changed. A draft must not outlive the next commit. */
+/** Services, tasks and volumes can be changed. Later commits show through, except in the objects that it has changed. */
 export class Draft implements StoreView {
   readonly index: number;
   readonly services: Services;

@@ -1,4 +1,5 @@
 import { must } from '../../lib/assert.js';
+import { atOnce } from '../../lib/slices.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
@@ -42,7 +43,7 @@ export class Scene {
     return service;
   }
   plan(...services: Service[]): TaskMove[] {
-    return planMoves(this.view, services.length > 0 ? services : [...this.view.services.values()]);
+    return atOnce(planMoves(this.view, services.length > 0 ? services : [...this.view.services.values()]));
   }
   task(id: string): Task {
     return must(this.view.tasks.get(id), `task ${id}`);

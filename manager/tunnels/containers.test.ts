@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
+import { atOnce } from '../../lib/slices.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../proto/objects.js';
 import { storeWith } from '../testing/store.js';
@@ -69,7 +70,7 @@ test('containers: a service means its running containers', async () => {
     task('t3', 'c', { slot: 2 }),
     task('t5', 'd', { service_id: 'agent-id', service_name: 'agent', slot: 0 }),
   ]);
-  const tasks = (...refs: string[]) => listContainers(view, refs).map((container) => container.task);
+  const tasks = (...refs: string[]) => atOnce(listContainers(view, refs)).map((container) => container.task);
   assert.deepEqual(tasks('web'), ['web.1', 'web.2']);
   assert.deepEqual(tasks('web', 'web.2', 't5'), ['web.1', 'web.2', 'agent.h1']);
   assert.deepEqual(tasks(), ['web.1', 'web.2', 'agent.h1']);
@@ -80,7 +81,7 @@ test('containers: a service without a healthy task means those that are not heal
   const starting = (container: string) => ({ ...ended(container), state: 'starting' as const });
   const tasks = [task('t1', 'a', { status: ended('a') }), task('t2', 'b', { status: starting('b') })];
   const ids = async (...more: TaskInput[]) =>
-    listContainers(await viewOf([...tasks, ...more]), ['web']).map(({ taskId }) => taskId);
+    atOnce(listContainers(await viewOf([...tasks, ...more]), ['web'])).map(({ taskId }) => taskId);
   assert.deepEqual(await ids(), ['t2']);
   assert.deepEqual(await ids(task('t3', 'c', { slot: 2 })), ['t3']);
   assert.equal(findContainer(await viewOf(tasks), 'web')?.taskId, 't2');
@@ -93,7 +94,7 @@ test('containers: after the loss of a node, a task is found where its successor 
   const view = await viewOf([lost, moved, starting]);
   assert.equal(findContainer(view, 'web.1')?.taskId, 't2');
   assert.equal(findContainer(view, 't1')?.taskId, 't1', 'it may still be meant');
-  const found = (...refs: string[]) => listContainers(view, refs).map(({ taskId }) => taskId);
+  const found = (...refs: string[]) => atOnce(listContainers(view, refs)).map(({ taskId }) => taskId);
   assert.deepEqual([found('web'), found(), found('web.2')], [['t2'], ['t2'], []]);
 });
 

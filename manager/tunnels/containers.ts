@@ -1,10 +1,11 @@
 import type { TaskContainer } from '../../model/cluster-api.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
+import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { localVolumes, volumesOn } from '../../model/service/local-volumes.js';
-import { taskName } from '../../model/task/name.js';
+import { containerName, mayName, taskName } from '../../model/task/name.js';
 import { EXEC_LABEL, isExecOff } from '../../model/labels.js';
 import { nodeName, resolveNode, resolveService } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
@@ -36,10 +37,16 @@ export function findNode(view: StoreView, ref: string): Node | undefined {
 }
 
 /** See TaskContainers.list. */
-export function listContainers(view: StoreView, refs: readonly string[]): TaskContainer[] {
-  const all = refs.length === 0 ? [...view.tasks.values()].filter((task) => isRunning(task) && isWanted(task)) : [];
-  const found = [...all.map((task) => containerOf(view, task)), ...refs.flatMap((ref) => containersOf(view, ref))];
-  return [...new Map(found.map((container) => [container.taskId, container])).values()];
+export function* listContainers(view: StoreView, refs: readonly string[]): Steps<TaskContainer[]> {
+  const found = new Map<string, TaskContainer>();
+  const add = (container: TaskContainer): unknown => found.set(container.taskId, container);
+  if (refs.length > 0) yield* eachInSteps(refs, (ref) => containersOf(view, ref).forEach(add));
+  else
+    yield* eachInSteps(
+      view.tasks.values(),
+      (task) => isRunning(task) && isWanted(task) && add(containerOf(view, task)),
+    );
+  return [...found.values()];
 }
 
 function containersOf(view: StoreView, ref: string): TaskContainer[] {
@@ -49,12 +56,16 @@ function containersOf(view: StoreView, ref: string): TaskContainer[] {
     return runningOf(view, resolveService(view, ref).id).map((task) => containerOf(view, task));
   } catch (error) {
     if (!hasCode(error, 'NOT_FOUND')) throw error;
-    const names = [...view.services.values()].map(({ spec }) => spec.name);
-    const tasks = [...view.tasks.values()].map((task) => shownName(view, task));
-    if (tasks.includes(ref)) return []; // it has no container yet
-    const suggestion = nameSuggestion(ref, [...names, ...tasks]);
+    const tasks = [...view.tasks.values()];
+    if (tasks.some((task) => mayName(ref, task) && shownName(view, task) === ref)) return []; // it has no container yet
+    const suggestion = nameSuggestion(ref, knownNames(view, tasks));
     throw swarmError('NOT_FOUND', { kind: 'service, task or container', ref }, { suggestion });
   }
+}
+
+function* knownNames(view: StoreView, tasks: readonly Task[]): Iterable<string> {
+  for (const { spec } of view.services.values()) yield spec.name;
+  for (const task of tasks) yield shownName(view, task);
 }
 
 const isRunning = ({ status }: Task): boolean => status.state === 'running';
@@ -74,9 +85,8 @@ function runningOf(view: StoreView, serviceId: string): Task[] {
 function isMeant(view: StoreView, task: Task, ref: string): boolean {
   const id = idOf(task);
   if (id === '') return false;
-  const name = taskName(task);
-  const names = [id, task.id, name, `${name}.${task.id}`, shownName(view, task)];
-  return names.includes(ref) || (isDigits(ref) && id.startsWith(ref));
+  if (ref === id || ref === task.id || (id.startsWith(ref) && isDigits(ref))) return true;
+  return mayName(ref, task) && [taskName(task), containerName(task), shownName(view, task)].includes(ref);
 }
 
 /** Returns a name such as "web.2". For a global service, the node's name replaces the number. */

@@ -1,6 +1,7 @@
 /** Puts the problems that have one cause together. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
+import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Incident, Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { isUnderWay } from '../revision/stack-history.js';
@@ -30,18 +31,21 @@ export interface Trouble {
   problems: readonly Traced[];
 }
 
+/** Finds the cause of each problem. Those that no other explains come first. */
+export function* trace(found: Survey, facts: Facts): Steps<Traced[]> {
+  const tracer = new Tracer(found, facts);
+  const traced = yield* mapInSteps(found.problems, (problem) => tracer.trace(problem));
+  return traced.sort((a, b) => a.behind.length - b.behind.length);
+}
+
 /**
  * A problem stays with the incident that has taken it in, even when its cause is gone or no longer evident. Each open
  * incident has a trouble, also if it has no problems at present.
  */
-export function troublesOf(found: Survey, facts: Facts): Trouble[] {
+export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
   const incidents = [...facts.view.incidents.values()];
   const byProblem = new Map(incidents.flatMap((one) => one.problems.map((key) => [key, one] as const)));
   const byCause = new Map(incidents.flatMap((one) => one.causes.map((key) => [key, one] as const)));
-  const tracer = new Tracer(found, facts);
-  const traced = found.problems
-    .map((problem) => tracer.trace(problem))
-    .sort((a, b) => a.behind.length - b.behind.length);
   // The problems of a service without another cause belong together, also when the deploy before them is long past.
   for (const { subject, key, cause } of traced) {
     const incident = byProblem.get(key);
@@ -63,6 +67,7 @@ class Tracer {
   readonly #bySubject: ReadonlyMap<string, readonly Problem[]>;
   /** One problem for each lost node, the earliest first. */
   readonly #losses: readonly Problem[];
+  readonly #lossByNode: ReadonlyMap<string, Problem>;
   readonly #reach = new Map<Problem, ReadonlySet<string>>();
 
   constructor(found: Survey, facts: Facts) {
@@ -71,6 +76,7 @@ class Tracer {
     this.#bySubject = groupBy(found.problems, ({ subject }) => keyOf(subject));
     const lost = groupBy(found.problems.filter(isLoss), ({ key }) => key);
     this.#losses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
+    this.#lossByNode = new Map(this.#losses.map((loss) => [loss.subject.id, loss]));
   }
 
   trace(problem: Problem): Traced {
@@ -96,7 +102,7 @@ class Tracer {
   }
 
   #lossOf(nodeId: string): Problem | undefined {
-    return this.#losses.find(({ subject }) => subject.id === nodeId);
+    return this.#lossByNode.get(nodeId);
   }
 
   /** A slot's task is on a lost node, or it has found no other place since, or its data is there. */
@@ -122,10 +128,11 @@ class Tracer {
   /** Most services do not declare what they need. It is likely to be in their stack, or in one of their networks. */
   #lossBefore({ since }: Problem, service: Service): Problem | undefined {
     const changed = this.#facts.view.serviceRevisions.byService(service.id).at(-1);
+    const changedAt = changed ? parseTime(changed.created_at) : -Infinity;
+    const circles = circlesOf(service);
     return this.#losses.find((loss) => {
       if (since < loss.since - TOGETHER || since > loss.since + AFTER_LOSS) return false;
-      if (changed && parseTime(changed.created_at) > loss.since) return false;
-      return circlesOf(service).some((circle) => this.#reachOf(loss).has(circle));
+      return changedAt <= loss.since && circles.some((circle) => this.#reachOf(loss).has(circle));
     });
   }
 

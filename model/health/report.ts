@@ -1,12 +1,13 @@
 /** The verdict for `swarm status`: the problems of the alerts, without their waiting times. */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
+import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Trouble as Reported } from '../../proto/gen/swarm/v1/Trouble.js';
 import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/table.js';
 import { isJob } from '../service/mode.js';
-import { troublesOf, type Trouble } from './causes.js';
+import { trace, troublesOf, type Trouble } from './causes.js';
 import { loneTrouble } from './lone-trouble.js';
 import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
 import type { Facts } from './problem.js';
@@ -16,11 +17,13 @@ import { underWay } from './under-way.js';
 import { wayBackFrom } from './way-back.js';
 
 /** `outage`: why this manager has no majority, and what to do about it. */
-export function healthOf(facts: Facts, outage?: string): Omit<Health, 'leader_id'> {
+export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'leader_id'>> {
   const { view, now } = facts;
-  const found = survey(facts);
+  const found = yield* survey(facts);
   const silences = activeSilences(facts);
-  const troubles = troublesOf(found, facts).flatMap((trouble) => reported(trouble, silences, facts) ?? []);
+  const all = troublesOf(yield* trace(found, facts), facts);
+  const told = yield* mapInSteps(all, (trouble) => reported(trouble, silences, facts));
+  const troubles = told.filter((trouble) => trouble !== undefined);
   const rank = ({ is_muted, severity }: Reported): number => (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
   return {
     time: rfc3339(now),

@@ -3,6 +3,7 @@
  * the rule that tells most comes first: it leads the message.
  */
 import { groupBy } from '../../lib/group-by.js';
+import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Node } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
@@ -57,15 +58,21 @@ export interface Survey {
   stacks: ReadonlyMap<string, StackState>;
 }
 
-/** Finds what is wrong at this moment. */
-export function survey(facts: Facts): Survey {
+/** Finds what is wrong. Each subject is judged as it is at its step. */
+export function* survey(facts: Facts): Steps<Survey> {
   const { view, now } = facts;
-  const services = [...view.services.values()].map((service) => stateOf(service, facts));
+  // A service must be read in the same step as its tasks.
+  const states = yield* mapInSteps(view.services.values(), ({ id }) => {
+    const service = view.services.get(id);
+    return service && stateOf(service, facts);
+  });
+  const services = states.filter((state) => state !== undefined);
   const members = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
-  const stacks = [...new Set(Array.from(view.stackRevisions.values(), ({ stack }) => stack))].map(
+  const stacks = yield* mapInSteps(
+    new Set(Array.from(view.stackRevisions.values(), ({ stack }) => stack)),
     (name): StackState => ({ name, history: view.stackRevisions.byStack(name), services: members.get(name) ?? [] }),
   );
-  const volumes = [...view.volumes.values()].map((volume) => ({
+  const volumes = yield* mapInSteps(view.volumes.values(), (volume) => ({
     subject: { kind: 'volume', id: volume.id, name: volume.id } as const,
     of: `volume ${volume.id}`,
     problems: volumeBackupProblems(volume, now),
@@ -77,21 +84,31 @@ export function survey(facts: Facts): Survey {
     problems: managersBackupProblems(target, now),
     changedAt: target.updated_at,
   }));
-  const apply = <About>(rules: readonly Rule<About>[], all: readonly About[], subjectOf: (about: About) => Subject) =>
-    rules.flatMap((rule) =>
-      all.flatMap((about): Problem[] => {
+  const problems: Problem[] = [];
+  function* apply<About>(
+    rules: readonly Rule<About>[],
+    all: readonly About[],
+    subjectOf: (about: About) => Subject,
+  ): Steps {
+    for (const rule of rules) {
+      yield* eachInSteps(all, (about) => {
         const finding = rule.find(about, facts);
-        if (!finding) return [];
+        if (!finding) return;
         const subject = subjectOf(about);
-        return [{ ...finding, since: Math.min(finding.since, now), rule, subject, key: keyOf(subject, rule.topic) }];
-      }),
-    );
-  const problems = [
-    ...apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) })),
-    ...apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name })),
-    ...apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name })),
-    ...apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject),
-  ];
+        problems.push({
+          ...finding,
+          since: Math.min(finding.since, now),
+          rule,
+          subject,
+          key: keyOf(subject, rule.topic),
+        });
+      });
+    }
+  }
+  yield* apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) }));
+  yield* apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
+  yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
+  yield* apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject);
   return {
     problems,
     services: new Map(services.map((state) => [state.service.id, state])),

@@ -8,3 +8,7 @@ export function taskName({ service_name, slot, node_id }: Pick<Task, 'service_na
 /** Returns `web.2.<task id>`, as Docker names the container. */
 export const containerName = (task: Pick<Task, 'id' | 'service_name' | 'slot' | 'node_id'>): string =>
   `${taskName(task)}.${task.id}`;
+
+/** All names of a task begin with that of its service. This test spares a search from making them for every task. */
+export const mayName = (ref: string, { service_name }: Pick<Task, 'service_name'>): boolean =>
+  ref.startsWith(service_name);
