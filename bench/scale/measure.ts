@@ -59,7 +59,10 @@ export class Meter {
     const stopwatch = new Stopwatch(over.signal);
     let failure: string | undefined;
     const attempt = <T>(work: Promise<T>): Promise<T | undefined> =>
-      work.catch((error: unknown) => void (failure ??= messageOf(error)));
+      work.catch((error: unknown) => {
+        failure ??= messageOf(error);
+        return undefined;
+      });
     const late = sleep(this.#patience + step.watch, undefined, { signal: over.signal }).then(() => {
       throw new Error(
         `not done after ${Math.round(stopwatch.elapsed / 1000)} s: ${stopwatch.lacking || 'a call hangs'}`,

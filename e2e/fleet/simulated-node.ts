@@ -99,6 +99,7 @@ export class SimulatedNode {
   #handlers(): SessionHandlers {
     return {
       onAssignments: (assignments, reply) => {
+        if (this.servedBy === undefined) this.sessionsBegun++;
         this.servedBy = this.#lastOpened;
         this.#witness?.assign(assignments);
         if (assignments.networks) reply({ network_ack: { sequence: assignments.sequence, err: '' } });
@@ -108,7 +109,6 @@ export class SimulatedNode {
         if (addrs.length > 0) this.#managers = addrs;
       },
       onBegun: (welcome) => {
-        this.sessionsBegun++;
         this.#takesSamples = welcome.takes_samples;
         this.#outbox.begun(welcome);
       },

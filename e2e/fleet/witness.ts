@@ -8,8 +8,9 @@ export class Witness {
   readonly #ports = new Set<string>();
   readonly #peers = new Set<string>();
 
-  assign({ kind, networks }: Assignments): void {
-    if (kind === 'full') for (const keys of [this.#networks, this.#serving, this.#ports, this.#peers]) keys.clear();
+  assign({ kind, networks, resumes_networks }: Assignments & { resumes_networks?: boolean }): void {
+    if (kind === 'full' && !resumes_networks)
+      for (const keys of [this.#networks, this.#serving, this.#ports, this.#peers]) keys.clear();
     if (!networks) return;
     for (const id of networks.remove_networks) this.#networks.delete(id);
     for (const key of networks.remove_endpoints) this.#serving.delete(key);
