@@ -154,6 +154,7 @@ const stackVerbs: readonly Verb[] = [
 
 const networkVerbs: readonly Verb[] = [
   verb('create', 'Create a network', () => import('./commands/network/create.js')),
+  verb('grow', 'Add addresses to the ingress network', () => import('./commands/network/grow.js')),
   verb(
     'inspect',
     'Display detailed information on one or more networks',

@@ -5,8 +5,12 @@
 import type { EngineClient } from './client.js';
 import { NETWORK_LABEL, NODE_LABEL, TASK_LABEL } from './labels.js';
 
-/** The engine's name for the routing mesh's network, whatever users call it. */
-const INGRESS_AT_ENGINE = '0-swarm-ingress';
+/**
+ * The engine's name for the routing mesh's network, whatever users call it. An extension adds a dot and its own name.
+ * The engine sends a container's default route through the network whose name sorts first, and answers to clients
+ * outside must use that route. So this name sorts before those of all other networks, which keep their users' names.
+ */
+export const INGRESS_AT_ENGINE = '0-swarm-ingress';
 const INGRESS = 'ingress';
 
 export interface EngineNetwork {
@@ -112,7 +116,12 @@ export function overlayOf({ Id: engineId, Name, Labels, IPAM }: EngineNetwork): 
   const isAttachable = (IPAM?.Config ?? []).some(
     ({ Gateway = '', IPRange = '' }) => IPRange !== '' && !IPRange.includes(':') && IPRange !== `${Gateway}/32`,
   );
-  return { engineId, engineName: Name, id, name: Name === INGRESS_AT_ENGINE ? INGRESS : Name, isAttachable };
+  return { engineId, engineName: Name, id, name: clusterNameOf(Name), isAttachable };
+}
+
+function clusterNameOf(engineName: string): string {
+  if (!engineName.startsWith(INGRESS_AT_ENGINE)) return engineName;
+  return engineName.slice(`${INGRESS_AT_ENGINE}.`.length) || INGRESS;
 }
 
 /** Returns the network that a client means by a full id, a name, or the beginning of an id. */
@@ -139,7 +148,7 @@ export function asOverlay(network: EngineNetwork): EngineNetwork {
   return {
     ...network,
     ...own,
-    Ingress: overlay.name === INGRESS,
+    Ingress: overlay.engineName.startsWith(INGRESS_AT_ENGINE),
     Attachable: overlay.isAttachable,
     Labels: Object.fromEntries(labels),
     Options: Object.fromEntries(options),

@@ -31,7 +31,7 @@ export function parseAddress(text: string): Address | undefined {
   return { family: 6, value };
 }
 
-const ipv4Value = (text: string): bigint => text.split('.').reduce((sum, part) => (sum << 8n) | BigInt(part), 0n);
+const ipv4Value = (text: string): bigint => BigInt(text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0));
 const hexPair = (value: bigint): string => `${(value >> 16n).toString(16)}:${(value & 0xffffn).toString(16)}`;
 
 /** Whether a port published at this address is published at all addresses of its host: "0.0.0.0", "::" or "". */

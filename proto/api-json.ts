@@ -63,6 +63,7 @@ const OMITTED_AT_ZERO = new Set([
   'alert_delay',
   'max_pause',
   'not_ready',
+  'extension',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 

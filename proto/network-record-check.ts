@@ -55,6 +55,7 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     internal: anything,
     attachable: anything,
     ingress: anything,
+    extension: anything,
     options: anything,
     labels: anything,
     range: orEmpty(subnet),

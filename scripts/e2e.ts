@@ -50,6 +50,7 @@ const LONG = [
   'graceful',
   'history',
   'images',
+  'ingress-grows',
   'installed',
   'ipv6-only',
   'lying-worker',

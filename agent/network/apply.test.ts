@@ -241,3 +241,24 @@ test('networks: a run that cannot read the kernel leaves its changes to the next
   assert.match((await run(true)).join(), /out of memory/);
   assert.deepEqual([await run(false), backends()], [[], ['10.0.1.11']]);
 });
+
+test('networks: a published port leads to tasks in an extension, once this node has set that up', async (t) => {
+  const { engine, clock, host, open } = node(t);
+  const networks = await open();
+  const backends = (): string[] => [...(host.table.sets.get('port_backends')?.values() ?? [])];
+  networks.update(changesOf(WEB), 'full');
+  await networks.settled();
+  const grown = {
+    update_networks: [networkRecord('more', 9, { ingress: true, extension: true, node_address: '10.0.0.7/24' })],
+    update_endpoints: [endpointRecord('t3', 'web', 'more', '10.0.9.13', { node_id: 'node1' })],
+  };
+  engine.latency.networks = 1000;
+  networks.update(changesOf(grown), 'increment');
+  await networks.applied();
+  assert.deepEqual(backends(), ['10.0.0.12']);
+  engine.latency.networks = 0;
+  await clock.advance(1000);
+  await networks.settled();
+  assert.deepEqual(backends(), ['10.0.0.12', '10.0.9.13']);
+  assert.deepEqual(await networks.facts(), expected(WEB, grown));
+});

@@ -144,6 +144,14 @@ export class Applier {
     const dirty = this.#dirty;
     this.#dirty = nothingDirty();
     this.#underWay = dirty;
+    if (devices?.devices) this.#devices = devices.devices;
+    // Before the first look at the devices, those of an earlier process may be there and in use.
+    const absent =
+      this.#devices.length === 0 ? [] : records.mesh.filter(({ extension, vni }) => extension && !this.isThere(vni));
+    records.noteAbsent(
+      absent.map(({ id }) => id),
+      dirty,
+    );
     const touched = new Set(this.#unwritten);
     for (const unit of dirty.units) this.#want.claim(unit, partOf(unit, records, nodeId), touched);
     const ended = this.#gone.note(dirty, this.#want, touched);
@@ -176,11 +184,16 @@ export class Applier {
   async followUp({ left, failures }: DevicesState): Promise<void> {
     const problems = [...left, ...[...failures.values()].map(messageOf)];
     const { commands, records } = this.#options;
-    const { ingress, networks } = records;
-    const rules = wantedRules(ingress && bridgeOf(ingress.vni), networks.size > 0);
+    const { mesh, networks } = records;
+    const rules = wantedRules(
+      mesh.map(({ vni }) => bridgeOf(vni)),
+      networks.size > 0,
+    );
     await attempt(problems, () => keepRules(commands, 'iptables', rules));
     const port = [...networks.values()].find(isEncrypted)?.data_path_port;
-    const mesh6 = ingress?.ipam.some(({ subnet }) => subnet.includes(':')) ? bridgeOf(ingress.vni) : undefined;
+    const mesh6 = mesh.flatMap(({ vni, ipam }) =>
+      ipam.some(({ subnet }) => subnet.includes(':')) ? bridgeOf(vni) : [],
+    );
     const rules6 = [...wantedRules(mesh6, false), ...tunnelRules(port)];
     if (rules6.length > 0 || this.#mayHaveRules6)
       await attempt(problems, () => keepRules(commands, 'ip6tables', rules6));
@@ -210,10 +223,9 @@ export class Applier {
     return this.#forgetting.stop();
   }
 
-  #takeIn({ devices, networks, failures, replaced }: DevicesState, touched: Set<string>): void {
+  #takeIn({ networks, failures, replaced }: DevicesState, touched: Set<string>): void {
     const { kernel } = this.#options;
     this.#failures = failures;
-    if (devices) this.#devices = devices;
     const there = new Set(this.#devices.map(({ name }) => name));
     const lost = new Set([...this.#want.keys()].map(deviceOf).filter((name) => name !== '' && !there.has(name)));
     kernel.forget(new Set([...replaced, ...lost]));

@@ -4,7 +4,7 @@ import { inputChains, openings, planChain, planRules, wantedRules } from './fire
 
 const QUESTIONS = openings(true, undefined);
 const NOTHING = openings(false, undefined);
-const wanted = wantedRules('sw-1000', true);
+const wanted = wantedRules(['sw-1000'], true);
 const lines = (...more: string[]): string =>
   ['-P INPUT DROP', '-P FORWARD DROP', '-N DOCKER-USER', ...more, '-A DOCKER-USER -j RETURN', ''].join('\n');
 const ours = wanted.map(({ where, text }) => `-A ${where === 'INPUT' ? where : 'DOCKER-USER'} ${text}`);
@@ -26,8 +26,8 @@ test('firewall: foreign rules are never touched; outdated and duplicate ones of 
     planRules(twice, wanted).map((argv) => argv.slice(0, 4).join(' ')),
     ['-D DOCKER-USER -o sw-2000', '-D DOCKER-USER -o sw-2000', '-D DOCKER-USER -o sw-1000'],
   );
-  assert.equal(planRules(lines(foreign, ...ours), wantedRules(undefined, true)).length, 2, 'no port is published');
-  assert.equal(planRules(lines(foreign, ...ours), wantedRules(undefined, false)).length, 4, 'no network is left');
+  assert.equal(planRules(lines(foreign, ...ours), wantedRules([], true)).length, 2, 'no port is published');
+  assert.equal(planRules(lines(foreign, ...ours), wantedRules([], false)).length, 4, 'no network is left');
 });
 
 test('firewall: without the engine’s chain the rules are in FORWARD, and move when it exists', () => {

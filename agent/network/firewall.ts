@@ -30,10 +30,10 @@ export interface Rule {
 }
 
 /**
- * Returns the rules that this host needs. `ingressBridge`: undefined if no port is published. `hasNetworks`: whether
+ * Returns the rules that this host needs. `meshBridges`: those of the ingress networks here. `hasNetworks`: whether
  * this node has any of our networks.
  */
-export function wantedRules(ingressBridge: string | undefined, hasNetworks: boolean): Rule[] {
+export function wantedRules(meshBridges: readonly string[], hasNetworks: boolean): Rule[] {
   const comment = `-m comment --comment ${COMMENT}`;
   const questions = ['udp', 'tcp'].map((protocol): Rule => {
     return {
@@ -41,11 +41,13 @@ export function wantedRules(ingressBridge: string | undefined, hasNetworks: bool
       text: `-i ${BRIDGES}+ -p ${protocol} -m ${protocol} --dport ${NAME_SERVER_PORT} ${comment} -j ACCEPT`,
     };
   });
-  const crossing = [
-    `-o ${String(ingressBridge)} -m conntrack --ctstate DNAT ${comment} -j ACCEPT`,
-    `-i ${String(ingressBridge)} -m conntrack --ctstate DNAT --ctdir REPLY ${comment} -j ACCEPT`,
-  ].map((text): Rule => ({ where: 'crossing', text }));
-  return [...(ingressBridge === undefined ? [] : crossing), ...(hasNetworks ? questions : [])];
+  const crossing = meshBridges
+    .flatMap((bridge) => [
+      `-o ${bridge} -m conntrack --ctstate DNAT ${comment} -j ACCEPT`,
+      `-i ${bridge} -m conntrack --ctstate DNAT --ctdir REPLY ${comment} -j ACCEPT`,
+    ])
+    .map((text): Rule => ({ where: 'crossing', text }));
+  return [...crossing, ...(hasNetworks ? questions : [])];
 }
 
 /** Returns the commands that make the rules equal to `wanted`. `listing`: the output of `iptables -S`. */

@@ -1,7 +1,7 @@
 /** Marks of connections that came in by another node's published port. */
 import { parseAddress } from '../../lib/ip.js';
 
-/** The bits of a connection's 32-bit mark that we use. */
+/** The bits of a connection's 32-bit mark that we use. The managers keep them unique (`twinsOf` in the allocator). */
 export const MARK_MASK = 0x00ffffff;
 
 /** Returns the lower bytes of the other node's ingress address. So marks need no allocation. */

@@ -1,4 +1,6 @@
 /** Names of our devices and networks in the kernel and in the engine. */
+import { INGRESS_AT_ENGINE } from '../../engine/overlays.js';
+import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
  * The kernel allows 15 characters, and these names have 13 at most. The number is unique in the cluster, so no two
@@ -30,14 +32,14 @@ export function vniOf(device: string): number | undefined {
 /** Whether the device is one of ours. */
 export const isOwnDevice = (device: string): boolean => device === WIREGUARD || vniOf(device) !== undefined;
 
-/**
- * The engine sends a container's default route through the network whose name sorts first, and answers to clients
- * outside must use that route. So this name sorts before those of all other networks, which keep their users' names.
- */
-const INGRESS_NAME = '0-swarm-ingress';
-
 export const BRIDGE_OPTION = 'com.docker.network.bridge.name';
 
 /** The engine's name of a network. */
-export const engineNameOf = ({ name, ingress }: { name: string; ingress: boolean }): string =>
-  ingress ? INGRESS_NAME : name;
+export function engineNameOf({
+  name,
+  ingress,
+  extension,
+}: Pick<NodeNetwork, 'name' | 'ingress' | 'extension'>): string {
+  if (!ingress) return name;
+  return extension ? `${INGRESS_AT_ENGINE}.${name}` : INGRESS_AT_ENGINE;
+}

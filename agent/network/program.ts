@@ -97,14 +97,14 @@ function network_(part: Part, network: NodeNetwork): void {
   part.set(entry.element('node_addresses6', bridge), own6);
 }
 
-function peer_(part: Part, peer: NetworkPeer, { networks, ingress }: Records): void {
+function peer_(part: Part, peer: NetworkPeer, { networks, mesh }: Records): void {
   const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
   part.set(entry.element(isIpv6(addr) ? 'members6' : 'members', canonicalAddress(addr)), '');
   const encrypted = [...networks.values()].find(isEncrypted);
   if (encrypted && key !== '') part.set(entry.peer(key), endpointOf(addr, wireguardPortOf(encrypted.data_path_port)));
-  if (!ingress || ingress_address === '') return;
+  if (mesh.length === 0 || ingress_address === '') return;
   const own6 = ingress_address6 === '' ? [] : [canonicalAddress(ingress_address6)];
-  remote(part, ingress, { addresses: [ingress_address, ...own6], mac: ingress_mac }, peer);
+  for (const network of mesh) remote(part, network, { addresses: [ingress_address, ...own6], mac: ingress_mac }, peer);
   const mark = markOf(ingress_address);
   part.set(entry.element('nodes', ingress_address), '');
   for (const address of own6) part.set(entry.element('nodes6', address), '');
@@ -160,9 +160,8 @@ function service_(part: Part, { key, network_id, virtual_ip, sticky }: NetworkSe
 
 function port_(part: Part, port: PublishedPort, records: Records): void {
   const { service_id, protocol, published_port: published, target_port, host_ip: at, sticky } = port;
-  const { ingress } = records;
-  if (!ingress || isIpv6(at)) return;
-  const backends = records.backends(`${service_id}/${ingress.id}`);
+  if (records.mesh.length === 0 || isIpv6(at)) return;
+  const backends = records.portBackends(service_id, 4);
   const where = [...(at === '' ? [] : [at]), protocol, published];
   const [idle, led, ports, targets, list, letter] =
     at === ''
@@ -178,7 +177,7 @@ function port_(part: Part, port: PublishedPort, records: Records): void {
   part.set(entry.element(ports, ...where), `goto ${chain}`);
   part.set(entry.element(targets, ...where), String(target_port));
   for (const [i, backend] of backends.entries()) part.set(entry.element(list, ...where, i), backend);
-  const backends6 = records.backends6(`${service_id}/${ingress.id}`);
+  const backends6 = records.portBackends(service_id, 6);
   // One chain chooses for both families, so both must have the same number of backends.
   if (at !== '' || backends6.length !== backends.length) return;
   part.set(entry.element('led6', ...where), '');

@@ -4,7 +4,7 @@
  * names that follow from it.
  */
 import { must } from '../../lib/assert.js';
-import { canonicalAddress } from '../../lib/ip.js';
+import { canonicalAddress, type Family } from '../../lib/ip.js';
 import { isEncrypted } from '../../model/network/encryption.js';
 import type { NetworkRecords } from '../../model/network/facts.js';
 import { sameMessage } from '../../proto/objects.js';
@@ -81,20 +81,32 @@ export class Records implements NetworkRecords {
   /** Number of endpoints with an address. For a moment, a container that has ended and the next one may share it. */
   readonly #holders = new Map<string, number>();
 
-  get ingress(): NodeNetwork | undefined {
-    for (const network of this.networks.values()) if (network.ingress) return network;
-    return undefined;
+  /** Extensions of the ingress network that this node has not set up. It cannot reach the tasks there. */
+  #absent: ReadonlySet<string> = new Set();
+  #mesh: readonly NodeNetwork[] = [];
+
+  /** The ingress network and its extensions. */
+  get mesh(): readonly NodeNetwork[] {
+    return this.#mesh;
   }
 
-  /** Returns the first address of each serving endpoint of a service in a network, sorted and without duplicates. */
+  /** Returns the IPv4 addresses of the serving endpoints of a service in a network. */
   backends(serviceKey: string): string[] {
-    const serving = this.servingOf(serviceKey).flatMap(({ addresses }) => addresses.slice(0, 1));
-    return [...new Set(serving)].sort();
+    return addressesOf(this.servingOf(serviceKey), 4);
   }
-  /** Returns their IPv6 addresses, in the kernel's notation. */
-  backends6(serviceKey: string): string[] {
-    const serving = this.servingOf(serviceKey).flatMap(({ addresses }) => addresses.slice(1));
-    return [...new Set(serving.map(canonicalAddress))].sort();
+  /** Returns the addresses to which the published ports of a service lead. */
+  portBackends(serviceId: string, family: Family): string[] {
+    const present = this.#mesh.filter(({ id }) => !this.#absent.has(id));
+    return addressesOf(
+      present.flatMap(({ id }) => this.servingOf(`${serviceId}/${id}`)),
+      family,
+    );
+  }
+  /** Notes which extensions are not set up here. Published ports leave out their tasks until they are. */
+  noteAbsent(networkIds: readonly string[], dirty: Dirty): void {
+    if (networkIds.length === this.#absent.size && networkIds.every((id) => this.#absent.has(id))) return;
+    this.#absent = new Set(networkIds);
+    this.#touchPorts(this.ports.keys(), dirty);
   }
   /** Whether an endpoint has the address. */
   isAssigned(address: string): boolean {
@@ -184,7 +196,10 @@ export class Records implements NetworkRecords {
     for (const [key, { network_id }] of this.services) if (network_id === id) dirty.units.add(`service/${key}`);
     const either = [before, network].filter((one) => one !== undefined);
     const isOfMesh = either.some(({ ingress }) => ingress);
-    if (isOfMesh) this.#touchPorts(this.ports.keys(), dirty);
+    if (isOfMesh) {
+      this.#mesh = [...this.networks.values()].filter(({ ingress }) => ingress);
+      this.#touchPorts(this.ports.keys(), dirty);
+    }
     if (isOfMesh || either.some(isEncrypted)) for (const key of this.peers.keys()) dirty.units.add(`peer/${key}`);
   }
   #putPeer(id: string, peer: NetworkPeer | undefined, dirty: Dirty): void {
@@ -241,8 +256,17 @@ export class Records implements NetworkRecords {
   }
   #touchService(endpoint: NetworkEndpoint, dirty: Dirty): void {
     dirty.units.add(`service/${serviceKeyOf(endpoint)}`);
-    if (endpoint.network_id === this.ingress?.id) this.#touchPorts(this.#portsOf.get(endpoint.service_id) ?? [], dirty);
+    if (this.networks.get(endpoint.network_id)?.ingress)
+      this.#touchPorts(this.#portsOf.get(endpoint.service_id) ?? [], dirty);
   }
 }
 
 const serviceKeyOf = ({ service_id, network_id }: NetworkEndpoint): string => `${service_id}/${network_id}`;
+
+/** In the kernel's notation, sorted and without duplicates. */
+function addressesOf(endpoints: readonly NetworkEndpoint[], family: Family): string[] {
+  const all = endpoints.flatMap(({ addresses }) =>
+    family === 4 ? addresses.slice(0, 1) : addresses.slice(1).map(canonicalAddress),
+  );
+  return [...new Set(all)].sort();
+}

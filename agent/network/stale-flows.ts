@@ -111,14 +111,13 @@ class Rules {
     const records = this.#records;
     const service = this.#services.get(address);
     if (service !== undefined) return { backends: records.backends(service), port };
-    if (!records.ingress || !this.hasPorts(address)) return undefined;
+    if (records.mesh.length === 0 || !this.hasPorts(address)) return undefined;
     const at = (host: string): PublishedPort | undefined =>
       this.#ports.find(({ published_port, host_ip }) => String(published_port) === port && host_ip === host);
     const published = at(address) ?? at('');
     if (!published) return undefined;
-    const key = `${published.service_id}/${records.ingress.id}`;
     return {
-      backends: isIpv6(address) ? records.backends6(key) : records.backends(key),
+      backends: records.portBackends(published.service_id, isIpv6(address) ? 6 : 4),
       port: String(published.target_port),
     };
   }

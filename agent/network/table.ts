@@ -267,6 +267,10 @@ const CHAINS: Record<string, string[]> = {
     'ip saddr . ip daddr @self masquerade',
     'oifname @ingress ct status dnat ip6 saddr @inside6 snat ip6 to oifname map @node_addresses6',
     'ip6 saddr . ip6 daddr @self6 masquerade',
+    // Another node's address may be from another subnet of the mesh. The engine would masquerade it on this bridge, as
+    // if it left that network. A translation to the same address prevents all others.
+    'oifname @ingress ip saddr @nodes snat ip to ip saddr',
+    'oifname @ingress ip6 saddr @nodes6 snat ip6 to ip6 saddr',
     // Engines up to 26 do this for IPv4 only. Containers with published ports can send over IPv6, but would get no
     // answer.
     'oifname != @bridges ip6 saddr fd00::/8 ip6 saddr @nets6 masquerade',

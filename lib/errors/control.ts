@@ -25,6 +25,14 @@ export const control = {
     'ingress network cannot be removed because service {service} depends on it',
     'FAILED_PRECONDITION',
   ),
+  CANNOT_GROW: row(
+    'network {name} cannot grow: only the ingress network can. Create a network with a larger --subnet, and move the services there',
+    'INVALID_ARGUMENT',
+  ),
+  NODES_TOO_OLD: row(
+    'the ingress network cannot grow, because these nodes could not reach tasks at the new addresses: {nodes}. Upgrade swarm-ts there, or remove them',
+    'FAILED_PRECONDITION',
+  ),
   PORT_IN_USE: row("port '{port}' is already in use by service '{name}' ({id}) as {how}", 'INVALID_ARGUMENT'),
   PORT_RESERVED: row(
     "port '{port}' cannot be published in ingress mode: the cluster uses it for {use}",

@@ -1,10 +1,14 @@
 /**
- * The assigned addresses, kept up to date by events, so that no decision has to walk over all tasks. A new leader
- * builds the same table from the store. Only the positions from which searches continue are lost.
+ * What is assigned, kept up to date by events, so that no decision has to walk over all tasks or parse all subnets. A
+ * new leader loads the same table from the store. Only the positions from which searches continue are lost.
  */
-import type { Network, Node, Service, Task } from '../../proto/types.js';
+import { bitsOf, parseAddress, type Block } from '../../lib/ip.js';
+import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { holdsAddresses, isUsable } from '../../model/network/needs.js';
+import type { Network, Node, Service, Task } from '../../proto/types.js';
+import { addressesOfNode } from '../node-addresses.js';
 import type { StoreEvent, StoreView } from '../store/types.js';
+import { takenBy, wishOf, type Taken } from './network-state.js';
 import { Pool } from './pool.js';
 
 /** What one object has: a network, and an address or a range in it. */
@@ -13,70 +17,108 @@ type Holding = readonly [networkId: string, address: string];
 export class AddressTable {
   /** The pools of each usable network, IPv4 first. */
   readonly #pools = new Map<string, readonly Pool[]>();
+  /** By the id of a network: what it has if it is usable, or else what it requests. */
+  readonly taken = new Map<string, Taken>();
+  readonly wished = new Map<string, Taken>();
+  /** By the id of a node: its addresses outside the cluster. */
+  readonly hosts = new Map<string, readonly Block[]>();
+  /** The ingress network and its extensions, and the usable networks in which nodes get ranges. */
+  readonly mesh = new Map<string, Network>();
+  readonly attachable = new Set<string>();
   /** The last VXLAN network identifier that was assigned, and the last subnet that was cut from the cluster's pools. */
   lastVni = 0;
   lastSubnet = '';
+  /** Takes in what was stored when the table was made, and the events since. Until it is done, nothing may be read. */
+  readonly loading: Steps;
+  #backlog: StoreEvent[] | undefined = [];
 
-  constructor(view: StoreView) {
-    for (const network of byAge(view.networks.values())) this.#putNetwork(network);
-    for (const node of view.nodes.values()) this.#count(ofNode(node), 1);
-    for (const service of byAge(view.services.values())) this.#count(ofService(service), 1);
-    // The search for addresses continues after the youngest task's.
-    for (const task of byAge([...view.tasks.values()].filter(holdsAddresses))) this.#count(ofTask(task), 1);
+  constructor({ networks, nodes, services, tasks }: StoreView) {
+    this.loading = this.#load([...networks.values()], [...nodes.values()], [...services.values()], [...tasks.values()]);
+  }
+  get isLoaded(): boolean {
+    return this.#backlog === undefined;
   }
   /** IPv4 first. Empty if the network is not usable. */
   poolsOf(networkId: string): readonly Pool[] {
     return this.#pools.get(networkId) ?? [];
   }
-  /** Applies one event. Returns whether something has become free. */
-  apply(event: StoreEvent): boolean {
-    switch (event.kind) {
-      case 'network':
-        if (event.action === 'remove') return this.#pools.delete(event.object.id);
-        this.#putNetwork(event.object);
-        return false;
-      case 'task':
-        return this.#replace(...changed(event, ofTask));
-      case 'service':
-        return this.#replace(...changed(event, ofService));
-      case 'node':
-        return this.#replace(...changed(event, ofNode));
-      case 'cluster':
-      case 'secret':
-      case 'config':
-      case 'volume':
-      case 'backup_target':
-      case 'service_revision':
-      case 'stack_revision':
-      case 'incident':
-      case 'notice':
-      case 'silence':
-      case 'alert_channel':
-      case 'grant':
-        return false;
-    }
+  /** Applies one event. Returns the networks in which something has become free. */
+  apply(event: StoreEvent): readonly string[] {
+    if (!this.#backlog) return this.#apply(event);
+    this.#backlog.push(event);
+    return [];
   }
 
+  *#load(networks: Network[], nodes: Node[], services: Service[], tasks: Task[]): Steps {
+    const byAge = networks.sort((a, b) => Number(a.created_at > b.created_at) - Number(a.created_at < b.created_at));
+    yield* eachInSteps(byAge, (network) => this.#putNetwork(network));
+    // In each network, the search continues after the addresses of the youngest object.
+    const youngest = new Map<string, string>();
+    const load = ({ created_at: time }: { created_at: string }, holdings: readonly Holding[]): void => {
+      this.#count(holdings, 1);
+      for (const holding of holdings) {
+        if (time < (youngest.get(holding[0]) ?? '')) continue;
+        youngest.set(holding[0], time);
+        this.#continueAfter(holding);
+      }
+    };
+    yield* eachInSteps(nodes, (node) => {
+      this.hosts.set(node.id, hostBlocks(node));
+      load(node, ofNode(node));
+    });
+    yield* eachInSteps(services, (service) => load(service, ofService(service)));
+    yield* eachInSteps(tasks, (task) => load(task, ofTask(task)));
+    // The list may grow in each pause.
+    for (const event of this.#backlog ?? []) {
+      this.#apply(event);
+      yield;
+    }
+    this.#backlog = undefined;
+  }
+
+  #apply(event: StoreEvent): readonly string[] {
+    if (event.kind === 'task') return this.#replace(...changed(event, ofTask));
+    if (event.kind === 'service') return this.#replace(...changed(event, ofService));
+    if (event.kind === 'node') {
+      if (event.action === 'remove') this.hosts.delete(event.object.id);
+      else this.hosts.set(event.object.id, hostBlocks(event.object));
+      return this.#replace(...changed(event, ofNode));
+    }
+    if (event.kind !== 'network') return [];
+    if (event.action !== 'remove') this.#putNetwork(event.object);
+    else
+      for (const all of [this.#pools, this.taken, this.wished, this.mesh, this.attachable]) all.delete(event.object.id);
+    return [];
+  }
   #putNetwork(network: Network): void {
-    if (!isUsable(network) || this.#pools.has(network.id)) return;
-    const ipam = network.state?.ipam ?? [];
+    const { id, spec, state } = network;
+    if (spec.ingress) this.mesh.set(id, network);
+    if (!state || !isUsable(network)) return void this.wished.set(id, wishOf(network));
+    if (this.#pools.has(id)) return;
     this.#pools.set(
-      network.id,
-      ipam.map((config) => new Pool(config, network.spec.attachable)),
+      id,
+      state.ipam.map((config) => new Pool(config, spec.attachable)),
     );
-    this.lastVni = network.state?.vni ?? 0;
+    this.wished.delete(id);
+    this.taken.set(id, takenBy(network));
+    if (spec.attachable) this.attachable.add(id);
+    this.lastVni = state.vni;
     this.lastSubnet = cutSubnet(network) ?? this.lastSubnet;
   }
-  #replace(before: readonly Holding[], after: readonly Holding[]): boolean {
+  #replace(before: readonly Holding[], after: readonly Holding[]): readonly string[] {
     const isSame = before.length === after.length && before.every((holding, at) => isEqual(holding, after[at]));
-    if (isSame) return false;
-    this.#count(before, -1);
-    this.#count(after, 1);
-    return before.some((holding) => !after.some((other) => isEqual(holding, other)));
+    if (isSame) return [];
+    const [freed, added] = [without(before, after), without(after, before)];
+    this.#count(freed, -1);
+    this.#count(added, 1);
+    for (const holding of added) this.#continueAfter(holding);
+    return freed.map(([networkId]) => networkId);
   }
   #count(holdings: readonly Holding[], sign: 1 | -1): void {
-    for (const [networkId, address] of holdings)
-      for (const pool of this.#pools.get(networkId) ?? []) pool.count(address, sign);
+    for (const [networkId, address] of holdings) for (const pool of this.poolsOf(networkId)) pool.count(address, sign);
+  }
+  #continueAfter([networkId, address]: Holding): void {
+    for (const pool of this.poolsOf(networkId)) pool.continueAfter(address);
   }
 }
 
@@ -112,67 +154,12 @@ function changed<T>(
 
 const isEqual = (a: Holding, b: Holding | undefined): boolean => a[0] === b?.[0] && a[1] === b[1];
 
-function byAge<T extends { created_at: string }>(objects: Iterable<T>): T[] {
-  return [...objects].sort((a, b) => (a.created_at === b.created_at ? 0 : a.created_at < b.created_at ? -1 : 1));
+function without(holdings: readonly Holding[], others: readonly Holding[]): Holding[] {
+  const known = new Set(others.map((holding) => holding.join()));
+  return holdings.filter((holding) => !known.has(holding.join()));
 }
 
-/** The addresses that one decision takes. The table itself does not change, since the decision may be repeated. */
-export class Draft {
-  readonly #table: AddressTable;
-  readonly #taken = new Map<Pool, Set<number>>();
-  readonly #cursors = new Map<Pool, number>();
-
-  constructor(table: AddressTable) {
-    this.#table = table;
-  }
-  /**
-   * Takes one address in each subnet of each network, or none at all. Returns the addresses, or the network that has
-   * none left.
-   */
-  take(networkIds: readonly string[]): { addresses: string[][] } | { exhausted: string } {
-    const found: { pool: Pool; offset: number }[][] = [];
-    for (const networkId of networkIds) {
-      const ofNetwork = [];
-      for (const pool of this.#table.poolsOf(networkId)) {
-        const offset = this.#find(pool);
-        if (offset === undefined) return { exhausted: networkId };
-        ofNetwork.push({ pool, offset });
-      }
-      found.push(ofNetwork);
-    }
-    for (const { pool, offset } of found.flat()) {
-      this.#takenOf(pool).add(offset);
-      this.#cursors.set(pool, offset);
-    }
-    return { addresses: found.map((places) => places.map(({ pool, offset }) => pool.addressAt(offset))) };
-  }
-  /** Takes a node's range in an attachable network. Undefined if there is none left. */
-  takeRange(networkId: string): string | undefined {
-    const [pool] = this.#table.poolsOf(networkId);
-    const taken = pool && this.#takenOf(pool);
-    const first = pool?.nextRange((offset) => taken?.has(offset) ?? false);
-    if (!pool || !taken || first === undefined) return undefined;
-    for (let offset = first; offset < first + pool.rangeSize; offset++) if (pool.isOurs(offset)) taken.add(offset);
-    return pool.rangeAt(first);
-  }
-  /** Returns a text such as "253 of 253 addresses in use", for the subnet with the fewest addresses left. */
-  usage(networkId: string): string {
-    const pools = [...this.#table.poolsOf(networkId)].sort((a, b) => this.#left(a) - this.#left(b));
-    const [pool] = pools;
-    return pool ? `${pool.total - this.#left(pool)} of ${pool.total} addresses in use` : 'it has no addresses';
-  }
-
-  #find(pool: Pool): number | undefined {
-    if (this.#left(pool) <= 0) return undefined;
-    const taken = this.#taken.get(pool);
-    return pool.next(this.#cursors.get(pool) ?? pool.cursor, (offset) => taken?.has(offset) ?? false);
-  }
-  #left(pool: Pool): number {
-    return pool.total - pool.used - (this.#taken.get(pool)?.size ?? 0);
-  }
-  #takenOf(pool: Pool): Set<number> {
-    const taken = this.#taken.get(pool) ?? new Set<number>();
-    this.#taken.set(pool, taken);
-    return taken;
-  }
+function hostBlocks(node: Node): Block[] {
+  const addresses = addressesOfNode(node).flatMap((addr) => parseAddress(addr) ?? []);
+  return addresses.map(({ family, value }) => ({ family, base: value, prefix: bitsOf(family) }));
 }

@@ -68,6 +68,7 @@ class Scene {
   }
 }
 const inNetworks = (...targets: string[]) => ({ task_template: { networks: targets.map((target) => ({ target })) } });
+const FULL = 'network shop_front: 5 of 5 addresses in use. Move services to a network with a larger --subnet';
 const ended = (task: Task): Partial<Task> => ({ status: { ...task.status, state: 'failed' } });
 const addresses = (task: Task): string[] => task.networks.flatMap((network) => network.addresses);
 
@@ -169,14 +170,14 @@ test('when no addresses are left, tasks have none and give the reason, until one
   await scene.service('s', { ...inNetworks('shop_front'), endpoint_spec: { ports: [{ target_port: 80 }] } });
   for (const id of ['t1', 't2', 't3', 't4']) assert.equal(addresses(await scene.task(id, 's')).length, 2);
   const { networks, status } = await scene.task('t5', 's');
-  assert.deepEqual([networks, status.state, status.err], [[], 'new', 'network shop_front: 5 of 5 addresses in use']);
+  assert.deepEqual([networks, status.state, status.err], [[], 'new', FULL]);
   await scene.setTask('t2', ended);
   const served = must(scene.view.tasks.get('t5'), 't5');
   assert.deepEqual([addresses(served)[0], served.status.err], ['172.20.0.4/29', '']);
   const late = await scene.service('late', inNetworks('shop_front'));
   assert.equal(late.endpoint, null);
   const waits = await scene.task('l1', 'late');
-  assert.equal(waits.status.err, 'network shop_front: 5 of 5 addresses in use');
+  assert.equal(waits.status.err, FULL);
 });
 
 test('a task keeps its address until it has stopped, even on a lost node, unless it was never sent to a node', async () => {

@@ -16,8 +16,7 @@ import type { MemoryStore } from '../store/memory-store.js';
 import { localStore } from '../testing/store.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { Allocator } from './allocator.js';
-import { AddressTable } from './address-table.js';
-import { allocateAll } from '../testing/allocator.js';
+import { allocateAll, tableOf } from '../testing/allocator.js';
 
 const NETWORKS = ['a', 'b', 'c'];
 const SERVICES = ['s0', 's1', 's2'];
@@ -198,12 +197,12 @@ function checkUnique(view: StoreView): void {
 
 /** Checks that objects wait only when nothing is left. */
 function checkServed(view: StoreView): void {
-  const addresses = new AddressTable(view);
+  const addresses = tableOf(view);
   for (const task of view.tasks.values()) {
     if (task.status.state !== 'new' || task.desired_state !== 'running' || hasAddresses(task)) continue;
     if (!view.services.get(task.service_id)) continue;
     const { err } = task.status;
-    const full = /^network (\w+): (\d+) of \2 addresses in use$/.exec(err);
+    const full = /^network (\w+): (\d+) of \2 addresses in use\./.exec(err);
     const pools = full && addresses.poolsOf(view.networks.byName(full[1]!)!.id);
     if (pools)
       assert.ok(
@@ -259,7 +258,7 @@ test('nothing is assigned twice, what is freed is assigned again, and the loop c
           ]);
       await quiet(clock, store);
       for (const network of store.view.networks.values())
-        for (const pool of new AddressTable(store.view).poolsOf(network.id)) assert.equal(pool.used, 0);
+        for (const pool of tableOf(store.view).poolsOf(network.id)) assert.equal(pool.used, 0);
       await loop.stop();
     }),
     { numRuns: 150, seed: 21 },

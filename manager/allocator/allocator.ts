@@ -9,50 +9,52 @@
  * Never: moves an address, or takes one from an existing object; lets a task continue (the orchestrator does); changes
  * a specification, except that of the network that it creates itself.
  *
- * Events keep a table of all addresses up to date (address-table.ts). It is built from the store at each start, so
+ * Events keep a table of all addresses up to date (address-table.ts). It is loaded from the store at each start, so
  * that a new leader assigns nothing twice.
  */
 import { SwarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
-import { limits } from '../../lib/limits.js';
+import { inSlices } from '../../lib/slices.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import { holdsAddresses, isUsable } from '../../model/network/needs.js';
+import { holdsAddresses, isUsable, usesMesh } from '../../model/network/needs.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreEvent } from '../store/types.js';
 import { AddressTable } from './address-table.js';
-import { allocate, nothingDue, type Due } from './decide.js';
+import { Agenda, halvesOf } from './agenda.js';
+import { allocate, KINDS, type Due } from './decide.js';
+import { Draft } from './draft.js';
+import { knowsExtensions } from './nodes.js';
 import { isWaiting } from './tasks.js';
+import { A_CHANGE, addressesIn, MESH, PORTS, SUBNETS } from './waiting.js';
 
 const EVERYTHING = 'what is due';
 
 export class Allocator extends KeyedLoop {
   readonly name = 'allocator';
   #table: AddressTable;
-  #due = nothingDue();
-  /** Objects that wait until something is freed. */
-  #short = nothingDue();
+  #agenda = new Agenda();
 
   constructor(options: LoopOptions) {
     super(options);
     this.#table = new AddressTable(options.store.view);
   }
 
+  /** Makes one decision. */
   protected async reconcile(): Promise<void> {
-    const due = this.#due;
-    this.#due = nothingDue();
-    let written: number;
+    const { store, clock } = this.options;
+    while (!this.#table.isLoaded) await inSlices(this.#table.loading, clock);
+    this.#agenda.offerFreed(new Draft(this.#table), () => idsOf(store.view.nodes.values()));
+    const due = this.#agenda.next();
     try {
-      written = await this.#give(due);
+      // Level-triggered: another run finds what did not fit, or what depends on the values that were just assigned.
+      if ((await this.#give(due)) > 0) this.#agenda.addAll(due);
     } catch (error) {
-      merge(due, this.#due); // the loop runs again after a pause
+      this.#agenda.addAll(due); // the loop runs again after a pause
       throw error;
     }
-    // Level-triggered: another run finds what did not fit, or what depends on the values that were just assigned.
-    if (written === 0) return;
-    merge(due, this.#due);
-    this.mark(EVERYTHING);
+    this.#markIfDue();
   }
   /**
    * Returns how many changes were written. If the store refuses them, it tries them in halves, so that one object does
@@ -63,10 +65,12 @@ export class Allocator extends KeyedLoop {
     let written = 0;
     try {
       await store.update((view) => {
-        const decided = allocate(view, this.#table, due, () => newId(random), limits.transaction_changes_max);
+        // The whole store was replaced meanwhile, and everything is due again.
+        if (!this.#table.isLoaded) return [];
+        const decided = allocate(view, this.#table, due, () => newId(random));
         written = decided.changes.length;
         // In the same turn, so that everything freed from here on is noticed.
-        if (written === 0) merge(decided.short, this.#short);
+        if (written === 0) this.#agenda.settle(decided);
         return fitTransaction(decided.changes);
       });
       return written;
@@ -74,112 +78,88 @@ export class Allocator extends KeyedLoop {
       if (!(error instanceof SwarmError) || isPassing(error)) throw error;
       const halves = halvesOf(due);
       if (halves) return (await this.#give(halves[0])) + (await this.#give(halves[1]));
-      merge(due, this.#short); // another service may be in conflict with it
+      for (const kind of KINDS) for (const id of due[kind]) this.#agenda.wait(kind, id, [A_CHANGE]);
       log.error(
-        { loop: this.name, ids: KINDS.flatMap((kind) => [...due[kind]]), err: error },
+        { loop: this.name, ids: KINDS.flatMap((kind) => due[kind]), err: error },
         'addresses refused; waits for the next change',
       );
       return 0;
     }
   }
 
-  /** The only walk over all tasks. */
   protected markAll(): void {
     const { view } = this.options.store;
     this.#table = new AddressTable(view);
-    this.#short = nothingDue();
-    this.#due = {
-      networks: idsOf(view.networks.values()),
+    this.#agenda = new Agenda();
+    this.#agenda.addAll({
+      networks: idsOf([...view.networks.values()].filter((network) => !isUsable(network))),
       nodes: idsOf(view.nodes.values()),
       services: idsOf(view.services.values()),
       tasks: idsOf([...view.tasks.values()].filter(isWaiting)),
-    };
+    });
     this.mark(EVERYTHING);
   }
-  /** Called when something was freed, or has become usable. */
-  #retry(): void {
-    if (Object.values(this.#short).every((ids: Set<string>) => ids.size === 0)) return;
-    merge(this.#short, this.#due);
-    this.#short = nothingDue();
-    this.mark(EVERYTHING);
-  }
-  #markDue(kind: keyof Due, ids: Iterable<string>): void {
-    for (const id of ids) {
-      this.#due[kind].add(id);
-      this.mark(EVERYTHING);
-    }
+  #markIfDue(): void {
+    if (!this.#agenda.isEmpty) this.mark(EVERYTHING);
   }
 
   protected take(event: StoreEvent): void {
-    const { view } = this.options.store;
-    if (this.#table.apply(event)) this.#retry();
-    switch (event.kind) {
-      case 'network': {
-        const { id, spec } = event.object;
-        // A service that publishes ports has an address in the mesh's network without naming that network.
-        if (spec.ingress && (event.action === 'remove' || isUsable(event.object)))
-          this.#markDue('services', idsOf(view.services.values()));
-        if (event.action === 'remove') this.#retry();
-        else if (isUsable(event.object)) this.#markDue('services', idsOf(view.services.byNetwork(id)));
-        else this.#markDue('networks', [id]);
-        // A removed network also frees the ranges that nodes had in it.
-        if (event.action === 'remove' || isUsable(event.object)) this.#markDue('nodes', idsOf(view.nodes.values()));
-        return;
-      }
-      case 'service':
-        if (event.action === 'remove') return this.#retry(); // its ports are free
-        if (event.action === 'create' || changesEndpoint(event.old, event.object))
-          this.#markDue('services', [event.object.id]);
-        // Its tasks wait for it.
-        return this.#retry();
-      case 'task':
-        return this.#noteTask(event);
-      case 'node':
-        if (event.action === 'create' || (event.action === 'update' && isDetached(event.old, event.object)))
-          this.#markDue('nodes', [event.object.id]);
-        return;
-      case 'cluster':
-      case 'volume':
-      case 'backup_target':
-        return this.mark(EVERYTHING);
-      case 'service_revision':
-      case 'stack_revision':
-      case 'incident':
-      case 'notice':
-      case 'silence':
-      case 'alert_channel':
-      case 'grant':
-      case 'secret':
-      case 'config':
-        return;
+    for (const id of this.#table.apply(event)) {
+      this.#agenda.free(id);
+      if (this.#table.mesh.has(id)) this.#agenda.free(MESH);
     }
+    if (event.kind === 'cluster') return this.mark(EVERYTHING); // it may lack the mesh's network
+    if (event.kind === 'network') this.#noteNetwork(event);
+    if (event.kind === 'node') this.#noteNode(event);
+    if (event.kind === 'service') this.#noteService(event);
+    if (event.kind === 'task') this.#noteTask(event);
+    this.#markIfDue();
+  }
+  #noteNetwork({ action, object: network }: StoreEvent & { kind: 'network' }): void {
+    const { view } = this.options.store;
+    const agenda = this.#agenda;
+    const { id, spec } = network;
+    for (const what of [addressesIn(network), A_CHANGE]) agenda.wake(what);
+    if (action === 'remove') {
+      agenda.forget(id);
+      agenda.wake(SUBNETS);
+    } else if (!isUsable(network)) return agenda.add('networks', [id]);
+    agenda.add('services', idsOf(view.services.byNetwork(id)));
+    // A service that publishes ports has an address in the mesh without naming its network.
+    if (spec.ingress) agenda.add('services', idsOf([...view.services.values()].filter((one) => usesMesh(one.spec))));
+    if (spec.ingress || spec.attachable) agenda.add('nodes', idsOf(view.nodes.values()));
+  }
+  #noteNode(event: StoreEvent & { kind: 'node' }): void {
+    const { object: node } = event;
+    if (event.action === 'remove') {
+      this.#agenda.wait('nodes', node.id, []);
+      this.#agenda.wake(SUBNETS); // its address was in the way
+    } else if (
+      event.action === 'create' ||
+      isDetached(event.old, node) ||
+      knowsExtensions(event.old) !== knowsExtensions(node)
+    )
+      this.#agenda.add('nodes', [node.id]);
+  }
+  #noteService(event: StoreEvent & { kind: 'service' }): void {
+    const { id } = event.object;
+    for (const what of [PORTS, A_CHANGE]) this.#agenda.wake(what); // it may have given up a port
+    if (event.action === 'update' && !changesEndpoint(event.old, event.object)) return;
+    this.#agenda.add('services', [id]);
+    this.#agenda.wake(id); // its tasks
   }
   #noteTask(event: StoreEvent & { kind: 'task' }): void {
     const { object: task } = event;
-    if (event.action !== 'remove' && isWaiting(task)) this.#markDue('tasks', [task.id]);
+    if (event.action !== 'remove' && isWaiting(task)) this.#agenda.add('tasks', [task.id]);
+    else this.#agenda.wait('tasks', task.id, []);
     const earlier = event.action === 'update' ? event.old : task;
     const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(task));
     const service = hasLeft ? this.options.store.view.services.get(task.service_id) : undefined;
-    if (service && isLeftBehind(task, service)) this.#markDue('services', [service.id]);
+    if (service && isLeftBehind(task, service)) this.#agenda.add('services', [service.id]);
   }
 }
 
-const idsOf = (objects: Iterable<{ id: string }>): Set<string> => new Set([...objects].map(({ id }) => id));
-
-const KINDS = ['networks', 'nodes', 'services', 'tasks'] as const;
-
-function merge(from: Due, into: Due): void {
-  for (const kind of KINDS) for (const id of from[kind]) into[kind].add(id);
-}
-
-/** Splits the objects into two halves. Undefined if there are fewer than two. */
-function halvesOf(due: Due): [Due, Due] | undefined {
-  const all = KINDS.flatMap((kind) => [...due[kind]].map((id) => ({ kind, id })));
-  if (all.length < 2) return undefined;
-  const halves: [Due, Due] = [nothingDue(), nothingDue()];
-  for (const [at, { kind, id }] of all.entries()) halves[at < all.length / 2 ? 0 : 1][kind].add(id);
-  return halves;
-}
+const idsOf = (objects: Iterable<{ id: string }>): string[] => Array.from(objects, ({ id }) => id);
 
 const changesEndpoint = (old: Service, service: Service): boolean =>
   old.spec_version.index !== service.spec_version.index ||

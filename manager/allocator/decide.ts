@@ -1,157 +1,130 @@
 /** One decision of the allocator: what to write, given the store, the table, and the ids of the objects to check. */
 import { sameMessage } from '../../proto/objects.js';
-import type { Endpoint, Network, Service } from '../../proto/types.js';
-import { bitsOf, parseAddress, type Block } from '../../lib/ip.js';
+import type { Endpoint, Service } from '../../proto/types.js';
 import { isUsable } from '../../model/network/needs.js';
-import { nodeAddresses } from '../node-addresses.js';
 import type { StoreChange, StoreView } from '../store/types.js';
-import { cutSubnet, Draft, type AddressTable } from './address-table.js';
+import { cutSubnet, type AddressTable } from './address-table.js';
+import { Draft } from './draft.js';
 import { ingressChanges } from './ingress.js';
-import { stateOf, takenBy, wishOf } from './network-state.js';
-import { attachmentsFor } from './nodes.js';
-import { endpointOf, isReady, type ChosenPorts } from './services.js';
+import { stateOf, takenBy, twinsOf } from './network-state.js';
+import { NodeShares } from './nodes.js';
+import { endpointOf, isReady, type NextPorts } from './services.js';
 import { allocated, isWaiting } from './tasks.js';
+import { SUBNETS, type Awaited } from './waiting.js';
 
-/**
- * Ids of the objects to check, in this order. Each kind uses what the kinds before it were given in earlier decisions.
- */
-export interface Due {
-  readonly networks: Set<string>;
-  readonly nodes: Set<string>;
-  readonly services: Set<string>;
-  readonly tasks: Set<string>;
-}
-
-export const nothingDue = (): Due => ({
-  networks: new Set(),
-  nodes: new Set(),
-  services: new Set(),
-  tasks: new Set(),
-});
+/** In the order of a decision. Each kind uses what the kinds before it were given in earlier decisions. */
+export const KINDS = ['networks', 'nodes', 'services', 'tasks'] as const;
+export type DueKind = (typeof KINDS)[number];
+/** Ids of the objects to check. */
+export type Due = Readonly<Record<DueKind, readonly string[]>>;
 
 export interface Allocations {
   changes: StoreChange[];
-  /** Objects that did not get everything they need. They must be checked again when something is freed. */
-  short: Due;
+  /** Objects that did not get everything they need. */
+  short: { kind: DueKind; id: string; awaited: Awaited[] }[];
+  /** Attachable networks without a range for another node. Too many nodes may wait for these to name them. */
+  crowded: string[];
 }
 
-/** Returns at most `most` changes. Skips the objects after that. */
-export function allocate(
-  view: StoreView,
-  table: AddressTable,
-  due: Due,
-  newId: () => string,
-  most: number,
-): Allocations {
-  const draft = new Draft(table);
-  const short = nothingDue();
-  const changes = ingressChanges(view, newId);
-  for (const object of networksDue(view, table, due, short))
-    changes.push({ action: 'update', kind: 'network', object });
-  for (const id of byName(due.nodes)) {
-    const node = changes.length < most ? view.nodes.get(id) : undefined;
-    if (!node) continue;
-    const { attachments, isShort } = attachmentsFor(node, view, draft);
-    if (isShort) short.nodes.add(id);
-    if (!sameMessage(attachments, node.attachments))
-      changes.push({ action: 'update', kind: 'node', object: { ...node, attachments } });
+export function allocate(view: StoreView, table: AddressTable, due: Due, newId: () => string): Allocations {
+  const decision = new Decision(view, table);
+  decision.changes.push(...ingressChanges(view, newId));
+  decision.checkNetworks(due.networks);
+  decision.checkNodes(due.nodes);
+  decision.checkServices(due.services);
+  decision.checkTasks(due.tasks);
+  return decision;
+}
+
+class Decision implements Allocations {
+  readonly changes: Allocations['changes'] = [];
+  readonly short: Allocations['short'] = [];
+  crowded: string[] = [];
+  readonly #view: StoreView;
+  readonly #table: AddressTable;
+  readonly #draft: Draft;
+  /** The first shortage of each service that was checked; "" for none. */
+  readonly #shortages = new Map<string, string>();
+
+  constructor(view: StoreView, table: AddressTable) {
+    this.#view = view;
+    this.#table = table;
+    this.#draft = new Draft(table);
   }
-  const shortages = new Map<string, string>();
-  changes.push(...servicesDue(view, draft, due, shortages, most - changes.length));
-  for (const [id, shortage] of shortages) if (shortage !== '') short.services.add(id);
-  changes.push(...tasksDue(view, table, draft, due, shortages, short, most - changes.length));
-  return { changes: changes.slice(0, most), short };
-}
 
-/** Nodes get their ranges in the order of their ids. */
-const byName = (ids: Iterable<string>): string[] => [...ids].sort();
-
-function networksDue(view: StoreView, table: AddressTable, due: Due, short: Due): Network[] {
-  const open = [...due.networks].flatMap((id) => view.networks.get(id) ?? []).filter((network) => !isUsable(network));
-  if (open.length === 0) return [];
-  const all = [...view.networks.values()];
-  const taken = all.filter(isUsable).map(takenBy);
-  const nodes = [...nodeAddresses(view)].map(({ hostname, addr }) => ({
-    vni: 0,
-    name: hostname,
-    subnets: hostBlock(addr),
-  }));
-  let cursor = { lastVni: table.lastVni, lastSubnet: table.lastSubnet };
-  return open.flatMap((network) => {
-    const wished = all.filter((other) => !isUsable(other) && other.id !== network.id).map(wishOf);
-    const state = stateOf(network, view.cluster(), { taken, wished: [...wished, ...nodes] }, cursor);
-    if (state.err !== '') short.networks.add(network.id);
-    else {
-      taken.push(takenBy({ spec: network.spec, state }));
-      cursor = { lastVni: state.vni, lastSubnet: cutSubnet({ spec: network.spec, state }) ?? cursor.lastSubnet };
+  checkNetworks(ids: readonly string[]): void {
+    const [view, table] = [this.#view, this.#table];
+    const open = ids.flatMap((id) => view.networks.get(id) ?? []).filter((network) => !isUsable(network));
+    if (open.length === 0) return;
+    const taken = [...table.taken.values()];
+    const hosts = [...table.hosts.values()].flat();
+    const mesh = [...table.mesh.values()];
+    let cursor = { lastVni: table.lastVni, lastSubnet: table.lastSubnet };
+    for (const network of open) {
+      const requested = [...table.wished].flatMap(([id, wish]) => (id === network.id ? [] : [wish]));
+      const wished = network.spec.extension ? [...requested, ...mesh.map(twinsOf)] : requested;
+      const object = { ...network, state: stateOf(network, view.cluster(), { taken, wished, hosts }, cursor) };
+      if (!sameMessage(object.state, network.state)) this.changes.push({ action: 'update', kind: 'network', object });
+      if (!isUsable(object)) {
+        this.short.push({ kind: 'networks', id: network.id, awaited: [SUBNETS] });
+        continue;
+      }
+      taken.push(takenBy(object));
+      if (object.spec.ingress) mesh.push(object);
+      cursor = { lastVni: object.state.vni, lastSubnet: cutSubnet(object) ?? cursor.lastSubnet };
     }
-    return sameMessage(state, network.state) ? [] : [{ ...network, state }];
-  });
-}
-
-function hostBlock(addr: string): Block[] {
-  const address = parseAddress(addr);
-  return address ? [{ family: address.family, base: address.value, prefix: bitsOf(address.family) }] : [];
-}
-
-/** Services that give something up come first, since another service may get it in the same transaction. */
-function servicesDue(
-  view: StoreView,
-  draft: Draft,
-  due: Due,
-  shortages: Map<string, string>,
-  most: number,
-): StoreChange[] {
-  const chosen: ChosenPorts = new Set();
-  const changed: { service: Service; endpoint: Endpoint | null }[] = [];
-  for (const id of due.services) {
-    const service = changed.length < most ? view.services.get(id) : undefined;
-    if (!service) continue;
-    const { endpoint, shortage } = endpointOf(service, view, draft, chosen);
-    shortages.set(id, shortage);
-    if (!sameMessage(endpoint, service.endpoint)) changed.push({ service, endpoint });
   }
-  const gives = ({ service, endpoint }: (typeof changed)[number]): boolean => loses(service.endpoint, endpoint);
-  return [...changed.filter(gives), ...changed.filter((change) => !gives(change))].map(({ service, endpoint }) => ({
-    action: 'update',
-    kind: 'service',
-    object: { ...service, endpoint },
-  }));
+
+  /** Nodes get their ranges in the order of their ids. */
+  checkNodes(ids: readonly string[]): void {
+    if (ids.length === 0) return;
+    const shares = new NodeShares(this.#view, this.#table, this.#draft);
+    for (const node of ids.toSorted().flatMap((id) => this.#view.nodes.get(id) ?? [])) {
+      const { attachments, awaited } = shares.attachmentsFor(node);
+      if (awaited.length > 0) this.short.push({ kind: 'nodes', id: node.id, awaited });
+      if (!sameMessage(attachments, node.attachments))
+        this.changes.push({ action: 'update', kind: 'node', object: { ...node, attachments } });
+    }
+    this.crowded = shares.crowded;
+  }
+
+  /** Services that give something up are written first, since another service may get it in the same transaction. */
+  checkServices(ids: readonly string[]): void {
+    const next: NextPorts = new Map();
+    const others: StoreChange[] = [];
+    for (const service of ids.flatMap((id) => this.#view.services.get(id) ?? [])) {
+      const { endpoint, shortages } = endpointOf(service, this.#view, this.#draft, next);
+      this.#shortages.set(service.id, shortages[0]?.message ?? '');
+      if (shortages.length > 0)
+        this.short.push({ kind: 'services', id: service.id, awaited: shortages.map(({ of }) => of) });
+      if (sameMessage(endpoint, service.endpoint)) continue;
+      const changes = loses(service.endpoint, endpoint) ? this.changes : others;
+      changes.push({ action: 'update', kind: 'service', object: { ...service, endpoint } });
+    }
+    this.changes.push(...others);
+  }
+
+  checkTasks(ids: readonly string[]): void {
+    const stateOfService = (service: Service): { isReady: boolean; shortage: string } =>
+      isReady(service) ? { isReady: true, shortage: '' } : { isReady: false, shortage: this.#shortageOf(service) };
+    for (const stored of ids.flatMap((id) => this.#view.tasks.get(id) ?? []).filter(isWaiting)) {
+      const { task, awaited } = allocated(stored, this.#view, this.#draft, stateOfService);
+      if (task) this.changes.push({ action: 'update', kind: 'task', object: task });
+      if (awaited.length > 0) this.short.push({ kind: 'tasks', id: stored.id, awaited });
+    }
+  }
+
+  #shortageOf(service: Service): string {
+    const tried = (): string =>
+      endpointOf(service, this.#view, new Draft(this.#table), new Map()).shortages[0]?.message ?? '';
+    const shortage = this.#shortages.get(service.id) ?? tried();
+    this.#shortages.set(service.id, shortage);
+    return shortage;
+  }
 }
 
 function loses(before: Endpoint | null, after: Endpoint | null): boolean {
   const lostPort = before?.ports.some((port) => !after?.ports.some((other) => sameMessage(port, other)));
   const lostIp = before?.virtual_ips.some(({ addr }) => !after?.virtual_ips.some((other) => other.addr === addr));
-  return Boolean(lostPort ?? false) || Boolean(lostIp ?? false);
-}
-
-/** `shortages`: those of the services that were already checked, by id. */
-function tasksDue(
-  view: StoreView,
-  table: AddressTable,
-  draft: Draft,
-  due: Due,
-  shortages: ReadonlyMap<string, string>,
-  short: Due,
-  most: number,
-): StoreChange[] {
-  const endpoints = new Map<string, { isReady: boolean; shortage: string }>();
-  const endpointFor = (service: Service): { isReady: boolean; shortage: string } => {
-    const known = endpoints.get(service.id);
-    if (known) return known;
-    const ready = isReady(service);
-    const shortage = (): string => endpointOf(service, view, new Draft(table), new Set()).shortage;
-    const made = { isReady: ready, shortage: ready ? '' : (shortages.get(service.id) ?? shortage()) };
-    endpoints.set(service.id, made);
-    return made;
-  };
-  const changes: StoreChange[] = [];
-  for (const id of due.tasks) {
-    const task = view.tasks.get(id);
-    if (!task || !isWaiting(task)) continue;
-    const object = changes.length < most ? allocated(task, view, draft, endpointFor) : undefined;
-    if (object) changes.push({ action: 'update', kind: 'task', object });
-    if (!object?.networks.length) short.tasks.add(id);
-  }
-  return changes;
+  return (lostPort ?? false) || (lostIp ?? false);
 }

@@ -23,7 +23,7 @@ function given(
   return stateOf(
     makeNetwork({ id: 'n', spec: { name: 'n', ...spec } }),
     pools,
-    { taken: [], wished: [], ...over },
+    { taken: [], wished: [], hosts: [], ...over },
     cursor,
   );
 }
@@ -35,7 +35,7 @@ test('without any request: the first identifier, the second subnet of the pools,
     ipam: [{ subnet: '10.0.0.8/29', ip_range: '', gateway: '10.0.0.9' }],
     err: '',
   });
-  const defaults = stateOf(makeNetwork({ id: 'n' }), undefined, { taken: [], wished: [] }, START);
+  const defaults = stateOf(makeNetwork({ id: 'n' }), undefined, { taken: [], wished: [], hosts: [] }, START);
   assert.equal(subnetOf(defaults), '10.0.1.0/24');
 });
 

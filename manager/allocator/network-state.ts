@@ -44,6 +44,20 @@ export function wishOf({ spec }: Pick<Network, 'spec'>): Taken {
   return { vni: Number(spec.driver_config?.options[NETWORK_OPTIONS.vxlanId] ?? 0), name: spec.name, subnets };
 }
 
+/**
+ * Returns the subnets that differ from that of an ingress network only in their first byte. Its extensions cannot have
+ * them, because nodes tell each other apart by the other three bytes of their addresses (agent/network/mark.ts).
+ */
+export function twinsOf(network: Pick<Network, 'spec' | 'state'>): Taken {
+  const { name, subnets } = takenBy(network);
+  const twins = subnets
+    .filter(({ family }) => family === 4)
+    .flatMap((block) =>
+      Array.from({ length: 256 }, (_, byte) => ({ ...block, base: (BigInt(byte) << 24n) | (block.base & 0xffffffn) })),
+    );
+  return { vni: 0, name, subnets: twins };
+}
+
 /** The positions where the searches for the last network ended. */
 export interface Cursor {
   lastVni: number;
@@ -53,11 +67,10 @@ export interface Cursor {
 /** What this network may not get. */
 export interface Others {
   taken: readonly Taken[];
-  /**
-   * Not given to networks that leave the choice open: networks without a state request it, or nodes have it outside the
-   * cluster.
-   */
+  /** Not given to networks that leave the choice open: networks without a state request it. */
   wished: readonly Taken[];
+  /** Likewise: nodes have these addresses outside the cluster. */
+  hosts: readonly Block[];
 }
 
 /**
@@ -103,7 +116,7 @@ function ipamOf({ spec }: Network, pools: Pools | undefined, vni: number, others
 }
 
 function cut({ ingress }: NetworkSpec, cluster: Pools | undefined, others: Others, last: string): Block {
-  const taken = [...others.taken, ...others.wished].flatMap(({ subnets }) => subnets);
+  const taken = [...others.taken, ...others.wished].flatMap(({ subnets }) => subnets).concat(others.hosts);
   const found = ingress ? ingressSubnet(cluster, taken) : nextSubnet(cluster, taken, last);
   if (found) return found;
   const { pools, prefix } = poolsOf(cluster);

@@ -9,13 +9,10 @@ const pool = (subnet: string, over: { ip_range?: string; gateway?: string } = {}
 /** Takes one address after the other. */
 function take(from: Pool, most = 1000): string[] {
   const found: string[] = [];
-  for (
-    let next = from.next(from.cursor, free);
-    next !== undefined && found.length < most;
-    next = from.next(from.cursor, free)
-  ) {
+  for (let [next] = from.free(); next !== undefined && found.length < most; [next] = from.free()) {
     found.push(from.addressAt(next));
     from.count(from.addressAt(next), 1);
+    from.continueAfter(from.addressAt(next));
   }
   return found;
 }

@@ -38,12 +38,12 @@ export class Pool {
   /** The number of objects that have each address: one, unless there is an error. */
   readonly #holders = new Map<number, number>();
   #used = 0;
+  /** The address that was assigned last. */
+  #cursor = -1;
   /** Number of addresses in a node's range, or 0 if there are no ranges. */
   readonly rangeSize: number;
   /** Number of addresses that can be assigned. */
   readonly total: number;
-  /** The address that was assigned last. */
-  cursor = -1;
 
   /** `config` is complete, as it is stored. */
   constructor(config: IpamConfig, isAttachable: boolean) {
@@ -75,20 +75,21 @@ export class Pool {
    * Notes that one more or one less object has the address ("10.0.1.5/24"), or all of a node's range ("10.0.1.240/29").
    */
   count(text: string, sign: 1 | -1): void {
-    const parsed = parseCidr(text);
-    if (!parsed || parsed.address.family !== this.#subnet.family) return;
-    const first = Number(parsed.address.value - this.#origin);
-    const isSingle = parsed.prefix === this.#subnet.prefix;
-    const size = isSingle ? 1 : 2 ** (bitsOf(parsed.address.family) - parsed.prefix);
+    const { first, size } = this.#placeOf(text);
     for (let offset = first; offset < first + size; offset++) this.#count(offset, sign);
-    if (isSingle && sign === 1) this.cursor = first;
+  }
+  /** Lets searches begin after this address. A range changes nothing. */
+  continueAfter(text: string): void {
+    const { first, size } = this.#placeOf(text);
+    if (size === 1) this.#cursor = first;
   }
   /**
-   * Returns the next free address after `cursor`, and starts again after the last one. So a freed address is reused
-   * late.
+   * Returns the free addresses, from the one after the last that was assigned, and then from the start. So a freed
+   * address is reused late.
    */
-  next(cursor: number, isTaken: (offset: number) => boolean): number | undefined {
-    return this.#nextIn(0, this.#zone, cursor, isTaken) ?? this.#nextIn(this.#zone, this.#end, cursor, isTaken);
+  *free(): Generator<number, undefined> {
+    yield* this.#freeIn(0, this.#zone);
+    yield* this.#freeIn(this.#zone, this.#end);
   }
   /** Returns the first address of the uppermost range without any assigned address. */
   nextRange(isTaken: (offset: number) => boolean): number | undefined {
@@ -111,15 +112,22 @@ export class Pool {
   #isInside(offset: number): boolean {
     return offset >= 0 && offset < this.#end;
   }
-  #nextIn(from: number, to: number, cursor: number, isTaken: (offset: number) => boolean): number | undefined {
-    const start = cursor >= from && cursor < to ? cursor + 1 : from;
+  /** The size is 0 for an address of the other family. */
+  #placeOf(text: string): { first: number; size: number } {
+    const parsed = parseCidr(text);
+    if (parsed?.address.family !== this.#subnet.family) return { first: 0, size: 0 };
+    const { address, prefix } = parsed;
+    const size = prefix === this.#subnet.prefix ? 1 : 2 ** (bitsOf(address.family) - prefix);
+    return { first: Number(address.value - this.#origin), size };
+  }
+  *#freeIn(from: number, to: number): Generator<number, undefined> {
+    const start = this.#cursor >= from && this.#cursor < to ? this.#cursor + 1 : from;
     for (const [first, end] of [
       [start, to],
       [from, start],
     ] as const)
       for (let offset = first; offset < end; offset++)
-        if (!this.#holders.has(offset) && !this.#reserved.has(offset) && !isTaken(offset)) return offset;
-    return undefined;
+        if (!this.#holders.has(offset) && !this.#reserved.has(offset)) yield offset;
   }
   #count(offset: number, sign: 1 | -1): void {
     const before = this.#holders.get(offset) ?? 0;

@@ -7,31 +7,32 @@ import { sameMessage } from '../../proto/objects.js';
 import type { Endpoint, PortConfig, Service } from '../../proto/types.js';
 import { hasVirtualIps, holdsAddresses, isMeshPort, isUsable, portsOf, usesMesh } from '../../model/network/needs.js';
 import { reservedFor } from '../reserved-ports.js';
-import { ingressOf, isUser, networkIds } from '../store/references.js';
+import { isUser, networkIds } from '../store/references.js';
 import { isChosenFor, portKey } from '../store/ports.js';
 import type { StoreView } from '../store/types.js';
-import type { Draft } from './address-table.js';
+import type { Draft } from './draft.js';
+import { PORTS, type Shortage } from './waiting.js';
 
 // As in Docker (swarmkit's portallocator): below the ports that clients use for outgoing connections.
 export const PORT_FIRST = 30_000;
 export const PORT_LAST = 32_767;
 
-/** `shortage`: why something is missing that may become free later. */
+/** `shortages`: what is missing, and may become free later. */
 export interface EndpointWish {
   endpoint: Endpoint | null;
-  shortage: string;
+  shortages: Shortage[];
 }
 
-/** Ports that this decision has already chosen, by protocol. */
-export type ChosenPorts = Set<string>;
+/** By protocol: the port at which this decision's search continues. */
+export type NextPorts = Map<string, number>;
 
 /** Returns the service's endpoint. Networks that are not usable yet get their virtual addresses later. */
-export function endpointOf(service: Service, view: StoreView, draft: Draft, chosen: ChosenPorts): EndpointWish {
-  const shortages: string[] = [];
-  const ports = portsFor(service, view, chosen, shortages);
+export function endpointOf(service: Service, view: StoreView, draft: Draft, next: NextPorts): EndpointWish {
+  const shortages: Shortage[] = [];
+  const ports = portsFor(service, view, next, shortages);
   const virtual_ips = virtualIpsFor(service, view, draft, shortages);
   const endpoint = ports.length + virtual_ips.length > 0 ? { ports, virtual_ips } : null;
-  return { endpoint, shortage: shortages[0] ?? '' };
+  return { endpoint, shortages };
 }
 
 /** Whether the service has all addresses and ports by which its tasks are found. */
@@ -48,12 +49,18 @@ function isGiven(port: PortConfig, wanted: PortConfig | undefined): boolean {
   return isOpen ? isChosenFor(port, wanted) : sameMessage(port, wanted);
 }
 
-function virtualIpsFor(service: Service, view: StoreView, draft: Draft, shortages: string[]): Endpoint['virtual_ips'] {
+function virtualIpsFor(
+  service: Service,
+  view: StoreView,
+  draft: Draft,
+  shortages: Shortage[],
+): Endpoint['virtual_ips'] {
   if (!hasVirtualIps(service.spec.endpoint_spec)) return [];
   const old = service.endpoint?.virtual_ips ?? [];
+  const isOfMesh = (id: string): boolean => view.networks.get(id)?.spec.ingress ?? false;
   // Clients of the Docker API find services by their address in the mesh's network. Nothing answers there, and no task
   // waits for it.
-  const mesh = ingressOf(view.networks.values())?.id;
+  const mesh = old.find(({ network_id }) => isOfMesh(network_id))?.network_id ?? draft.roomiestOfMesh();
   const wanted = [...(mesh !== undefined && usesMesh(service.spec) ? [mesh] : []), ...networkIds(service.spec)];
   const present = wanted.flatMap((network_id) => {
     const kept = old.find((ip) => ip.network_id === network_id);
@@ -62,14 +69,14 @@ function virtualIpsFor(service: Service, view: StoreView, draft: Draft, shortage
     if (!network || !isUsable(network)) return [];
     const taken = draft.take([network_id]);
     if ('exhausted' in taken && network_id === mesh) return [];
-    if ('exhausted' in taken) shortages.push(`network ${network.spec.name}: ${draft.usage(network_id)}`);
+    if ('exhausted' in taken) shortages.push(draft.shortageIn(network));
     else return [{ network_id, addr: must(taken.addresses[0]?.[0], 'an address') }];
     return [];
   });
   // Networks that the service has left keep their addresses while tasks are there, or may return, so that clients can
   // continue.
   const former = old.filter(({ network_id: id }) => {
-    if (wanted.includes(id) || id === mesh || !view.networks.get(id)) return false;
+    if (wanted.includes(id) || isOfMesh(id) || !view.networks.get(id)) return false;
     return isUser(service, 'network', id) || hasTaskIn(service, id, view);
   });
   return [...present, ...former];
@@ -82,15 +89,14 @@ function hasTaskIn({ id }: Service, networkId: string, view: StoreView): boolean
 }
 
 /** A port that was chosen once stays. */
-function portsFor(service: Service, view: StoreView, chosen: ChosenPorts, shortages: string[]): PortConfig[] {
+function portsFor(service: Service, view: StoreView, next: NextPorts, shortages: Shortage[]): PortConfig[] {
   const known = (service.endpoint?.ports ?? []).filter(isMeshPort);
   return portsOf(service.spec).map((wanted) => {
     if (!isMeshPort(wanted) || wanted.published_port !== 0) return wanted;
     const at = known.findIndex((port) => isChosenFor(port, wanted) && isOurs(port, service, view));
     const kept = known.splice(at, at < 0 ? 0 : 1)[0];
-    const port = kept ?? choosePort(wanted, view, chosen);
-    if (!port) shortages.push(`published ports ${PORT_FIRST} to ${PORT_LAST} are all in use`);
-    else chosen.add(portKey(port));
+    const port = kept ?? choosePort(wanted, view, next);
+    if (!port) shortages.push({ of: PORTS, message: `published ports ${PORT_FIRST} to ${PORT_LAST} are all in use` });
     return port ?? wanted;
   });
 }
@@ -103,11 +109,11 @@ function isOurs(port: PortConfig, service: Service, view: StoreView): boolean {
   return [...view.services.byPort(portKey(port))].every(({ id }) => id === service.id);
 }
 
-function choosePort(wanted: PortConfig, view: StoreView, chosen: ChosenPorts): PortConfig | undefined {
-  for (let published_port = PORT_FIRST; published_port <= PORT_LAST; published_port++) {
+function choosePort(wanted: PortConfig, view: StoreView, next: NextPorts): PortConfig | undefined {
+  for (let published_port = next.get(wanted.protocol) ?? PORT_FIRST; published_port <= PORT_LAST; published_port++) {
+    next.set(wanted.protocol, published_port + 1);
     const port = { ...wanted, published_port };
-    const key = portKey(port);
-    if (chosen.has(key) || !view.services.byPort(key)[Symbol.iterator]().next().done) continue;
+    if (!view.services.byPort(portKey(port))[Symbol.iterator]().next().done) continue;
     if (reservedFor(port, view) === undefined) return port;
   }
   return undefined;

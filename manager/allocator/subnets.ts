@@ -61,22 +61,28 @@ const endOf = (block: Block): bigint => block.base + sizeOf(block);
 
 function firstFree(pool: Block, from: bigint, prefix: number, taken: readonly Block[]): Block | undefined {
   const size = sizeOf({ ...pool, prefix });
-  for (let base = from; base + size <= endOf(pool);) {
-    const candidate = { ...pool, base, prefix };
-    const obstacle = taken.find((block) => overlaps(block, candidate));
-    if (!obstacle) return candidate;
-    base = obstacle.prefix < prefix ? endOf(obstacle) : base + size;
-  }
-  return undefined;
+  const gaps = gapsIn(pool, taken).map(({ start, end }) => ({ base: roundUp(start > from ? start : from, size), end }));
+  const gap = gaps.find(({ base, end }) => base + size <= end);
+  return gap && { ...pool, base: gap.base, prefix };
 }
 
 function lastFree(pool: Block, prefix: number, taken: readonly Block[]): Block | undefined {
   const size = sizeOf({ ...pool, prefix });
-  for (let base = endOf(pool) - size; base >= pool.base;) {
-    const candidate = { ...pool, base, prefix };
-    const obstacle = taken.find((block) => overlaps(block, candidate));
-    if (!obstacle) return candidate;
-    base = (obstacle.prefix < prefix ? obstacle.base : base) - size;
-  }
-  return undefined;
+  const gaps = gapsIn(pool, taken).map(({ start, end }) => ({ start, base: end - (end % size) - size }));
+  const gap = gaps.findLast(({ start, base }) => base >= start);
+  return gap && { ...pool, base: gap.base, prefix };
 }
+
+/** Returns the free parts of the pool, in order. */
+function gapsIn(pool: Block, taken: readonly Block[]): { start: bigint; end: bigint }[] {
+  const inside = taken.filter((block) => overlaps(block, pool)).sort((a, b) => Number(a.base - b.base));
+  const gaps = [];
+  let start = pool.base;
+  for (const block of inside) {
+    if (block.base > start) gaps.push({ start, end: block.base });
+    if (endOf(block) > start) start = endOf(block);
+  }
+  return [...gaps, { start, end: endOf(pool) }];
+}
+
+const roundUp = (value: bigint, size: bigint): bigint => ((value + size - 1n) / size) * size;

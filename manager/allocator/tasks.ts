@@ -3,9 +3,9 @@ import { must } from '../../lib/assert.js';
 import { taskReason } from '../../model/reasons.js';
 import type { NetworkAttachmentConfig, Service, Task } from '../../proto/types.js';
 import { hasAddresses, isMeshPort, isUsable, storedNetworks } from '../../model/network/needs.js';
-import { ingressOf } from '../store/references.js';
 import type { StoreView } from '../store/types.js';
-import type { Draft } from './address-table.js';
+import type { Draft } from './draft.js';
+import { addressesIn, MESH, type Awaited } from './waiting.js';
 
 /** Whether the task waits for addresses. */
 export function isWaiting(task: Task): boolean {
@@ -13,32 +13,43 @@ export function isWaiting(task: Task): boolean {
   return status.state === 'new' && (desired === 'ready' || desired === 'running') && !hasAddresses(task);
 }
 
+export interface TaskWish {
+  /** With its addresses, or with the reason why it has none. Undefined if nothing changes. */
+  task: Task | undefined;
+  /** What it waits for, if it gets no addresses. */
+  awaited: Awaited[];
+}
+
 /**
- * Returns the task with its addresses, or with the reason why it has none. Undefined if there is nothing to do, or if
- * the task waits for something that will happen anyway. `endpointOf`: whether the service's endpoint is complete, and
- * the shortage that prevents that.
+ * Decides about a task that `isWaiting`. `endpointOf`: whether the service's endpoint is complete, and the shortage
+ * that prevents that.
  */
 export function allocated(
   task: Task,
   view: StoreView,
   draft: Draft,
   endpointOf: (service: Service) => { isReady: boolean; shortage: string },
-): Task | undefined {
+): TaskWish {
   const service = view.services.get(task.service_id);
-  if (!isWaiting(task) || !service) return undefined;
-  const wanted = attachmentsOf(task, view);
+  // Without a message, it waits for something that will happen anyway.
+  const waits = (awaited: Awaited[], message = ''): TaskWish => ({
+    task: message === '' ? undefined : told(task, message),
+    awaited: [task.service_id, ...awaited],
+  });
+  if (!service) return waits([]);
+  const wanted = attachmentsOf(task, draft);
   for (const { target } of wanted) {
     const network = view.networks.get(target);
-    if (!network) return told(task, `network ${target} not found`);
+    if (!network) return waits([target], `network ${target} not found`);
     if (!isUsable(network))
-      return network.state ? told(task, `network ${network.spec.name}: ${network.state.err}`) : undefined;
+      return waits([addressesIn(network)], network.state ? `network ${network.spec.name}: ${network.state.err}` : '');
   }
   const { isReady, shortage } = endpointOf(service);
-  if (!isReady) return shortage === '' ? undefined : told(task, shortage);
+  if (!isReady) return waits([], shortage);
   const taken = draft.take(wanted.map(({ target }) => target));
   if ('exhausted' in taken) {
-    const name = view.networks.get(taken.exhausted)?.spec.name ?? taken.exhausted;
-    return told(task, `network ${name}: ${draft.usage(taken.exhausted)}`);
+    const { of, message } = draft.shortageIn(must(view.networks.get(taken.exhausted), 'a network'));
+    return waits([of], message);
   }
   const networks = wanted.map(({ target, aliases, driver_opts }, at) => ({
     network_id: target,
@@ -49,14 +60,14 @@ export function allocated(
   // A task that also waits for other services shows that instead.
   const err = taskReason(task.status) === 'awaits_dependencies' ? task.status.message : '';
   const status = { ...task.status, err };
-  return { ...task, networks, status };
+  return { task: { ...task, networks, status }, awaited: [] };
 }
 
 /** Returns the networks of the task's specification, followed by the mesh's. */
-function attachmentsOf(task: Task, view: StoreView): NetworkAttachmentConfig[] {
+function attachmentsOf(task: Task, draft: Draft): NetworkAttachmentConfig[] {
   const wanted = storedNetworks(task.spec);
   if (!task.ports.some(isMeshPort)) return wanted;
-  return [...wanted, { target: ingressOf(view.networks.values())?.id ?? 'ingress', aliases: [], driver_opts: {} }];
+  return [...wanted, { target: draft.roomiestOfMesh() ?? MESH, aliases: [], driver_opts: {} }];
 }
 
 /** The reason code stays, because the task still waits for the same thing. */

@@ -4,7 +4,7 @@ import { bridgeMacOf, macOf } from '../../model/network/facts.js';
 import type { Network } from '../../proto/types.js';
 import { containerName } from '../../model/task/name.js';
 import { attachedOf } from '../attached.js';
-import { AddressTable } from '../allocator/address-table.js';
+import { Pool } from '../allocator/pool.js';
 import { parseAddress } from '../../lib/ip.js';
 import { holdsAddresses } from '../../model/network/needs.js';
 import { nodeName } from '../resolve.js';
@@ -33,9 +33,9 @@ export function membersOf(view: StoreView, { id, spec, state }: Network): Networ
   for (const node of view.nodes.values()) {
     const self = { node_id: node.id, name: nodeName(node) || node.id };
     const addresses = node.attachments.find(({ network_id }) => network_id === id)?.addresses;
-    if (addresses && spec.ingress)
+    if (addresses?.length && spec.ingress)
       add({ kind: 'node', id: node.id, ...self, addresses, mac: bridgeMacOf(bare(addresses)) });
-    else if (addresses) add({ kind: 'range', id: node.id, ...self, addresses });
+    else if (addresses?.length) add({ kind: 'range', id: node.id, ...self, addresses });
     for (const { container_id, name, mac, addresses, network_id } of attachedOf(node, view))
       if (network_id === id) add({ kind: 'container', id: container_id, name, addresses, node_id: node.id, mac });
   }
@@ -48,7 +48,14 @@ const valueOf = ({ addresses }: NetworkMember): bigint => parseAddress(bare(addr
 const compare = (a: bigint, b: bigint): number => (a === b ? 0 : a < b ? -1 : 1);
 
 /** Counts IPv4 addresses. The ranges of nodes count as used. */
-export function usageOf(view: StoreView, { id }: Network): { addresses_used: number; addresses_total: number } {
-  const [pool] = new AddressTable(view).poolsOf(id);
-  return { addresses_used: pool?.used ?? 0, addresses_total: pool?.total ?? 0 };
+export function usageOf(
+  { spec, state }: Network,
+  members: readonly NetworkMember[],
+): { addresses_used: number; addresses_total: number } {
+  const config = state?.ipam[0];
+  if (!config) return { addresses_used: 0, addresses_total: 0 };
+  const pool = new Pool(config, spec.attachable);
+  for (const { kind, addresses } of members)
+    if (kind !== 'gateway' && kind !== 'container') pool.count(addresses[0] ?? '', 1);
+  return { addresses_used: pool.used, addresses_total: pool.total };
 }

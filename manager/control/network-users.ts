@@ -6,7 +6,7 @@ import { attachedFault } from '../attached.js';
 import { holdsAddresses, usesMesh } from '../../model/network/needs.js';
 import { waitsUntil } from '../orchestrator/wait.js';
 import { nodeName } from '../resolve.js';
-import { isUser } from '../store/references.js';
+import { extensionsOf, isUser } from '../store/references.js';
 import type { StoreView } from '../store/types.js';
 
 /** A refusal lists at most this many names of each kind. */
@@ -17,6 +17,10 @@ export function servicesIn(view: StoreView, { id, spec }: Network): Service[] {
   if (!spec.ingress) return [...view.services.byNetwork(id)].filter((service) => isUser(service, 'network', id));
   return [...view.services.values()].filter((service) => usesMesh(service.spec));
 }
+
+/** Returns the services that need the network. None needs an extension: new tasks get their addresses elsewhere. */
+const dependentsOf = (view: StoreView, network: Network): Service[] =>
+  network.spec.extension ? [] : servicesIn(view, network);
 
 /** Returns the ids of the networks that `network rm` would refuse: see checkNetworkUnused. */
 export function networksInUse(view: StoreView): Set<string> {
@@ -31,7 +35,7 @@ export function networksInUse(view: StoreView): Set<string> {
 
 /** Returns the tasks that are still in the network, although their services are not. */
 export function tasksLeftIn(view: StoreView, network: Network): Task[] {
-  const users = new Set(servicesIn(view, network).map(({ id }) => id));
+  const users = new Set(dependentsOf(view, network).map(({ id }) => id));
   return [...view.tasks.values()].filter(
     (task) =>
       !users.has(task.service_id) &&
@@ -42,12 +46,12 @@ export function tasksLeftIn(view: StoreView, network: Network): Task[] {
 
 /**
  * Throws IN_USE with the names of the network's users: services, including those that may be rolled back to it; `tasks`
- * that are still in it; containers that users attached. Throws INGRESS_IN_USE while a service publishes ports through
+ * that are still in it; containers that users attached; its extensions. Throws INGRESS_IN_USE while a service publishes ports through
  * it.
  */
 export function checkNetworkUnused(view: StoreView, network: Network, tasks: readonly Task[]): void {
   const { id, spec } = network;
-  const services = servicesIn(view, network);
+  const services = dependentsOf(view, network);
   const [first] = services;
   if (spec.ingress && first) throw swarmError('INGRESS_IN_USE', { service: first.spec.name });
   const containers = [...view.nodes.values()].flatMap((node) =>
@@ -57,7 +61,14 @@ export function checkNetworkUnused(view: StoreView, network: Network, tasks: rea
   );
   const names = services.map((service) => service.spec.name);
   const left = tasks.map((task) => withLostNode(task, view));
-  const parts = [listed('service', names), listed('task', left), listed('container', containers)].filter(Boolean);
+  const extensions =
+    spec.ingress && !spec.extension ? extensionsOf(view.networks.values()).map((one) => one.spec.name) : [];
+  const parts = [
+    listed('service', names),
+    listed('task', left),
+    listed('container', containers),
+    listed('extension', extensions),
+  ].filter(Boolean);
   if (parts.length > 0) throw swarmError('IN_USE', { kind: 'network', name: spec.name, users: parts.join('; ') });
 }
 

@@ -12,6 +12,7 @@ import { resolveNetwork } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
 import { filterNetworks } from './filters.js';
 import { checkNetworkUnused, networksInUse, servicesIn, stillThere, tasksLeftIn } from './network-users.js';
+import { asExtension } from './network-extensions.js';
 import { membersOf, usageOf } from './network-members.js';
 import { checkNetworkFree, validateNetworkSpec } from './validate/network-spec.js';
 
@@ -36,10 +37,11 @@ export class NetworkApi {
   get(ref: string): GetNetworkResponse {
     const { view } = this.#store;
     const network = resolveNetwork(view, ref);
+    const members = membersOf(view, network);
     return {
       network,
-      members: membersOf(view, network),
-      ...usageOf(view, network),
+      members,
+      ...usageOf(network, members),
       // Whole specifications of many services would not fit into one message.
       services: servicesIn(view, network).map(({ id, spec: { name }, endpoint }) =>
         makeService({ id, spec: { name }, endpoint }),
@@ -49,10 +51,11 @@ export class NetworkApi {
 
   /**
    * Throws INVALID_SPEC, LIMIT_REACHED, NAME_CONFLICT and INGRESS_EXISTS; NETWORK_GOING and NETWORK_HELD if it
-   * conflicts with a removed network.
+   * conflicts with a removed network; NODES_TOO_OLD for an extension.
    */
   async create(request: CreateNetworkRequest): Promise<Network> {
-    const object = makeNetwork({ id: newId(this.#random), spec: request.spec });
+    const wanted = makeNetwork({ id: newId(this.#random), spec: request.spec });
+    const object = wanted.spec.extension ? asExtension(this.#store.view, wanted) : wanted;
     validateNetworkSpec(object.spec);
     await this.#store.update((view) => {
       const stored = [...view.networks.values()];
@@ -70,14 +73,14 @@ export class NetworkApi {
 
   /**
    * Throws IN_USE, INGRESS_IN_USE. With `when_unused`, tasks may still be in the network. Then NetworkRemover deletes
-   * it after the last one.
+   * it after the last one. That always holds for an extension, since new tasks leave it only once it is being removed.
    */
   async remove(request: RemoveNetworkRequest): Promise<void> {
     const { id } = resolveNetwork(this.#store.view, request.ref);
     await this.#store.update((view) => {
       const stored = resolveNetwork(view, id);
       const left = tasksLeftIn(view, stored);
-      checkNetworkUnused(view, stored, request.when_unused ? [] : left);
+      checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : left);
       if (left.length === 0) return [{ action: 'remove', kind: 'network', object: stored }];
       return [{ action: 'update', kind: 'network', object: { ...stored, pending_delete: true } }];
     });

@@ -202,7 +202,7 @@ test('tasks with networks: created, scaled beyond the available addresses, updat
   await w.setService('web', { mode: { replicated: { replicas: 5 } } });
   await live(w, 1_000);
   const last = w.tasks('web').find((task) => task.status.state === 'new');
-  assert.equal(last?.status.err, 'network net: 5 of 5 addresses in use');
+  assert.match(last?.status.err ?? '', /^network net: 5 of 5 addresses in use\./);
   assert.equal(withAddresses(), 4, 'one address is the service’s');
 
   await w.setService('web', { mode: { replicated: { replicas: 4 } }, ...inNet('v2') });

@@ -16,11 +16,12 @@ function isPlaceable(task: Task): boolean {
 }
 
 /**
- * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes,
- * and the same node if they have one. If there is no version, the key contains their demands.
+ * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes
+ * and networks, and the same node if they have one. If there is no version, the key contains their demands.
  */
 function groupKey(task: Task, networks: Networks): string {
-  const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${volumeNamesOf(task).join()}`;
+  const has = [...volumeNamesOf(task), ...task.networks.map(({ network_id }) => network_id)];
+  const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${has.join()}`;
   return task.spec_version.index === 0 ? `${key} ${new Demands(task, networks).key} ${preferencesOf(task)}` : key;
 }
 

@@ -5,7 +5,7 @@ import { constraints } from './filters/constraints.js';
 import { featureLevel } from './filters/features.js';
 import type { Demand, Filter, Networks } from './filters/filter.js';
 import { images } from './filters/images.js';
-import { encryption, networking } from './filters/networks.js';
+import { encryption, extensions, networking } from './filters/networks.js';
 import { maxReplicas, ports } from './filters/occupancy.js';
 import { optIns } from './filters/opt-ins.js';
 import { platforms } from './filters/platforms.js';
@@ -25,6 +25,7 @@ const filters: readonly Filter[] = [
   featureLevel(knownFeatures),
   networking,
   encryption,
+  extensions,
   constraints,
   platforms,
   images,

@@ -87,8 +87,12 @@ export function danglingReference(
   return undefined;
 }
 
-/** Returns the network of the routing mesh. */
+/** Returns the network of the routing mesh, and not one of its extensions. */
 export function ingressOf(networks: Iterable<Network>): Network | undefined {
-  for (const network of networks) if (network.spec.ingress) return network;
+  for (const network of networks) if (network.spec.ingress && !network.spec.extension) return network;
   return undefined;
 }
+
+/** Returns the networks that add addresses to the routing mesh's. */
+export const extensionsOf = (networks: Iterable<Network>): Network[] =>
+  [...networks].filter(({ spec }) => spec.extension);

@@ -4,7 +4,7 @@ import { usesMesh } from '../../model/network/needs.js';
 import type { Network, Service } from '../../proto/types.js';
 import { TABLE_OF, tableOf } from './kinds.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
-import { danglingReference, ingressOf, userOf, type Lookup, type ReferredKind } from './references.js';
+import { danglingReference, extensionsOf, ingressOf, userOf, type Lookup, type ReferredKind } from './references.js';
 import type { LoggedChange } from './transaction.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
 
@@ -127,14 +127,20 @@ class Overlay implements Lookup {
   }
   #refusalOfNetwork(network: Network): SwarmError | undefined {
     const other = network.spec.ingress ? ingressOf(this.networks()) : undefined;
+    if (network.spec.extension) return other ? undefined : swarmError('NOT_FOUND', { kind: 'network', ref: 'ingress' });
     return other && other.id !== network.id ? swarmError('INGRESS_EXISTS', { id: other.id }) : undefined;
   }
-  /** Refuses to remove the mesh's network while a service needs it. */
+  /** Refuses to remove the mesh's network while a service or an extension needs it. */
   #refusalOfMeshless(id: string): SwarmError | undefined {
-    if (!this.#view.networks.get(id)?.spec.ingress) return undefined;
+    const removed = this.#view.networks.get(id)?.spec;
+    if (!removed?.ingress || removed.extension) return undefined;
     for (const { spec } of this.#present('service', this.#view.services.values()))
       if (usesMesh(spec)) return swarmError('INGRESS_IN_USE', { service: spec.name });
-    return undefined;
+    const [extension] = extensionsOf(this.networks());
+    return (
+      extension &&
+      swarmError('IN_USE', { kind: 'network', name: removed.name, users: `extension: ${extension.spec.name}` })
+    );
   }
   #isNameTaken(kind: NamedKind, id: string, name: string): boolean {
     if (this.#names.has(`${kind} ${name}`)) return true;

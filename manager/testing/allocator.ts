@@ -1,8 +1,14 @@
-import { limits } from '../../lib/limits.js';
+import { atOnce } from '../../lib/slices.js';
 import { fitTransaction } from '../store/transaction.js';
-import type { Store } from '../store/types.js';
+import type { Store, StoreView } from '../store/types.js';
 import { AddressTable } from '../allocator/address-table.js';
 import { allocate, type Due } from '../allocator/decide.js';
+
+export function tableOf(view: StoreView): AddressTable {
+  const table = new AddressTable(view);
+  atOnce(table.loading);
+  return table;
+}
 
 /**
  * For tests: decides and writes until nothing is left to do, each time only from the store. Returns whether anything
@@ -13,20 +19,14 @@ export async function allocateAll(store: Store): Promise<boolean> {
     if (round > 1_000) throw new Error('the allocator does not come to rest');
     let written = 0;
     await store.update((view) => {
-      const ids = (objects: Iterable<{ id: string }>): Set<string> => new Set([...objects].map(({ id }) => id));
+      const ids = (objects: Iterable<{ id: string }>): string[] => [...objects].map(({ id }) => id);
       const due: Due = {
         networks: ids(view.networks.values()),
         nodes: ids(view.nodes.values()),
         services: ids(view.services.values()),
         tasks: ids(view.tasks.values()),
       };
-      const { changes } = allocate(
-        view,
-        new AddressTable(view),
-        due,
-        () => `made-${view.index}`,
-        limits.transaction_changes_max,
-      );
+      const { changes } = allocate(view, tableOf(view), due, () => `made-${view.index}`);
       written = changes.length;
       return fitTransaction(changes);
     });

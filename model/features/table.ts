@@ -35,6 +35,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
   { name: 'the setting --alert-delay', level: 3, marks: ['ClusterSpec.alert_delay'] },
   { name: 'sign-ins to the page', level: 4, marks: ['Change.grant'] },
+  { name: 'a larger ingress network', level: 5, marks: ['NetworkSpec.extension'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -43,3 +44,5 @@ export const VOLUMES_LEVEL = 2;
 export const REVISIONS_LEVEL = 3;
 /** From this level on, the store has incidents, and all managers keep the timeline and the history of resource use. */
 export const MONITORING_LEVEL = 3;
+/** From this level on, a node can use extensions of the ingress network. */
+export const EXTENSIONS_LEVEL = 5;

@@ -30,6 +30,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   backup_damaged: 'a check has found a backup damaged',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
+  network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,
 };
 
 export interface DescribedRule {

@@ -6,6 +6,7 @@ import type {
   BackupTarget,
   Cluster,
   Incident,
+  Network,
   Node,
   Service,
   ServiceRevision,
@@ -26,6 +27,7 @@ export interface HealthView {
   nodes: All<Node>;
   services: All<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
+  networks: All<Network>;
   volumes: All<Volume>;
   backupTargets: All<BackupTarget>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
@@ -45,7 +47,7 @@ export interface Facts {
 }
 
 export interface Subject {
-  kind: 'node' | 'service' | 'stack' | 'volume' | 'backup_target';
+  kind: 'node' | 'service' | 'stack' | 'volume' | 'backup_target' | 'network';
   id: string;
   name: string;
 }

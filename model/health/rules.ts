@@ -9,6 +9,7 @@ import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { backupRule, type BackupState } from './backups.js';
+import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown, nodeNotice } from './nodes.js';
 import { keyOf, type Facts, type Problem, type Rule, type Subject } from './problem.js';
 import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type StackState } from './releases.js';
@@ -48,7 +49,17 @@ const BACKUP_RULES = [
   { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
 ] as const satisfies readonly Rule<BackupState>[];
 
-export const RULES = { nodes: NODE_RULES, services: SERVICE_RULES, stacks: STACK_RULES, backups: BACKUP_RULES };
+const NETWORK_RULES = [
+  { code: 'network_full', topic: 'addresses', severity: 'warning', waits: 20, find: networkFull },
+] as const satisfies readonly Rule<NetworkUse>[];
+
+export const RULES = {
+  nodes: NODE_RULES,
+  services: SERVICE_RULES,
+  stacks: STACK_RULES,
+  backups: BACKUP_RULES,
+  networks: NETWORK_RULES,
+};
 
 export interface Survey {
   /** In the order of the rules. */
@@ -109,6 +120,8 @@ export function* survey(facts: Facts): Steps<Survey> {
   yield* apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
   yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
   yield* apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject);
+  const networks = yield* networkUses(view);
+  yield* apply(NETWORK_RULES, networks, ({ network: { id, spec } }) => ({ kind: 'network', id, name: spec.name }));
   return {
     problems,
     services: new Map(services.map((state) => [state.service.id, state])),

@@ -79,16 +79,17 @@ export function factsOf(records: NetworkRecords, self: string): string[] {
     if (node_id === self || at === undefined) continue;
     for (const address of addresses) lines.push(facts.remote(nameOf(network_id), address, mac, at));
   }
-  const ingress = [...records.networks.values()].find((network) => network.ingress);
+  const mesh = meshOf(records);
   const encrypts = [...records.networks.values()].some(isEncrypted);
   for (const peer of records.peers.values()) {
     const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
     lines.push(facts.member(addr));
     if (encrypts && key !== '') lines.push(facts.tunnel(addr, key));
-    const at = ingress && endOf(ingress, peer);
-    if (!ingress || at === undefined) continue;
-    for (const address of [ingress_address, ingress_address6])
-      if (address !== '') lines.push(facts.remote(ingress.name, address, ingress_mac, at));
+    for (const network of mesh) {
+      const at = endOf(network, peer);
+      for (const address of [ingress_address, ingress_address6])
+        if (address !== '' && at !== undefined) lines.push(facts.remote(network.name, address, ingress_mac, at));
+    }
   }
   for (const { key, network, backends } of virtualIps(records)) lines.push(facts.virtualIp(network, key, backends));
   for (const { key, backends } of publishedPorts(records)) lines.push(facts.port(key, backends));
@@ -96,6 +97,9 @@ export function factsOf(records: NetworkRecords, self: string): string[] {
     for (const [name, answers] of names) lines.push(facts.name(nameOf(network), name, answers));
   return [...new Set(lines)].sort();
 }
+
+/** Returns the ingress network and its extensions. */
+const meshOf = ({ networks }: NetworkRecords): NodeNetwork[] => [...networks.values()].filter(({ ingress }) => ingress);
 
 /** Returns for each virtual address the IPv4 addresses of its service's serving endpoints in its network. */
 export function virtualIps(records: NetworkRecords): (Balanced & { networkId: string; network: string })[] {
@@ -113,11 +117,11 @@ export function virtualIps(records: NetworkRecords): (Balanced & { networkId: st
  * the port on which they listen.
  */
 export function publishedPorts(records: NetworkRecords): (Balanced & { port: PublishedPort })[] {
-  const ingress = [...records.networks.values()].find((network) => network.ingress);
-  if (!ingress) return [];
+  const mesh = meshOf(records);
+  if (mesh.length === 0) return [];
   const serving = servingByService(records);
   return [...records.ports.values()].map((port) => {
-    const endpoints = serving.get(`${port.service_id}/${ingress.id}`) ?? [];
+    const endpoints = mesh.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
     const ipv4 = addressesAt(0, endpoints);
     const ipv6 = addressesAt(1, endpoints);
     // If a port is published at one address of the nodes only, that is an IPv4 address.

@@ -1992,6 +1992,10 @@ export const schema: object = {
         "ipam": {
          "type": "IpamOptions",
          "id": 8
+        },
+        "extension": {
+         "type": "bool",
+         "id": 9
         }
        }
       },
@@ -6763,6 +6767,10 @@ export const schema: object = {
         "node_address6": {
          "type": "string",
          "id": 13
+        },
+        "extension": {
+         "type": "bool",
+         "id": 14
         }
        }
       },

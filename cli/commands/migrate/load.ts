@@ -156,7 +156,7 @@ async function lookAround(app: App): Promise<Here> {
   const names = (all: readonly { spec: { name: string } | null }[]): Set<string> =>
     new Set(all.map(({ spec }) => spec?.name ?? ''));
   const stored = services.map(({ service }) => storedService(service));
-  const ingress = networks.find(({ spec }) => spec.ingress);
+  const ingress = networks.find(({ spec }) => spec.ingress && !spec.extension);
   const isInUse = stored.some(({ spec }) => spec.endpoint_spec?.ports.some((port) => port.publish_mode === 'ingress'));
   return {
     nodes: nodes.map(storedNode),

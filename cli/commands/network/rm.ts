@@ -13,7 +13,7 @@ export const addCommand: AddCommand = (command, app) => {
       forEach(app, refs, async (ref) => {
         try {
           const { id, spec } = await getNetwork(app, ref);
-          if (spec.ingress && !(await confirm(app, INGRESS_WARNING))) return;
+          if (spec.ingress && !spec.extension && !(await confirm(app, INGRESS_WARNING))) return;
           await unary(app.control, 'RemoveNetwork', { ref: id });
         } catch (error) {
           if (force && hasCode(error, 'NOT_FOUND')) return;

@@ -4,7 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { wireguardPortOf } from '../../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import type { IpamConfig, Network, NetworkSpec } from '../../../proto/types.js';
-import { overlapOf, takenBy, VNI_LAST, VNI_LEAST, wishOf } from '../../allocator/network-state.js';
+import { overlapOf, takenBy, twinsOf, VNI_LAST, VNI_LEAST, wishOf } from '../../allocator/network-state.js';
 import {
   blockOf,
   contains,
@@ -136,7 +136,7 @@ export function checkNetworkFree(
   checkNameFree('network', networks, spec.name);
   if (view.networks.size >= limits.networks_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of networks', limit: limits.networks_max });
-  const ingress = spec.ingress ? ingressOf(networks) : undefined;
+  const ingress = spec.ingress && !spec.extension ? ingressOf(networks) : undefined;
   if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
   const others = networks
     .filter((network) => network.id !== id)
@@ -151,6 +151,11 @@ export function checkNetworkFree(
     if (clash)
       throw problem(
         `Pool overlaps with other one on this address space: subnet ${text} and network ${clash.name} (${clash.subnet})`,
+      );
+    const twin = spec.extension ? overlapOf(block, networks.filter((one) => one.spec.ingress).map(twinsOf)) : undefined;
+    if (twin)
+      throw problem(
+        `subnet ${text} differs from that of network ${twin.name} only in its first number: choose another one`,
       );
     for (const { hostname, addr } of nodeAddresses(view)) {
       const address = parseAddress(addr);

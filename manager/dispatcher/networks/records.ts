@@ -94,7 +94,7 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
   // that.
   for (const network_id of new Set([...configs.keys(), ...virtual.keys()])) {
     // Services do not find each other in the mesh's network.
-    if (!view.networks.get(network_id) || network_id === ingress?.id) continue;
+    if (view.networks.get(network_id)?.spec.ingress !== false) continue;
     const value: NetworkService = {
       key: `${service.id}/${network_id}`,
       network_id,
@@ -140,9 +140,7 @@ function namesIn(networkId: string, aliases: readonly string[], olderTasks: read
 export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
   const addr = dataPathOf(node);
   if (!isOfHost(addr)) return [];
-  const ingress = ingressOf(view);
-  const own = node.attachments.find(({ network_id }) => network_id === ingress?.id)?.addresses ?? [];
-  const [ingress_address = '', ingress_address6 = ''] = own.map(withoutPrefix);
+  const [ingress_address = '', ingress_address6 = ''] = meshAddressesOf(node, view).map(withoutPrefix);
   const ingress_mac = ingress_address === '' ? '' : bridgeMacOf(ingress_address);
   const wireguard_key = encrypts ? (node.description?.wireguard_key ?? '') : '';
   const addresses = { addr, ingress_address, ingress_address6, ingress_mac };
@@ -172,8 +170,9 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
 export function networkRecord(network: Network, nodeId: string, view: StoreView): NodeNetwork | undefined {
   const { spec, state } = network;
   if (!state || !isUsable(network)) return undefined;
-  const attachment = view.nodes.get(nodeId)?.attachments.find(({ network_id }) => network_id === network.id);
-  const [own = '', own6 = ''] = attachment?.addresses ?? [];
+  const node = view.nodes.get(nodeId);
+  const attachment = node?.attachments.find(({ network_id }) => network_id === network.id);
+  const [own = '', own6 = ''] = node && spec.ingress ? meshAddressesOf(node, view) : (attachment?.addresses ?? []);
   return {
     id: network.id,
     name: spec.name,
@@ -182,6 +181,7 @@ export function networkRecord(network: Network, nodeId: string, view: StoreView)
     internal: spec.internal,
     attachable: spec.attachable,
     ingress: spec.ingress,
+    extension: spec.extension,
     options: spec.driver_config?.options ?? {},
     labels: spec.labels,
     range: spec.ingress ? '' : own,
@@ -191,14 +191,22 @@ export function networkRecord(network: Network, nodeId: string, view: StoreView)
   };
 }
 
-/** Returns the networks in which the node takes part without a task: attachable ones in which it has a range. */
+/** Returns the node's addresses in the ingress network, or in one of its extensions. They hold for all of these. */
+const meshAddressesOf = ({ attachments }: Node, view: StoreView): string[] =>
+  attachments.flatMap(({ network_id, addresses }) => (view.networks.get(network_id)?.spec.ingress ? addresses : []));
+
+/**
+ * Returns the networks in which the node takes part without a task: attachable ones in which it has a range, and
+ * extensions of the ingress network.
+ */
 export const rangesOf = (node: Node, view: StoreView): string[] =>
-  node.attachments.flatMap(({ network_id }) =>
-    view.networks.get(network_id)?.spec.ingress === false ? [network_id] : [],
-  );
+  node.attachments.flatMap(({ network_id }) => {
+    const spec = view.networks.get(network_id)?.spec;
+    return spec && (!spec.ingress || spec.extension) ? [network_id] : [];
+  });
 
 export function ingressOf(view: StoreView): Network | undefined {
-  for (const network of view.networks.values()) if (network.spec.ingress) return network;
+  for (const network of view.networks.values()) if (network.spec.ingress && !network.spec.extension) return network;
   return undefined;
 }
 

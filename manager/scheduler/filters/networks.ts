@@ -1,5 +1,7 @@
 import { canEncrypt } from '../../../model/network/encryption.js';
 import { isEncrypted, isMeshPort, needsAddresses, storedNetworks } from '../../../model/network/needs.js';
+import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
+import { nodeLevel } from '../../features/levels.js';
 import { ingressOf } from '../../store/references.js';
 import { nodes, type Demand, type Filter } from './filter.js';
 
@@ -21,6 +23,14 @@ const encrypts: Demand = {
   explain: (count) => `cannot encrypt overlay networks on ${nodes(count)}`,
 };
 
+const knowsExtensions: Demand = {
+  key: 'extension',
+  isOfNode: true,
+  fits: ({ node }) => nodeLevel(node) >= EXTENSIONS_LEVEL,
+  refusals: () => ['its swarmd is too old for an extension of the ingress network, in which the task has its address'],
+  explain: (count) => `swarmd too old for a larger ingress network on ${nodes(count)}`,
+};
+
 /**
  * If the task is in an overlay network, the node has what such networks need. A user may have removed a program from
  * it.
@@ -33,3 +43,7 @@ export const encryption: Filter = (task, networks) => {
   const mesh = task.ports.some(isMeshPort) ? ingressOf(networks.values()) : undefined;
   return [...used, ...(mesh ? [mesh] : [])].some(isEncrypted) ? encrypts : undefined;
 };
+
+/** If the task has its address in an extension of the ingress network, the node's version can use that. */
+export const extensions: Filter = (task, networks) =>
+  task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? knowsExtensions : undefined;

@@ -10,6 +10,7 @@ const GROUPS: Record<DescribedRule['group'], string> = {
   services: 'Services and jobs',
   stacks: 'Stacks',
   backups: 'Backups',
+  networks: 'Networks',
 };
 
 export const Rules = () => (

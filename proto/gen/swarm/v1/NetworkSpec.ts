@@ -12,6 +12,7 @@ export interface NetworkSpecInput {
   'attachable'?: (boolean);
   'ingress'?: (boolean);
   'ipam'?: (_swarm_v1_IpamOptionsInput | null);
+  'extension'?: (boolean);
 }
 
 export interface NetworkSpec {
@@ -23,4 +24,5 @@ export interface NetworkSpec {
   'attachable': (boolean);
   'ingress': (boolean);
   'ipam': (_swarm_v1_IpamOptions | null);
+  'extension': (boolean);
 }

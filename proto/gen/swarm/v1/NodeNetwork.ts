@@ -16,6 +16,7 @@ export interface NodeNetworkInput {
   'node_address'?: (string);
   'data_path_port'?: (number);
   'node_address6'?: (string);
+  'extension'?: (boolean);
 }
 
 export interface NodeNetwork {
@@ -32,4 +33,5 @@ export interface NodeNetwork {
   'node_address': (string);
   'data_path_port': (number);
   'node_address6': (string);
+  'extension': (boolean);
 }

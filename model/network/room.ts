@@ -1,0 +1,8 @@
+/** What users can do about a network that runs out of addresses. */
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Network } from '../../proto/types.js';
+
+export const howToMakeRoom = ({ spec }: Pick<Network, 'spec'>): string =>
+  spec.ingress
+    ? `Add addresses with "swarm network grow ${shellQuote(spec.name)}"`
+    : 'Move services to a network with a larger --subnet';
