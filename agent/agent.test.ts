@@ -61,6 +61,7 @@ const welcome: ManagerMessage = {
     answers_heartbeats: false,
     confirms_withdrawals: true,
     takes_samples: true,
+    connect_patience: 0,
   },
 };
 const full = (tasks: Task[]): ManagerMessage => ({

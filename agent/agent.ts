@@ -212,6 +212,7 @@ export class Agent {
       managers,
       clock,
       backoff: new Backoff({ ...ROUNDS, random }),
+      random,
       log,
       reporter,
       handlers: {

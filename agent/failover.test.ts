@@ -71,6 +71,7 @@ class Managers implements Transport {
             answers_heartbeats: false,
             confirms_withdrawals: true,
             takes_samples: true,
+            connect_patience: 0,
           },
         });
       else if (manager !== 'silent') events.onEnd(swarmError('RAFT_NOT_LEADER', { hint: '' }, manager));
@@ -91,6 +92,7 @@ function setUp(managers: Record<string, Manager>, known = Object.keys(managers))
     managers: () => known,
     clock,
     backoff: new Backoff({ first: 100, most: 5_000, random: new SeededRandom(1) }),
+    random: Object.assign(new SeededRandom(1), { int: () => 0 }), // tries the managers in their order
     log: silentLog,
     reporter,
     handlers: {

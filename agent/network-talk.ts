@@ -47,9 +47,9 @@ export class NetworkTalk {
     this.#send = options.send;
   }
 
-  assigned({ networks, kind, sequence }: Assignments, reply: Reply): void {
+  assigned({ networks, kind, resumes_networks, sequence }: Assignments, reply: Reply): void {
     if (!networks) return;
-    this.#networks.update(networks, kind === 'full' ? 'full' : 'increment');
+    this.#networks.update(networks, kind === 'full' && !resumes_networks ? 'full' : 'increment');
     this.#acknowledge(++this.#told, sequence, reply);
   }
   check({ check_id, ports }: NetworkCheck, sequence: number, reply: Reply): void {

@@ -27,7 +27,8 @@ function walk(route: Route, known: string[], answers: (addr: string) => Ended, s
   }
   return path.join(' ');
 }
-const fresh = (): Route => new Route(new Backoff({ first: 200, most: 5_000, random: new SeededRandom(1) }));
+const fresh = (seed = 1): Route =>
+  new Route(new Backoff({ first: 200, most: 5_000, random: new SeededRandom(1) }), new SeededRandom(seed));
 
 test('route: tries all known managers one after the other, with a pause only between rounds', () => {
   assert.equal(walk(fresh(), ['a', 'b', 'c'], dead, 9), 'a b c ... a b c ... a');
@@ -101,4 +102,17 @@ test('route: a connection may take a second, and longer after each round without
     timeouts(() => notLeader()),
     [1_000, 1_000, 1_000, 1_000, 1_000, 1_000],
   );
+});
+
+test('route: the agents of a lost manager spread over the others, with the patience that it has asked for', () => {
+  const firsts = Array.from({ length: 20 }, (_, seed) => {
+    const route = fresh(seed);
+    route.patience = 3_000;
+    walk(route, ['a', 'b', 'c'], () => lostAfter(60_000), 1);
+    return JSON.stringify(route.next(['a', 'b', 'c']));
+  });
+  assert.deepEqual([...new Set(firsts)].sort(), [
+    '{"addr":"b","connectTimeout":3000}',
+    '{"addr":"c","connectTimeout":3000}',
+  ]);
 });

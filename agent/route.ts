@@ -1,14 +1,16 @@
 /**
  * Decides which manager an agent tries next, and when. Pure: session.ts acts on the decisions.
  *
- * Attempts are made in rounds. A round tries each address once, without pauses: first the leader that another manager
- * has named, then the known managers in their order, and last the one that was just lost. Pauses are only between
- * rounds, and grow. So an agent finds a new leader within milliseconds. The effort stays bounded if managers name each
- * other, are dead, or do not lead.
+ * Attempts are made in rounds. A round tries each address once, without pauses: first the manager that another one
+ * has named, then the known managers in their order, and last the one that was just lost. After such a loss, the order
+ * begins anywhere, so that the agents of one manager spread over the others. Pauses are only between
+ * rounds, and grow. So an agent finds another manager within milliseconds. The effort stays bounded if managers name each
+ * other, are dead, or have no leader.
  */
 import type { Backoff } from '../lib/backoff.js';
 import type { Millis } from '../lib/clock.js';
 import { SwarmError } from '../lib/errors.js';
+import type { Random } from '../lib/random.js';
 
 /**
  * A session that lasted this long was a success, and a new round begins after it. After a shorter one, the next
@@ -26,6 +28,8 @@ const CONNECT_TIMEOUT_MAX: Millis = 8_000;
  * wasted work.
  */
 const OF_LAST_CONNECT = 3;
+/** A multiple of each possible number of other managers. */
+const STARTS = 60;
 
 /** `isDead`: no manager could be reached in the round before the pause. */
 export type Step = { addr: string; connectTimeout: Millis } | { pause: Millis; isDead: boolean };
@@ -40,23 +44,30 @@ export interface Ended {
 }
 
 export class Route {
+  /** The time for a connection that managers have asked for, if that is longer than usual. */
+  patience: Millis = 0;
   readonly #backoff: Backoff;
+  readonly #random: Random;
   readonly #tried = new Set<string>();
   #current = '';
   #leader: string | undefined;
   #lost: string | undefined;
+  /** Where the order of the other managers begins, from 0 to 1. */
+  #start = 0;
   #connected = false;
   #lastConnect: Millis = 0;
   /** Successive rounds in which no manager could be reached. */
   #deadRounds = 0;
 
-  constructor(backoff: Backoff) {
+  constructor(backoff: Backoff, random: Random) {
     this.#backoff = backoff;
+    this.#random = random;
   }
 
   /** `known`: addresses of managers, best first. */
   next(known: readonly string[]): Step {
-    const order = [this.#leader, ...known.filter((addr) => addr !== this.#lost), ...known];
+    const others = known.filter((addr) => addr !== this.#lost);
+    const order = [this.#leader, ...others.slice(Math.floor(this.#start * others.length)), ...others, ...known];
     const addr = order.find((candidate) => candidate !== undefined && !this.#tried.has(candidate));
     if (addr === undefined) {
       this.#deadRounds = this.#connected ? 0 : this.#deadRounds + 1;
@@ -65,9 +76,9 @@ export class Route {
     }
     this.#tried.add(addr);
     this.#current = addr;
-    const patience = Math.min(this.#deadRounds, 3); // 2 ** 3 reaches the maximum
-    const usual = Math.max(CONNECT_TIMEOUT, OF_LAST_CONNECT * this.#lastConnect);
-    return { addr, connectTimeout: Math.min(CONNECT_TIMEOUT_MAX, usual * 2 ** patience) };
+    const doublings = Math.min(this.#deadRounds, 3); // 2 ** 3 reaches the maximum
+    const usual = Math.max(CONNECT_TIMEOUT, this.patience, OF_LAST_CONNECT * this.#lastConnect);
+    return { addr, connectTimeout: Math.min(CONNECT_TIMEOUT_MAX, usual * 2 ** doublings) };
   }
 
   /** Called when a manager is reachable again: begins a new round without a pause. */
@@ -84,6 +95,7 @@ export class Route {
       this.#deadRounds = 0;
       this.#beginRound();
       this.#lost = this.#current;
+      this.#start = this.#random.int(STARTS) / STARTS;
     }
     this.#connected ||= connectedAfter !== undefined;
     this.#lastConnect = connectedAfter ?? this.#lastConnect;
@@ -94,6 +106,7 @@ export class Route {
     this.#tried.clear();
     this.#leader = undefined;
     this.#lost = undefined;
+    this.#start = 0;
     this.#connected = false;
   }
 }

@@ -5,6 +5,8 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
+import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
+import { noNetworkChanges } from '../proto/network-changes.js';
 import { makeNodeDescription } from '../proto/objects.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
 import { Reporter } from './reporter.js';
@@ -23,6 +25,7 @@ function setUp(addrs: readonly string[], facts = description) {
     managers: () => addrs,
     clock,
     backoff: new Backoff({ first: 100, most: 1000, random: new SeededRandom(1) }),
+    random: new SeededRandom(1),
     log: silentLog,
     reporter,
     handlers: {
@@ -54,6 +57,7 @@ const welcome = {
     answers_heartbeats: false,
     confirms_withdrawals: true,
     takes_samples: true,
+    connect_patience: 0,
   },
 };
 const assignments = (kind: 'full' | 'part' | 'increment', sequence: number) => ({
@@ -63,7 +67,7 @@ const assignments = (kind: 'full' | 'part' | 'increment', sequence: number) => (
 test('session: sends hello with the node’s facts first, heartbeats twice in each period, and changed facts at once', async () => {
   const { clock, transport, sessions, end } = setUp(['a']);
   await clock.advance(0);
-  assert.deepEqual(transport.sent(), [{ hello: { description } }]);
+  assert.deepEqual(transport.sent(), [{ hello: { description, network_position: null } }]);
   transport.receive(welcome);
   await clock.advance(PERIOD);
   assert.deepEqual(transport.sent(), [{ heartbeat: {} }, { heartbeat: {} }]);
@@ -83,7 +87,7 @@ test('session: is renewed with the same manager when the node has a certificate 
   sessions.describe(certified('new'));
   await clock.advance(0);
   assert.deepEqual(transport.opened, ['a', 'a']);
-  assert.deepEqual(transport.sent().at(-1), { hello: { description: certified('new') } });
+  assert.deepEqual(transport.sent().at(-1), { hello: { description: certified('new'), network_position: null } });
   await end();
 });
 
@@ -230,5 +234,28 @@ test('session: leaves a manager that does not answer heartbeats, and waits longe
   assert.deepEqual(transport.opened, ['a', 'b']);
   await clock.advance(1);
   assert.equal(transport.opened.length, 3);
+  await end();
+});
+
+test('session: offers the position of its networks to the next manager, unless a change has come without one', async () => {
+  const { clock, transport, end } = setUp(['a']);
+  const position = { source: 's', index: 5, groups: ['7'], network_ids: ['7'] };
+  const offeredAfter = async (...told: Partial<Assignments>[]) => {
+    await clock.advance(0);
+    transport.receive(welcome);
+    for (const [at, more] of told.entries()) {
+      const changes = { networks: noNetworkChanges(), ...more };
+      transport.receive({ assignments: makeAssignments(at === 0 ? 'full' : 'increment', at + 1, changes) });
+    }
+    await clock.advance(1_000);
+    transport.sent();
+    transport.fail(swarmError('UNREACHABLE', { addr: 'a', detail: 'connection reset' }));
+    await clock.advance(0);
+    return transport.sent()[0]?.hello?.network_position;
+  };
+  const later = { network_position: { source: '', index: 9, groups: [], network_ids: [] } };
+  const full = { network_position: position };
+  assert.deepEqual(await offeredAfter(full, later, { networks: null }), { ...position, index: 9 });
+  assert.equal(await offeredAfter(full, {}, later), null);
   await end();
 });

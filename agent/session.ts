@@ -3,7 +3,7 @@
  *
  * Owns: at most one session at a time, with one of the known managers. Watches: the messages of that manager. Writes:
  * hello, heartbeats, the reporter's status reports, changed facts. Never: continues after a gap in the sequence. On any
- * doubt the session ends, and the next one begins with a full set. While no manager answers, it keeps trying
+ * doubt the session ends, and the next one begins with a full set, whose networks continue from where they were. While no manager answers, it keeps trying
  * (route.ts), and the tasks keep running. While the engine is unreachable there is no session: this node cannot run
  * anything then, and the managers must see it as down.
  */
@@ -12,10 +12,12 @@ import type { Backoff } from '../lib/backoff.js';
 import { nanosToMillis, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
+import type { Random } from '../lib/random.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { LogRequest } from '../proto/gen/swarm/v1/LogRequest.js';
 import type { ManagerList } from '../proto/gen/swarm/v1/ManagerList.js';
+import type { NetworkPosition } from '../proto/gen/swarm/v1/NetworkPosition.js';
 import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
@@ -47,7 +49,7 @@ export interface SessionHandlers {
    * Called when a manager reports that this machine is a copy of a node that is connected. Repeated with each attempt.
    */
   onCopied(reason: Error): void;
-  /** Called when a session has begun. */
+  /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
   onBegun(welcome: Welcome): void;
   /** Called with the answer to `withdrawal_request`. */
   onWithdrawn(): void;
@@ -60,14 +62,15 @@ export interface SessionsOptions {
   managers: () => readonly string[];
   clock: Clock;
   backoff: Backoff;
+  random: Random;
   log: Log;
   reporter: Reporter;
   handlers: SessionHandlers;
 }
 
 /**
- * Timeout from the connection to the welcome. A manager that does not lead says so at once. A leader first stores this
- * node's state. Raft gives that up after 4 s without a majority, or after 15 s if managers are slow.
+ * Timeout from the connection to the welcome. A manager without a leader says so soon. Otherwise the leader first
+ * stores this node's state. Raft gives that up after 4 s without a majority, or after 15 s if managers are slow.
  */
 const WELCOME_TIMEOUT: Millis = 20_000;
 
@@ -85,6 +88,8 @@ export class Sessions {
   /** The stream on which the node has said why it goes. */
   #announcedOn: SessionStream | undefined;
   #described: () => void = () => undefined;
+  /** Of the network records that this node has. Null: unknown. */
+  #position: NetworkPosition | null = null;
   readonly #route: Route;
   readonly #answers: Answers;
   /** Whether it has been logged that sessions fail. This is logged once, not for each attempt. */
@@ -97,7 +102,7 @@ export class Sessions {
 
   constructor(options: SessionsOptions) {
     this.#options = options;
-    this.#route = new Route(options.backoff);
+    this.#route = new Route(options.backoff, options.random);
     this.#answers = new Answers(options.clock);
   }
 
@@ -250,7 +255,7 @@ export class Sessions {
 
   /** Runs one session. Resolves when it has ended. */
   async #session(addr: string, connectTimeout: Millis, signal: AbortSignal): Promise<Ended> {
-    const { transport, clock, reporter, handlers } = this.#options;
+    const { transport, clock, reporter, handlers, log } = this.#options;
     const link = transport.open(addr);
     this.#answers.reset();
     const openedAt = clock.monotonic();
@@ -277,9 +282,11 @@ export class Sessions {
         stream.send({ heartbeat: {} });
         timer = clock.after(period, () => beat(period, isAnswered));
       };
-      const onWelcome = ({ heartbeat_period, answers_heartbeats }: Welcome): void => {
+      const onWelcome = ({ heartbeat_period, answers_heartbeats, connect_patience }: Welcome): void => {
         timer();
-        welcomedAt = clock.monotonic();
+        if (welcomedAt === undefined) log.info({ manager: addr }, 'session begun');
+        welcomedAt ??= clock.monotonic();
+        this.#route.patience = connect_patience;
         // twice as often as required, so that one lost or late heartbeat does no harm
         const period = nanosToMillis(heartbeat_period) / 2;
         timer = clock.after(period, () => beat(period, answers_heartbeats));
@@ -298,7 +305,7 @@ export class Sessions {
       const why = 'this node has a certificate of another root';
       const renewed = swarmError('SESSION_RENEWED', { why }, { leader: addr });
       this.#current = { stream, end, renew: () => end(renewed) };
-      stream.send({ hello: { description: this.#description ?? null } });
+      stream.send({ hello: { description: this.#description ?? null, network_position: this.#position } });
     });
     signal.removeEventListener('abort', onAbort);
     timer();
@@ -317,7 +324,7 @@ export class Sessions {
     onWelcome: (welcome: Welcome) => void;
     reply: Reply;
   }): (message: ManagerMessage) => void {
-    const { reporter, handlers, log } = this.#options;
+    const { reporter, handlers } = this.#options;
     let sequence = 0;
     let parts: Assignments[] = []; // of a full set that is not complete yet
     return (message) => {
@@ -326,7 +333,6 @@ export class Sessions {
         this.#told = false;
         this.#absence = '';
         this.#isCutOff = false;
-        log.info({ manager: session.addr }, 'session begun');
         session.onWelcome(message.welcome);
         handlers.onBegun(message.welcome);
       } else if (message.assignments) {
@@ -337,7 +343,9 @@ export class Sessions {
         sequence = assignments.sequence;
         parts.push(assignments);
         if (assignments.kind === 'part') return;
-        handlers.onAssignments(joined(parts), session.reply);
+        const whole = joined(parts);
+        this.#position = positionAfter(whole, this.#position);
+        handlers.onAssignments(whole, session.reply);
         parts = [];
       } else if (message.status_ack) reporter.acknowledged(message.status_ack.sequence);
       else if (message.withdrawal_ack) handlers.onWithdrawn();
@@ -361,5 +369,15 @@ function joined(parts: readonly Assignments[]): Assignments {
     update_secrets: parts.flatMap((part) => part.update_secrets),
     update_configs: parts.flatMap((part) => part.update_configs),
     networks: networks.length > 0 ? joinedNetworkChanges(networks) : null,
+    network_position: parts.findLast((part) => part.networks)?.network_position ?? null,
   };
+}
+
+/** See Assignments.network_position. */
+function positionAfter(
+  { networks, network_position: told }: Assignments,
+  before: NetworkPosition | null,
+): NetworkPosition | null {
+  if (!networks) return before;
+  return told?.source === '' ? before && { ...before, index: told.index } : told;
 }

@@ -69,6 +69,7 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
         answers_heartbeats: false,
         confirms_withdrawals: confirms,
         takes_samples: true,
+        connect_patience: 0,
       },
     });
   welcome();

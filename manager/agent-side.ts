@@ -1,16 +1,19 @@
 /** The side of a manager that agents talk to: their sessions, their log lines, and tunnels to their nodes. */
+import { BUILD } from '../lib/version.js';
 import type { TaskContainers } from '../model/cluster-api.js';
-import { Dispatcher as DispatcherService, Tunnels as TunnelsService } from '../proto/load.js';
+import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';
 import { parseAddr } from '../proto/rpc/address.js';
+import { agentLinks } from './agent-links.js';
 import type { NodeQuestions } from './control/through-leader.js';
-import { Dispatcher } from './dispatcher/dispatcher.js';
-import { dispatcherHandlers } from './dispatcher/service.js';
+import type { Dispatcher } from './dispatcher/dispatcher.js';
+import { dialLeader, relayHandlers } from './dispatcher/relay-service.js';
 import type { Foundation } from './foundation.js';
 import type { LoopOptions } from './keyed-loop.js';
 import { PublishedLines } from './logs/published-lines.js';
 import { EngineLines, type TaskLines } from './logs/task-lines.js';
 import { managerAddr, managerAddrs } from './members/addresses.js';
 import type { ManagerOptions } from './options.js';
+import { dispatcherHandlers } from './sessions/service.js';
 import type { Store } from './store/types.js';
 import { AuditEvents } from './tunnels/audit-events.js';
 import { Tunnels } from './tunnels/tunnels.js';
@@ -23,6 +26,8 @@ export interface AgentSide {
   dial: TaskContainers['dial'];
   lines: TaskLines;
   visits: AuditEvents;
+  /** Call it before this manager may lead. */
+  start: () => void;
   close: () => void;
 }
 
@@ -33,47 +38,48 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
   const { identity } = dialer;
   const recentUse = new RecentUse({ view: store.view, clock });
   recentUse.onMinute((minute) => void usage.record(minute));
-  const dispatcher = new Dispatcher({
+  const agents = agentLinks({
     ...asLeader,
+    self: { nodeId: identity.current.nodeId, addr: advertiseAddr },
+    source: `${raft.group} ${BUILD}`,
     managers: () => managerAddrs(store.view, raft.status().leader),
-    leader: { other: leaderAddr, onChange: (listener) => raft.onLeader(listener) },
+    leaderAddr,
+    dialLeader: (addr) => dialLeader(dialer, addr),
     delay: () => raft.delay,
     barrier: () => raft.readBarrier(),
     onSample: (nodeId, sample) => recentUse.take(nodeId, sample),
   });
-  const tunnels = new Tunnels({
-    store,
-    identity,
-    clock,
-    random,
-    barrier,
-    advertiseAddr,
-    leaderAddr,
-    agents: dispatcher,
-  });
+  const { sessions, dispatcher } = agents;
+  const tunnels = new Tunnels({ store, dialer, clock, random, barrier, advertiseAddr, leaderAddr, agents });
   const visits = new AuditEvents({ store, dialer, advertiseAddr, log });
   const dial: TaskContainers['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
-  const published = new PublishedLines({ store, random, agents: dispatcher });
+  const published = new PublishedLines({ store, random, agents });
   // A manager's host is the one it advertises. The source address of its agent's connections varies:
-  // loopback to the manager on the same host, perhaps another interface to other leaders.
+  // loopback to the manager on the same host, perhaps another interface to other managers.
   const hostOf = (nodeId: string): string | undefined => {
     const addr = nodeId === identity.current.nodeId ? advertiseAddr : managerAddr(store.view, nodeId);
     return addr === undefined ? undefined : parseAddr(addr).host;
   };
-  server.addService(DispatcherService.service, dispatcherHandlers({ dispatcher, lines: published, addrOf: hostOf }));
+  server.addService(DispatcherService.service, dispatcherHandlers({ sessions, lines: published, addrOf: hostOf }));
+  server.addService(Relay.service, relayHandlers(dispatcher));
   server.addService(TunnelsService.service, { ...tunnels.handlers, ...visits.handlers });
   server.onTunnel = (nodeId, id, stream) => tunnels.opened(nodeId, id, stream);
   return {
     dispatcher,
     recentUse,
     questions: {
-      verifyNetworks: () => dispatcher.verifyNetworks(),
-      findListeners: (request) => dispatcher.findListeners(request),
+      verifyNetworks: async () => dispatcher.checks.verifyAll(),
+      findListeners: async (request) => dispatcher.checks.findListeners(request),
     },
     dial,
     lines: linesOf(store, new EngineLines(store, dial), published),
     visits,
+    start: () => {
+      sessions.start();
+      raft.onLeader(() => sessions.leaderChanged());
+    },
     close: () => {
+      sessions.stop();
       tunnels.close();
       visits.close();
     },

@@ -207,6 +207,7 @@ export class Manager {
   #run(): void {
     const { clock, random, log, onFatal, onRemoved } = this.#options;
     const { raft: group, admission, barrier, stopping } = this.#foundation;
+    this.#agents.start();
     this.#autolock.start();
     this.#noLeader.start();
     void this.usage.catchUp();

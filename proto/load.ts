@@ -6,6 +6,7 @@ import type { ProtoGrpcType as ControlTypes } from './gen/control.js';
 import type { ProtoGrpcType as DispatcherTypes } from './gen/dispatcher.js';
 import type { ProtoGrpcType as NodeTypes } from './gen/node.js';
 import type { ProtoGrpcType as RaftTypes } from './gen/raft.js';
+import type { ProtoGrpcType as RelayTypes } from './gen/relay.js';
 import type { ProtoGrpcType as TimelineTypes } from './gen/timeline.js';
 import type { ProtoGrpcType as TunnelTypes } from './gen/tunnel.js';
 import type { ProtoGrpcType as UsageTypes } from './gen/usage.js';
@@ -17,6 +18,7 @@ type Services = CaTypes['swarm']['v1'] &
   DispatcherTypes['swarm']['v1'] &
   NodeTypes['swarm']['v1'] &
   RaftTypes['swarm']['v1'] &
+  RelayTypes['swarm']['v1'] &
   TimelineTypes['swarm']['v1'] &
   TunnelTypes['swarm']['v1'] &
   UsageTypes['swarm']['v1'];
@@ -28,6 +30,7 @@ export const LocalNode = load('LocalNode');
 export const Membership = load('Membership');
 export const Outages = load('Outages');
 export const Raft = load('Raft');
+export const Relay = load('Relay');
 export const TimelineCopies = load('TimelineCopies');
 export const Tunnels = load('Tunnels');
 export const UsageCopies = load('UsageCopies');

@@ -1,4 +1,5 @@
 /** The messages of the .proto files: their codecs, and their definitions. */
+import protobuf from 'protobufjs/minimal.js';
 import { must } from '../lib/assert.js';
 import { MessageKind, type Row } from './codec.js';
 import { schema } from './gen/schema.js';
@@ -54,6 +55,18 @@ export function codec<Input extends object, Output extends object>(name: string)
     canonical: (input) => kind.seen(input) as Output,
   };
 }
+
+/**
+ * Returns the pieces of a `message` that has only `field`, whose value is a message that is already encoded in `parts`.
+ * Encoded fields can be joined in any order, so bytes that many messages share are encoded once.
+ */
+export function withField(message: string, field: string, parts: readonly Uint8Array[]): Uint8Array[] {
+  const { id } = must(fieldsOf(message)[field], `${message}.${field}`);
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  const head = protobuf.Writer.create().uint32((id << 3) | LENGTH_DELIMITED);
+  return [head.uint32(length).finish(), ...parts];
+}
+const LENGTH_DELIMITED = 2;
 
 /** Returns the fields of a message by name. */
 export function fieldsOf(message: string): Readonly<Record<string, Field>> {

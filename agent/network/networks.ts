@@ -234,8 +234,8 @@ export class Networks {
     const changed = [...new Set([...before.keys(), ...networks.keys()])].filter(
       (id) => before.get(id) !== networks.get(id),
     );
-    // Each new leader sends the full set to every node again. A check costs processor time that the first writes after
-    // an election need.
+    // A new session may begin with the full set again. A check costs processor time that the first writes after an
+    // election need.
     const isFirst = kind === 'full' && !this.#hasFullSet;
     if (kind === 'full') this.#hasFullSet = true;
     this.#reconciler.changed(isFirst ? networks.keys() : changed);

@@ -69,6 +69,8 @@ export function makeAssignments(
     update_configs: [],
     remove_config_ids: [],
     networks: null,
+    network_position: null,
+    resumes_networks: false,
   };
   return { ...nothing, ...more, kind, sequence };
 }

@@ -1,4 +1,4 @@
-/** The samples of the last minutes, on their way to the leader. Each session gets all of them, since its leader may be new. */
+/** The samples of the last minutes, on their way to the leader. Each welcome gets all of them, since the leader may be new. */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { SAMPLES_KEPT } from '../../model/usage/use.js';
 import type { AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';

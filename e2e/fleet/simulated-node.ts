@@ -67,6 +67,7 @@ export class SimulatedNode {
       managers: () => this.#managers,
       clock,
       backoff: new Backoff({ first: 100, most: 5_000, random: new SystemRandom() }),
+      random: new SystemRandom(),
       log,
       reporter,
       handlers: this.#handlers(),

@@ -8,7 +8,7 @@ export class Witness {
   readonly #ports = new Set<string>();
   readonly #peers = new Set<string>();
 
-  assign({ kind, networks, resumes_networks }: Assignments & { resumes_networks?: boolean }): void {
+  assign({ kind, networks, resumes_networks }: Assignments): void {
     if (kind === 'full' && !resumes_networks)
       for (const keys of [this.#networks, this.#serving, this.#ports, this.#peers]) keys.clear();
     if (!networks) return;

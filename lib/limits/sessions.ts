@@ -12,12 +12,18 @@ export const sessions = {
    * busiest cluster.
    */
   departed_nodes_max: 10_000,
-  /** Sessions of one leader, one per node. The project aims at 100 machines. */
+  /** Sessions of one manager. It may have to serve all nodes. */
   sessions_max: 10_000,
   /**
    * Changes and messages that wait for an agent that does not read. Above that, a full set costs less than the backlog.
    */
   session_queue_max: 10_000,
+  /** Messages between a manager and the leader in one batch, unless one is larger. They are read without a pause. */
+  relay_batch_bytes_max: 64 * 1024,
+  /** Such messages that wait for the other side to read. Above that, the stream ends, and a new one begins. */
+  relay_queue_bytes_max: 128 * 1024 * 1024,
+  /** The facts and notes in a node's answer to a check of its networks. It must fit into a message to the leader. */
+  network_report_bytes_max: 15 * 1024 * 1024,
   /**
    * Milliseconds that a task's stop order waits for all nodes to confirm that they send no more connections to the
    * task. Usually, this takes some hundredths of a second. A node that has failed is down before that. A busy node

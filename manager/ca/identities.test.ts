@@ -35,6 +35,7 @@ const EXPECTED: Record<string, Record<Who, string>> = {
   Control: ONLY_MANAGERS,
   Membership: ONLY_MANAGERS,
   Outages: ONLY_MANAGERS,
+  Relay: ONLY_MANAGERS,
   Raft: ONLY_MANAGERS,
   TimelineCopies: ONLY_MANAGERS,
   Tunnels: ONLY_MANAGERS,

@@ -9,6 +9,7 @@
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import type { Arrival } from '../sessions/sessions.js';
 
 /** This many returns within this time are no coincidence: agents that lose their session are back within 5 s. */
 const TURNS = 3;
@@ -19,15 +20,6 @@ const MISSED_AFTER: Millis = 600_000;
 const QUIET_AFTER: Millis = 60_000;
 /** Starts that are remembered per node. */
 const STARTS_MAX = 8;
-
-export interface Arrival {
-  id: string;
-  addr: string;
-  /** The name of its daemon's start. Undefined for daemons of earlier versions. */
-  start?: string | undefined;
-  /** A leader has refused it as a copy. */
-  isCopy?: boolean;
-}
 
 export interface ClonesOptions {
   clock: Clock;

@@ -105,7 +105,7 @@ test('dispatcher: a report that could not be stored ends the session instead of 
   const agent = await join('n1');
   store.update = () => Promise.reject(swarmError('RAFT_NOT_LEADER', { hint: '' }));
   agent.session.receive(report(1, ['a', 'running']));
-  await clock.advance(0);
+  await clock.advance(1_000); // in which another leader would have taken the session
   assert.ok(hasCode(agent.ended, 'RAFT_NOT_LEADER'));
   assert.ok(!agent.got.some(({ status_ack }) => status_ack));
 });
@@ -211,6 +211,7 @@ test('dispatcher: a leader whose daemon restarts gets that time too, from the ne
   const { clock, stateOf, dispatcher, join } = await cluster();
   const agent = await join('n1');
   agent.session.receive({ farewell: { why: 'its daemon was stopped', returns: true, leaves: false } });
+  agent.session.closed();
   await clock.advance(100);
   await dispatcher.stop();
   dispatcher.start();
@@ -224,6 +225,7 @@ test('dispatcher: a farewell to an earlier leader does not explain why a node is
   const { clock, store, dispatcher, join } = await cluster();
   const agent = await join('n1');
   agent.session.receive({ farewell: { why: 'its container engine does not answer', returns: false, leaves: false } });
+  agent.session.closed();
   await clock.advance(0);
   await dispatcher.stop(); // meanwhile, the node may have connected to another leader
   dispatcher.start();
@@ -245,13 +247,11 @@ test('dispatcher: storing a node as down is retried', async () => {
 });
 
 test('dispatcher: when a copy of a node disappears, the reason why the node itself is down stays', async () => {
-  const { clock, store, dispatcher, join } = await cluster();
+  const { clock, store, join } = await cluster();
   const message = (): string => must(store.view.nodes.get('n1'), 'n1').status.message;
   await join('n1');
   const copy = { id: 'n1', addr: '10.0.0.7', start: 'copy', isCopy: true };
-  const come = (): unknown => dispatcher.openSession(copy, { send: () => true, close: () => {} });
-  assert.throws(come, (error) => hasCode(error, 'NODE_COPIED'));
-  await clock.advance(0);
+  assert.ok(hasCode((await join(copy)).ended, 'NODE_COPIED'));
   assert.match(message(), /^not alone: another machine, at 10\.0\.0\.7/);
   await clock.advance(10_000);
   assert.equal(message(), 'heartbeat failure');
@@ -261,10 +261,12 @@ test('dispatcher: when a copy of a node disappears, the reason why the node itse
 
 test('dispatcher: a new leader gives agents time to find it before it marks them down', async () => {
   const { clock, stateOf, join } = await cluster(newNode('n3', 'ready'), newNode('n4', 'ready'));
-  await clock.advance(7_049);
-  assert.equal(stateOf('n3'), 'ready');
-  await join('n3');
-  await clock.advance(1);
+  await clock.advance(6_000);
+  const agent = await join('n3');
+  await clock.advance(2_000);
+  agent.session.receive({ heartbeat: {} });
+  assert.equal(stateOf('n4'), 'ready', 'nodes still arrive');
+  await clock.advance(550);
   assert.deepEqual([stateOf('n3'), stateOf('n4')], ['ready', 'down']);
 });
 
@@ -280,19 +282,16 @@ test('dispatcher: the second session of a node ends the first, whose end then ha
 });
 
 test('dispatcher: a node that is not stored is refused, one that is removed loses its session', async () => {
-  const { store, dispatcher, join } = await cluster();
-  assert.throws(
-    () => new Agent(dispatcher, 'stranger'),
-    (error) => hasCode(error, 'NODE_REMOVED'),
-  );
+  const { store, join } = await cluster();
+  assert.ok(hasCode((await join('stranger')).ended, 'NODE_REMOVED'));
   const agent = await join('n1');
   await store.update((view) => [{ action: 'remove', kind: 'node', object: must(view.nodes.get('n1'), 'n1') }]);
   assert.ok(hasCode(agent.ended, 'NODE_REMOVED'));
 });
 
 test('dispatcher: the first message must be a hello, and no later one may be', async () => {
-  const { dispatcher, join } = await cluster();
-  const agent = new Agent(dispatcher, 'n1');
+  const { sessions, join } = await cluster();
+  const agent = new Agent(sessions, 'n1');
   agent.session.receive({ heartbeat: {} });
   assert.ok(hasCode(agent.ended, 'INVALID_FIELD'));
   const again = await join('n1');
@@ -301,18 +300,18 @@ test('dispatcher: the first message must be a hello, and no later one may be', a
 });
 
 test('dispatcher: changes for an agent that does not read replace each other, and end its session past the limit', async () => {
-  const { store, dispatcher, join } = await cluster(newTask('a', 'n1', 'assigned'));
+  const { store, sessions, join } = await cluster(newTask('a', 'n1', 'assigned'));
   const agent = await join('n1');
   agent.takesMore = false;
-  assert.ok(dispatcher.sendTo('n1', { log_cancel: { subscription_id: 'x' } }));
+  assert.ok(sessions.sendTo('n1', { log_cancel: { subscription_id: 'x' } }));
   await change(store, 'a', { desired_state: 'shutdown' });
   await change(store, 'a', { desired_state: 'remove' });
   assert.deepEqual(agent.assignments, ['full 1 +a:running']);
   agent.session.drained();
   assert.deepEqual(agent.assignments.slice(1), ['increment 2 +a:remove']);
-  for (let i = 0; i <= limits.session_queue_max; i++) dispatcher.sendTo('n1', { log_cancel: { subscription_id: 'x' } });
+  for (let i = 0; i <= limits.session_queue_max; i++) sessions.sendTo('n1', { log_cancel: { subscription_id: 'x' } });
   assert.ok(hasCode(agent.ended, 'LIMIT_REACHED'));
-  assert.equal(dispatcher.sendTo('n1', {}), false);
+  assert.equal(sessions.sendTo('n1', {}), false);
 });
 
 test('dispatcher: a changed description is stored, an unchanged hello writes nothing', async () => {
@@ -351,20 +350,20 @@ test('dispatcher: a changed heartbeat period and a changed list of managers reac
       },
     ];
   });
-  assert.ok(hasCode(agent.ended, 'SESSION_RENEWED'));
-  assert.equal((await join('n1')).got[0]?.welcome?.heartbeat_period, 5e9);
-  await clock.advance(0);
+  assert.equal(agent.got.at(-1)?.welcome?.heartbeat_period, 5e9);
+  await clock.advance(12_000);
+  assert.equal(agent.ended, undefined);
 });
 
 test('dispatcher: stopping ends every session and refuses new ones', async () => {
-  const { dispatcher, join } = await cluster();
+  const { clock, sessions, dispatcher, join } = await cluster();
   const agent = await join('n1');
   await dispatcher.stop();
+  sessions.stop();
   assert.ok(hasCode(agent.ended, 'RAFT_NOT_LEADER'));
-  assert.throws(
-    () => new Agent(dispatcher, 'n1'),
-    (error) => hasCode(error, 'RAFT_NOT_LEADER'),
-  );
+  assert.throws(() => new Agent(sessions, 'n1'), { code: 'RAFT_NOT_LEADER' });
+  await clock.advance(0);
+  assert.equal(clock.next(), undefined, 'nothing is watched any more');
 });
 
 test('dispatcher: an unexpected error is passed on as fatal', async () => {

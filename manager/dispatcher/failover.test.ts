@@ -7,8 +7,7 @@ import { makeCluster, makeNode } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import { Election } from './election.js';
-import { Liveness } from './liveness.js';
+import { Liveness } from '../sessions/liveness.js';
 import { Agent, change, cluster, hello, newNode, newTask, report } from '../testing/dispatcher.js';
 
 const OTHER = '10.0.0.2:2377';
@@ -40,6 +39,7 @@ test('fail-over: a former leader sends out nothing, and names the new leader', a
   const { clock, raft, fatal, dispatcher, join } = await cluster(newTask('a', 'n1', 'running'));
   raft.barrier = () => Promise.reject(swarmError('RAFT_NO_QUORUM', { seconds: 4 }));
   const alone = await join('n1');
+  await clock.advance(1_000);
   assert.deepEqual(alone.got, []);
   assert.ok(hasCode(alone.ended, 'RAFT_NO_QUORUM'));
 
@@ -53,47 +53,21 @@ test('fail-over: a former leader sends out nothing, and names the new leader', a
   assert.deepEqual(late.got, []);
   assert.equal(leaderIn(late.ended), OTHER);
   assert.deepEqual(fatal, []);
-  assert.equal(clock.next(), undefined, 'nothing is watched any more');
-});
-
-test('fail-over: a manager that loses the lead during sessions, or never had it, names the leader', async () => {
-  const { clock, store, raft, dispatcher, join } = await cluster(newTask('a', 'n1', 'assigned'));
-  const [one, two] = [await join('n1'), await join('n2')];
-  store.update = () => Promise.reject(swarmError('RAFT_NOT_LEADER', { hint: ': node x is' }));
-  raft.leads(OTHER);
-  one.session.receive(report(1, ['a', 'running']));
-  await clock.advance(0);
-  assert.equal(leaderIn(one.ended), OTHER);
-  raft.leads(undefined);
-  await dispatcher.stop();
-  assert.equal(leaderIn(two.ended), undefined);
-  raft.leads(OTHER);
-  assert.throws(
-    () => new Agent(dispatcher, 'n1'),
-    (error) => leaderIn(error) === OTHER,
-  );
 });
 
 test('fail-over: an agent that connects during an election is answered at its end, or sent on after a second', async () => {
-  const { clock, raft, dispatcher } = await cluster();
+  const { clock, sessions, dispatcher } = await cluster();
   const outcome = (): { over: boolean } => {
     const wait = { over: false };
-    void dispatcher.untilElected(new AbortController().signal).then(() => (wait.over = true));
+    void sessions.ready(new AbortController().signal).then(() => (wait.over = true));
     return wait;
   };
   const atOnce = outcome();
   await clock.advance(0);
   assert.ok(atOnce.over, 'this one leads');
   await dispatcher.stop();
-
-  const other = outcome();
-  await clock.advance(300);
-  assert.ok(!other.over);
-  raft.leads(OTHER);
   await clock.advance(0);
-  assert.ok(other.over);
 
-  raft.leads(undefined);
   const here = outcome();
   await clock.advance(300);
   assert.ok(!here.over);
@@ -102,6 +76,7 @@ test('fail-over: an agent that connects during an election is answered at its en
   assert.ok(here.over);
 
   await dispatcher.stop();
+  await clock.advance(0);
   const nobody = outcome();
   await clock.advance(999);
   assert.ok(!nobody.over);
@@ -110,14 +85,14 @@ test('fail-over: an agent that connects during an election is answered at its en
 });
 
 test('fail-over: nothing waits for an agent that has left during an election', async () => {
-  const clock = new SimClock();
-  const election = new Election(clock, { other: () => undefined, onChange: () => () => {} });
+  const { clock, sessions, dispatcher } = await cluster();
+  await dispatcher.stop();
+  await clock.advance(0);
   const gone = new AbortController();
-  const over = election.over(gone.signal);
+  const over = sessions.ready(gone.signal);
   gone.abort();
   await over;
-  await election.over(gone.signal);
-  assert.equal(clock.next(), undefined);
+  await sessions.ready(gone.signal);
 });
 
 test('fail-over: agents receive all managers and their role, and again when one of these changes', async () => {
@@ -163,13 +138,16 @@ test('fail-over: under a new leader, an unchanged node and repeated reports chan
   const before = await join('n1');
   before.session.receive(report(1, ['a', 'running']));
   await clock.advance(0);
+  before.session.closed();
   await dispatcher.stop();
   const { index } = store.view;
   dispatcher.start();
-  await clock.advance(7_049);
+  await clock.advance(4_500);
   const after = await join('n1');
   after.session.receive(report(2, ['a', 'running']));
-  await clock.advance(2_549);
+  await clock.advance(2_000);
+  after.session.receive({ heartbeat: {} });
+  await clock.advance(550);
   assert.equal(stateOf('n1'), 'ready');
   assert.ok(after.got.some(({ status_ack }) => status_ack?.sequence === 2));
   assert.equal([...store.view.tasks.values()][0]?.status.state, 'running');
@@ -217,10 +195,10 @@ test('fail-over: a node whose manager is silent too gets no more time than any o
 });
 
 test('fail-over: a node whose hello takes the manager long does not count as silent', async () => {
-  const { clock, store, raft, dispatcher, stateOf } = await cluster(newNode('n3', 'ready'));
+  const { clock, store, raft, sessions, stateOf } = await cluster(newNode('n3', 'ready'));
   let confirm = (): void => undefined;
   raft.barrier = () => new Promise((resolve) => (confirm = resolve));
-  const agent = new Agent(dispatcher, 'n3');
+  const agent = new Agent(sessions, 'n3');
   agent.session.receive(hello());
   await clock.advance(20_000);
   assert.equal(stateOf('n3'), 'ready');

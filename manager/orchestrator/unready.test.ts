@@ -7,7 +7,7 @@ import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { taskCounts } from '../../model/service/task-counts.js';
-import { isServing } from '../dispatcher/networks/records.js';
+import { isServing } from '../sessions/networks/records.js';
 import { World } from '../testing/orchestrator.js';
 import { images, state } from '../testing/update.js';
 import { Orchestrator } from './orchestrator.js';

@@ -5,7 +5,7 @@ import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
 import { promotion } from '../control/promotion.js';
-import { isServing } from '../dispatcher/networks/records.js';
+import { isServing } from '../sessions/networks/records.js';
 import { World } from './orchestrator.js';
 
 export const MINUTE: Millis = 60_000;

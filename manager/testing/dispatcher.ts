@@ -3,15 +3,17 @@ import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import type { ManagerMessageInput } from '../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
+import { codec } from '../../proto/messages.js';
 import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import { makeNode, makeNodeDescription, makeService, makeTask } from '../../proto/objects.js';
 import type { NodeState, Task, TaskState } from '../../proto/types.js';
 import { storeWith } from './store.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import { Dispatcher, type AgentSession } from '../dispatcher/dispatcher.js';
-import type { Wire } from '../dispatcher/session.js';
+import { agentLinks } from '../agent-links.js';
+import type { AgentSession, Arrival, Sessions } from '../sessions/sessions.js';
+import type { Wire } from '../sessions/session.js';
 
 export const ADDR = '10.0.0.1';
 
@@ -31,7 +33,9 @@ export const web: StoreChange = {
   object: makeService({ id: 'web', spec: { name: 'web' } }),
 };
 
-export const hello = (hostname = 'h'): AgentMessage => ({ hello: { description: makeNodeDescription({ hostname }) } });
+export const hello = (hostname = 'h'): AgentMessage => ({
+  hello: { description: makeNodeDescription({ hostname }), network_position: null },
+});
 export const report = (sequence: number, ...updates: [taskId: string, state: TaskState][]): AgentMessage => ({
   status_report: {
     sequence,
@@ -39,36 +43,39 @@ export const report = (sequence: number, ...updates: [taskId: string, state: Tas
   },
 });
 
+const managerMessages = codec<object, ManagerMessage>('ManagerMessage');
+export const decoded = (bytes: Buffer): ManagerMessage => managerMessages.decode(bytes);
+
 /** An agent's end of a session: what it received, and how the session ended. */
 export class Agent {
-  readonly got: ManagerMessageInput[] = [];
+  readonly got: ManagerMessage[] = [];
   readonly session: AgentSession;
   takesMore = true;
   ended: Error | 'quietly' | undefined;
 
-  constructor(dispatcher: Dispatcher, id: string, isAcknowledged?: () => Promise<boolean>) {
+  constructor(sessions: Sessions, node: string | Arrival, isAcknowledged?: () => Promise<boolean>) {
     const wire: Wire = {
       send: (message) => {
-        this.got.push(message);
+        this.got.push(decoded(message));
         return this.takesMore;
       },
       close: (error) => (this.ended = error ?? 'quietly'),
       ...(isAcknowledged && { isAcknowledged }),
     };
-    this.session = dispatcher.openSession({ id, addr: ADDR }, wire);
+    this.session = sessions.open(typeof node === 'string' ? { id: node, addr: ADDR } : node, wire);
   }
   /** Assignments so far, short: "full 1 +a +b", "increment 2 -a". */
   get assignments(): string[] {
     return this.got.flatMap(({ assignments }) => {
       if (!assignments) return [];
-      const tasks = (assignments.update_tasks ?? []).map((task) => ` +${task.id}:${task.desired_state}`);
-      const gone = (assignments.remove_task_ids ?? []).map((id) => ` -${id}`);
-      return [`${assignments.kind} ${Number(assignments.sequence)}${[...tasks, ...gone].join('')}`];
+      const tasks = assignments.update_tasks.map((task) => ` +${task.id}:${task.desired_state}`);
+      const gone = assignments.remove_task_ids.map((id) => ` -${id}`);
+      return [`${assignments.kind} ${assignments.sequence}${[...tasks, ...gone].join('')}`];
     });
   }
 }
 
-/** A dispatcher that leads, with two nodes and a service in its store. */
+/** A manager that leads, with two nodes and a service in its store. */
 export async function cluster(...changes: StoreChange[]) {
   const clock = new SimClock();
   const store = await storeWith(clock, [web, newNode('n1'), newNode('n2'), ...changes]);
@@ -76,38 +83,37 @@ export async function cluster(...changes: StoreChange[]) {
   const fatal: unknown[] = [];
   let other: string | undefined;
   /** Controls the raft member, and reports a leader. */
-  const raft = { leads: (_addr: string | undefined): void => {}, barrier: (): Promise<void> => Promise.resolve() };
-  const dispatcher = new Dispatcher({
-    store,
-    clock,
-    random: new SeededRandom(1),
-    log: silentLog,
-    managers: () => [...managers],
-    leader: {
-      other: () => other,
-      onChange: (listener) => {
-        raft.leads = (addr) => {
-          other = addr;
-          listener();
-        };
-        return () => {};
-      },
+  const raft = {
+    leads: (addr: string | undefined): void => {
+      other = addr;
+      sessions.leaderChanged();
     },
+    barrier: (): Promise<void> => Promise.resolve(),
+  };
+  const self = { nodeId: 'm', addr: '10.0.0.9:2377' };
+  const { sessions, dispatcher, sendTo } = agentLinks({
+    ...{ store, clock, random: new SeededRandom(1), log: silentLog, self, source: 'test' },
+    managers: () => [...managers],
+    leaderAddr: () => other,
+    dialLeader: () => () => ({ send: () => {}, close: () => {} }), // another leader never answers
     delay: () => 0,
     onSample: () => {},
     barrier: () => raft.barrier(),
     onFatal: (error) => fatal.push(error),
   });
+  sessions.start();
   dispatcher.start();
+  await clock.advance(0);
   const stateOf = (id: string): string => must(store.view.nodes.get(id), id).status.state;
   /** `isAcknowledged`: what the kernel reports about the connection. Default: the node's kernel does not answer. */
-  const join = async (id: string, isAcknowledged?: () => Promise<boolean>): Promise<Agent> => {
-    const agent = new Agent(dispatcher, id, isAcknowledged);
+  const join = async (node: string | Arrival, isAcknowledged?: () => Promise<boolean>): Promise<Agent> => {
+    await clock.advance(0);
+    const agent = new Agent(sessions, node, isAcknowledged);
     agent.session.receive(hello());
     await clock.advance(0);
     return agent;
   };
-  return { clock, store, dispatcher, managers, raft, fatal, stateOf, join };
+  return { clock, store, sessions, dispatcher, sendTo, self, managers, raft, fatal, stateOf, join };
 }
 
 export async function change(store: MemoryStore, id: string, fields: Partial<Task>): Promise<void> {

@@ -6,7 +6,7 @@ import { SimClock, sleep } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { ManagerMessageInput } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { makeNode } from '../../proto/objects.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import type { NodeStatus } from '../../proto/types.js';
 import { storeWith } from '../testing/store.js';
 import { Tunnels } from './tunnels.js';
@@ -30,7 +30,7 @@ async function leader({ state = 'ready' }: { state?: NodeStatus['state'] } = {})
   const tunnels = new Tunnels({
     ...{ store, clock, agents, random: new SeededRandom(1), leaderAddr: () => undefined },
     barrier: () => group.barrier(),
-    ...{ advertiseAddr: '10.0.0.1:2377', identity: undefined as unknown as LiveIdentity },
+    ...{ advertiseAddr: '10.0.0.1:2377', dialer: undefined as unknown as Dialer },
   });
   const stop = new AbortController();
   const outcome = { said: '' };

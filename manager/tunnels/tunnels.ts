@@ -2,7 +2,7 @@
  * Connections from this manager to nodes.
  *
  * Owns: the connections, and the requests that no agent has answered yet. Watches: nodes that go down. Writes: requests
- * to agents, through the leader, which has all agents' sessions. Never: reads what goes through a connection, or sends
+ * to agents, over its own sessions or through the leader, which knows all. Never: reads what goes through a connection, or sends
  * it through another manager, so a leader that fails interrupts none of them.
  */
 import type { Duplex } from 'node:stream';
@@ -14,16 +14,16 @@ import type { ManagerMessageInput } from '../../proto/gen/swarm/v1/ManagerMessag
 import type { TunnelRequest } from '../../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TunnelsHandlers } from '../../proto/gen/swarm/v1/Tunnels.js';
 import { Tunnels as TunnelsService } from '../../proto/load.js';
-import { connect, unary } from '../../proto/rpc/client.js';
+import { unary } from '../../proto/rpc/client.js';
 import { unary as handler } from '../../proto/rpc/handlers.js';
-import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import type { Dialer } from '../../proto/rpc/transport.js';
 import { notLeader } from '../not-leader.js';
 import { nodeName } from '../resolve.js';
 import type { Store } from '../store/types.js';
 
 interface Options {
   store: Store;
-  identity: LiveIdentity;
+  dialer: Dialer;
   clock: Clock;
   random: Random;
   /** host:port at which agents reach this manager. */
@@ -32,7 +32,7 @@ interface Options {
   leaderAddr: () => string | undefined;
   /** Rejects with the reason if there is no leader. */
   barrier: () => Promise<void>;
-  /** The agents' sessions, if this manager leads. */
+  /** Reaches the agents of this manager, and all if it leads. */
   agents: { sendTo(nodeId: string, message: ManagerMessageInput): boolean };
 }
 
@@ -125,7 +125,7 @@ export class Tunnels {
 
   /**
    * Repeats the request until the agent has called. Retries soon while there is no leader, or while the node has no
-   * session with it.
+   * session.
    */
   async #ask(request: TunnelRequest, signal: AbortSignal, note: (error: SwarmError) => void): Promise<void> {
     while (!signal.aborted) {
@@ -133,7 +133,7 @@ export class Tunnels {
       if (!node || node.status.state === 'down') throw this.#isDown(request.node_id);
       let pause = SEND_AGAIN;
       try {
-        await this.#askLeader(request);
+        await this.#askAgent(request);
       } catch (error) {
         if (!(error instanceof SwarmError && error.retryable)) throw error;
         note(error);
@@ -144,13 +144,14 @@ export class Tunnels {
     }
   }
 
-  async #askLeader(request: TunnelRequest): Promise<void> {
-    const { leaderAddr, identity } = this.#options;
+  async #askAgent(request: TunnelRequest): Promise<void> {
+    const { leaderAddr, dialer, agents } = this.#options;
     const addr = leaderAddr();
     if (addr === undefined) return this.#order(request);
+    if (agents.sendTo(request.node_id, { tunnel_request: request })) return;
     if (this.#leader?.addr !== addr) {
       this.#forgetLeader();
-      this.#leader = { addr, client: connect(TunnelsService, { addr, identity }) };
+      this.#leader = { addr, client: dialer.connect(TunnelsService, addr) };
     }
     await unary(this.#leader.client, 'RequestTunnel', request, { timeoutMs: ANSWER_MS });
   }

@@ -71,6 +71,7 @@ import type { NetworkChangesInput as _swarm_v1_NetworkChangesInput, NetworkChang
 import type { NetworkCheckInput as _swarm_v1_NetworkCheckInput, NetworkCheck as _swarm_v1_NetworkCheck } from './swarm/v1/NetworkCheck.js';
 import type { NetworkEndpointInput as _swarm_v1_NetworkEndpointInput, NetworkEndpoint as _swarm_v1_NetworkEndpoint } from './swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeerInput as _swarm_v1_NetworkPeerInput, NetworkPeer as _swarm_v1_NetworkPeer } from './swarm/v1/NetworkPeer.js';
+import type { NetworkPositionInput as _swarm_v1_NetworkPositionInput, NetworkPosition as _swarm_v1_NetworkPosition } from './swarm/v1/NetworkPosition.js';
 import type { NetworkReportInput as _swarm_v1_NetworkReportInput, NetworkReport as _swarm_v1_NetworkReport } from './swarm/v1/NetworkReport.js';
 import type { NetworkServiceInput as _swarm_v1_NetworkServiceInput, NetworkService as _swarm_v1_NetworkService } from './swarm/v1/NetworkService.js';
 import type { NetworkSpecInput as _swarm_v1_NetworkSpecInput, NetworkSpec as _swarm_v1_NetworkSpec } from './swarm/v1/NetworkSpec.js';
@@ -224,6 +225,7 @@ export interface ProtoGrpcType {
       NetworkCheck: MessageTypeDefinition<_swarm_v1_NetworkCheckInput, _swarm_v1_NetworkCheck>
       NetworkEndpoint: MessageTypeDefinition<_swarm_v1_NetworkEndpointInput, _swarm_v1_NetworkEndpoint>
       NetworkPeer: MessageTypeDefinition<_swarm_v1_NetworkPeerInput, _swarm_v1_NetworkPeer>
+      NetworkPosition: MessageTypeDefinition<_swarm_v1_NetworkPositionInput, _swarm_v1_NetworkPosition>
       NetworkReport: MessageTypeDefinition<_swarm_v1_NetworkReportInput, _swarm_v1_NetworkReport>
       NetworkService: MessageTypeDefinition<_swarm_v1_NetworkServiceInput, _swarm_v1_NetworkService>
       NetworkSpec: MessageTypeDefinition<_swarm_v1_NetworkSpecInput, _swarm_v1_NetworkSpec>

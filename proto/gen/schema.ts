@@ -6423,6 +6423,10 @@ export const schema: object = {
         "description": {
          "type": "NodeDescription",
          "id": 1
+        },
+        "network_position": {
+         "type": "NetworkPosition",
+         "id": 2
         }
        }
       },
@@ -6599,6 +6603,10 @@ export const schema: object = {
         "takes_samples": {
          "type": "bool",
          "id": 5
+        },
+        "connect_patience": {
+         "type": "uint32",
+         "id": 6
         }
        }
       },
@@ -6645,6 +6653,14 @@ export const schema: object = {
         "networks": {
          "type": "NetworkChanges",
          "id": 9
+        },
+        "network_position": {
+         "type": "NetworkPosition",
+         "id": 10
+        },
+        "resumes_networks": {
+         "type": "bool",
+         "id": 11
         }
        },
        "nested": {
@@ -6654,6 +6670,28 @@ export const schema: object = {
           "increment": 1,
           "part": 2
          }
+        }
+       }
+      },
+      "NetworkPosition": {
+       "fields": {
+        "source": {
+         "type": "string",
+         "id": 1
+        },
+        "index": {
+         "type": "uint64",
+         "id": 2
+        },
+        "groups": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "network_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
         }
        }
       },
@@ -7289,6 +7327,254 @@ export const schema: object = {
       },
       "NoteVisitResponse": {
        "fields": {}
+      },
+      "Relay": {
+       "methods": {
+        "Connect": {
+         "requestType": "RelayBatch",
+         "requestStream": true,
+         "responseType": "RelayBatch",
+         "responseStream": true
+        }
+       }
+      },
+      "RelayBatch": {
+       "fields": {
+        "messages": {
+         "rule": "repeated",
+         "type": "bytes",
+         "id": 1
+        }
+       }
+      },
+      "ToLeader": {
+       "oneofs": {
+        "message": {
+         "oneof": [
+          "beat",
+          "arrival",
+          "said",
+          "checked",
+          "busy",
+          "departure",
+          "question",
+          "answer"
+         ]
+        }
+       },
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "session_id": {
+         "type": "string",
+         "id": 2
+        },
+        "beat": {
+         "type": "RelayBeat",
+         "id": 3
+        },
+        "arrival": {
+         "type": "SessionArrival",
+         "id": 4
+        },
+        "said": {
+         "type": "AgentMessage",
+         "id": 5
+        },
+        "checked": {
+         "type": "CheckedNetworks",
+         "id": 6
+        },
+        "busy": {
+         "type": "SessionBusy",
+         "id": 7
+        },
+        "departure": {
+         "type": "SessionDeparture",
+         "id": 8
+        },
+        "question": {
+         "type": "InForceQuestion",
+         "id": 9
+        },
+        "answer": {
+         "type": "InForceAnswer",
+         "id": 10
+        }
+       }
+      },
+      "FromLeader": {
+       "oneofs": {
+        "message": {
+         "oneof": [
+          "beat",
+          "admitted",
+          "end",
+          "stored",
+          "tell",
+          "question",
+          "answer"
+         ]
+        }
+       },
+       "fields": {
+        "session_id": {
+         "type": "string",
+         "id": 1
+        },
+        "beat": {
+         "type": "StoreIndex",
+         "id": 2
+        },
+        "admitted": {
+         "type": "StoreIndex",
+         "id": 3
+        },
+        "end": {
+         "type": "SessionEnd",
+         "id": 4
+        },
+        "stored": {
+         "type": "StatusAck",
+         "id": 5
+        },
+        "tell": {
+         "type": "bytes",
+         "id": 6
+        },
+        "question": {
+         "type": "InForceQuestion",
+         "id": 7
+        },
+        "answer": {
+         "type": "InForceAnswer",
+         "id": 8
+        }
+       }
+      },
+      "RelayBeat": {
+       "fields": {
+        "late_sessions": {
+         "type": "uint32",
+         "id": 1
+        }
+       }
+      },
+      "StoreIndex": {
+       "fields": {
+        "index": {
+         "type": "uint64",
+         "id": 1
+        }
+       }
+      },
+      "SessionArrival": {
+       "fields": {
+        "addr": {
+         "type": "string",
+         "id": 1
+        },
+        "start": {
+         "type": "string",
+         "id": 2
+        },
+        "is_copy": {
+         "type": "bool",
+         "id": 3
+        },
+        "description": {
+         "type": "NodeDescription",
+         "id": 4
+        },
+        "continues": {
+         "type": "bool",
+         "id": 5
+        }
+       }
+      },
+      "CheckedNetworks": {
+       "fields": {
+        "report": {
+         "type": "NetworkReport",
+         "id": 1
+        },
+        "index": {
+         "type": "uint64",
+         "id": 2
+        }
+       }
+      },
+      "SessionBusy": {
+       "fields": {
+        "is_busy": {
+         "type": "bool",
+         "id": 1
+        }
+       }
+      },
+      "SessionDeparture": {
+       "fields": {
+        "cause": {
+         "type": "Cause",
+         "id": 1
+        },
+        "detail": {
+         "type": "string",
+         "id": 2
+        }
+       },
+       "nested": {
+        "Cause": {
+         "values": {
+          "closed": 0,
+          "silent": 1,
+          "invalid": 2
+         }
+        }
+       }
+      },
+      "SessionEnd": {
+       "fields": {
+        "code": {
+         "type": "string",
+         "id": 1
+        },
+        "text": {
+         "type": "string",
+         "id": 2
+        },
+        "manager": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "InForceQuestion": {
+       "fields": {
+        "id": {
+         "type": "uint64",
+         "id": 1
+        },
+        "index": {
+         "type": "uint64",
+         "id": 2
+        },
+        "network_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "InForceAnswer": {
+       "fields": {
+        "id": {
+         "type": "uint64",
+         "id": 1
+        }
+       }
       },
       "NodeCa": {
        "methods": {

@@ -1,7 +1,6 @@
 /**
  * Identifies the start of a node's daemon that a session belongs to. Managers use it to notice two machines that run as
- * one node (manager/dispatcher/clones.ts). It is metadata of the call, and so arrives before the first message, since a
- * new session ends the previous one.
+ * one node (manager/dispatcher/clones.ts). It is metadata of the call.
  */
 import { Metadata } from '@grpc/grpc-js';
 

@@ -15,6 +15,8 @@ import { Connections } from './connections.js';
 import type { Identity, LiveIdentity } from './identity.js';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** The agents of a lost manager connect at once. The kernel drops those that do not fit, and they wait for a second. */
+const BACKLOG = 4096;
 /** Name of plain connections in the TLS handshake (RFC 7301), see tunnel.ts. */
 export const TUNNEL_PROTOCOL = 'swarm-tunnel';
 
@@ -104,7 +106,7 @@ export async function listenTls(
       onBroken(peerOf(socket), `its TLS handshake failed: ${error.reason ?? error.message}`);
   });
   const unwatch = identity.watch((next) => server.setSecureContext(secureContext(next)));
-  await listening(server, at, formatAddr(at));
+  await listening(server, { ...at, backlog: BACKLOG }, formatAddr(at));
   const { address, port } = server.address() as net.AddressInfo;
   return {
     addr: formatAddr({ host: address, port }),

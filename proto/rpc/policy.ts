@@ -142,6 +142,9 @@ const table: Record<string, Record<string, Row>> = {
   Raft: {
     Stream: acts(MANAGERS),
   },
+  Relay: {
+    Connect: acts(MANAGERS),
+  },
   TimelineCopies: {
     Fetch: reads(MANAGERS),
   },

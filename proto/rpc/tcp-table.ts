@@ -4,30 +4,41 @@
  */
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
+import { groupBy } from '../../lib/group-by.js';
+import { SingleFlight } from '../../lib/single-flight.js';
 import type { HostPort } from './address.js';
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 const ESTABLISHED = '01';
+
+/** The tables have a line for each connection, so all who ask at the same time share one reading. */
+const reading = new SingleFlight(async () => {
+  const tables = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
+  return unacknowledgedBytes(tables.join('\n'));
+});
 
 /**
  * Whether the host at the other end of an open connection has acknowledged everything that was sent. Also false if
  * there is no such connection, or if the kernel does not report this (not Linux).
  */
 export async function hasAcknowledgedAll(peer: HostPort): Promise<boolean> {
-  const tables = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
-  const unacknowledged = tables.flatMap((table) => unacknowledgedBytes(table, peer));
+  const unacknowledged = (await reading.ask())(peer);
   return unacknowledged.length > 0 && unacknowledged.every((bytes) => bytes === 0);
 }
 
-/** Returns how many bytes wait for an acknowledgement, for each open connection to `peer`. `table`: as in proc(5). */
-export function unacknowledgedBytes(table: string, peer: HostPort): number[] {
-  const port = `:${peer.port.toString(16).toUpperCase().padStart(4, '0')}`;
-  const host = plainHost(peer.host);
-  return table.split('\n').flatMap((line) => {
-    const [, , remote = '', state, queues = ''] = line.trim().split(/\s+/);
-    if (state !== ESTABLISHED || !remote.endsWith(port) || hostOf(remote.slice(0, -port.length)) !== host) return [];
-    return [parseInt(queues, 16)]; // "sent:received"
+/**
+ * Reads a table as in proc(5). Returns a function that finds how many bytes wait for an acknowledgement, for each open
+ * connection to a peer.
+ */
+export function unacknowledgedBytes(table: string): (peer: HostPort) => number[] {
+  const open = table.split('\n').flatMap((line) => {
+    const [, , remote = '', state, queues = ''] = line.trim().split(/\s+/, 5);
+    const [host = '', port = ''] = remote.split(':');
+    return state === ESTABLISHED ? [{ host, port: parseInt(port, 16), bytes: parseInt(queues, 16) }] : []; // "sent:received"
   });
+  const byPort = groupBy(open, ({ port }) => port);
+  return (peer) =>
+    (byPort.get(peer.port) ?? []).filter(({ host }) => hostOf(host) === plainHost(peer.host)).map(({ bytes }) => bytes);
 }
 
 /** The kernel prints an address as words of 32 bits, each in the byte order of this machine: little-endian. */

@@ -8,7 +8,8 @@ import type { Processors } from '../../manager/autoscale/cpu-use.js';
 import { ServiceApi } from '../../manager/control/services.js';
 import { StackApi } from '../../manager/control/stacks.js';
 import { decidingLoops } from '../../manager/deciding-loops.js';
-import { Dispatcher } from '../../manager/dispatcher/dispatcher.js';
+import { agentLinks } from '../../manager/agent-links.js';
+import type { Sessions } from '../../manager/sessions/sessions.js';
 import type { LoopOptions } from '../../manager/keyed-loop.js';
 import { Leadership, LeaderTerm } from '../../manager/leadership.js';
 import { patientProposer } from '../../manager/proposer.js';
@@ -26,7 +27,7 @@ export const addrOf = (id: string): string => `${id}:2377`;
 export interface Running {
   readonly store: MemoryStore;
   readonly raft: RaftNode<ApplyResult>;
-  readonly dispatcher: Dispatcher;
+  readonly sessions: Sessions;
   readonly services: ServiceApi;
   readonly stacks: StackApi;
   /** Functions that end the agents' sessions when the process ends. */
@@ -106,10 +107,13 @@ export class SimManager {
       const { leader } = raft.status();
       return leader === undefined || leader === this.id ? undefined : addrOf(leader);
     };
-    const dispatcher = new Dispatcher({
+    const { sessions, dispatcher } = agentLinks({
+      self: { nodeId: this.id, addr: addrOf(this.id) },
+      source: 'g',
       ...asLeader,
       managers: () => [this.id, ...this.#group.filter((id) => id !== this.id)].map(addrOf),
-      leader: { other: leaderAddr, onChange: (listener) => raft.onLeader(listener) },
+      leaderAddr,
+      dialLeader: () => () => ({ send: () => {}, close: () => {} }), // so followers send agents to the leader
       delay: () => raft.delay,
       onSample: () => {},
       barrier: () => raft.readBarrier(),
@@ -120,7 +124,10 @@ export class SimManager {
     const services = new ServiceApi({ store, random, clock });
     const stacks = new StackApi({ store, random, clock });
     const ends = new Set<Cancel>([() => (isOver = true)]);
-    this.#running = { store, raft, dispatcher, services, stacks, leadership, ends };
+    sessions.start();
+    raft.onLeader(() => sessions.leaderChanged());
+    ends.add(() => sessions.stop());
+    this.#running = { store, raft, sessions, services, stacks, leadership, ends };
     raft.onLeadership((leads) => {
       if (leads) this.#around.trace(`${this.id} leads`);
       leadership.set(leads);

@@ -5,7 +5,7 @@
 import type { Link, SessionEvents, SessionStream, Transport } from '../../agent/transport.js';
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import type { AgentSession } from '../../manager/dispatcher/dispatcher.js';
+import type { AgentSession } from '../../manager/sessions/sessions.js';
 import type { AgentMessage, AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage, ManagerMessageInput } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { codec } from '../../proto/messages.js';
@@ -87,12 +87,12 @@ export function wire({ node, managers, isCut }: Ends, around: Surroundings): Tra
       };
       running.ends.add(reset);
       back(() => isOver || events.onConnected());
-      await running.dispatcher.untilElected(gone.signal);
+      await running.sessions.ready(gone.signal);
       if (gone.signal.aborted || manager.running !== running) return;
       try {
-        far = running.dispatcher.openSession(node, {
+        far = running.sessions.open(node, {
           send: (message) => {
-            const copy = down.canonical(message);
+            const copy = down.decode(message);
             back(() => isOver || events.onMessage(copy));
             return true;
           },

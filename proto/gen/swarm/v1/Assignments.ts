@@ -4,6 +4,7 @@ import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '.
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from '../../swarm/v1/Secret.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { NetworkChangesInput as _swarm_v1_NetworkChangesInput, NetworkChanges as _swarm_v1_NetworkChanges } from '../../swarm/v1/NetworkChanges.js';
+import type { NetworkPositionInput as _swarm_v1_NetworkPositionInput, NetworkPosition as _swarm_v1_NetworkPosition } from '../../swarm/v1/NetworkPosition.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/dispatcher.proto
@@ -34,6 +35,8 @@ export interface AssignmentsInput {
   'update_configs'?: (_swarm_v1_ConfigInput)[];
   'remove_config_ids'?: (string)[];
   'networks'?: (_swarm_v1_NetworkChangesInput | null);
+  'network_position'?: (_swarm_v1_NetworkPositionInput | null);
+  'resumes_networks'?: (boolean);
 }
 
 export interface Assignments {
@@ -46,4 +49,6 @@ export interface Assignments {
   'update_configs': (_swarm_v1_Config)[];
   'remove_config_ids': (string)[];
   'networks': (_swarm_v1_NetworkChanges | null);
+  'network_position': (_swarm_v1_NetworkPosition | null);
+  'resumes_networks': (boolean);
 }

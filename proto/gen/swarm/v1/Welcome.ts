@@ -8,6 +8,7 @@ export interface WelcomeInput {
   'answers_heartbeats'?: (boolean);
   'confirms_withdrawals'?: (boolean);
   'takes_samples'?: (boolean);
+  'connect_patience'?: (number);
 }
 
 export interface Welcome {
@@ -16,4 +17,5 @@ export interface Welcome {
   'answers_heartbeats': (boolean);
   'confirms_withdrawals': (boolean);
   'takes_samples': (boolean);
+  'connect_patience': (number);
 }

@@ -1,0 +1,43 @@
+/** Joins the two halves of serving agents: this manager's sessions, and the dispatcher that runs while it leads. */
+import type { ManagerMessageInput } from '../proto/gen/swarm/v1/ManagerMessage.js';
+import { Dispatcher, type DispatcherOptions } from './dispatcher/dispatcher.js';
+import { dialHere, type Dial } from './sessions/link.js';
+import { Sessions, type SessionsOptions } from './sessions/sessions.js';
+import type { LeaderRoute } from './sessions/uplink.js';
+
+export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'onStart'> &
+  Pick<SessionsOptions, 'managers' | 'source'> & {
+    /** Opens links to the leader at host:port. */
+    dialLeader: (addr: string) => Dial;
+  };
+
+export interface AgentLinks {
+  sessions: Sessions;
+  dispatcher: Dispatcher;
+  /** Sends a message to a node by the shortest way. Returns false if this manager knows none. */
+  sendTo: (nodeId: string, message: ManagerMessageInput) => boolean;
+}
+
+export function agentLinks(options: AgentLinksOptions): AgentLinks {
+  const { self, leaderAddr, dialLeader } = options;
+  const here: LeaderRoute = {
+    name: self.addr,
+    dial: dialHere((link) => dispatcher.accept({ managerId: self.nodeId }, link)),
+  };
+  const leader = (): LeaderRoute | undefined => {
+    const addr = leaderAddr();
+    if (addr !== undefined) return { name: addr, dial: dialLeader(addr) };
+    return dispatcher.isRunning ? here : undefined;
+  };
+  const sessions = new Sessions({ ...options, leader });
+  const dispatcher: Dispatcher = new Dispatcher({
+    ...options,
+    projection: () => sessions.projection,
+    onStart: () => sessions.leaderChanged(),
+  });
+  return {
+    sessions,
+    dispatcher,
+    sendTo: (nodeId, message) => sessions.sendTo(nodeId, message) || dispatcher.sendTo(nodeId, message),
+  };
+}

@@ -1,0 +1,141 @@
+/** Brings the store's commits to the sessions that the leader has admitted. */
+import type { Clock, Millis } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { Node } from '../../proto/types.js';
+import { rootsOf } from '../ca/cluster.js';
+import type { Commit, StoreEvent, StoreView } from '../store/types.js';
+import { assignmentChanges, isAssigned } from './assignments.js';
+import { Deliveries } from './deliveries.js';
+import { nodesConcerned } from './dependencies.js';
+import { changesList, managerList, welcome } from './greetings.js';
+import type { SessionNetworks } from './networks/session-networks.js';
+import type { Session } from './session.js';
+import { heartbeatPeriod } from './timing.js';
+
+export interface FeedOptions {
+  view: StoreView;
+  clock: Clock;
+  networks: SessionNetworks;
+  /** Returns the managers' addresses (host:port), the leader first. */
+  managers: () => string[];
+  /** Called when an agent is sent a `welcome`, which begins its heartbeats with this period. */
+  onWelcome: (session: Session, period: Millis) => void;
+}
+
+export class Feed {
+  readonly #options: FeedOptions;
+  /** By the id of the node. */
+  readonly #sessions = new Map<string, Session>();
+  readonly #deliveries: Deliveries<Session>;
+  /** Sessions that get a `welcome`, or the list of managers, with their next delivery. */
+  readonly #toWelcome = new Set<Session>();
+  readonly #toList = new Set<Session>();
+  #period: Millis;
+  #managers: string[] = [];
+
+  constructor(options: FeedOptions) {
+    this.#options = options;
+    this.#period = heartbeatPeriod(options.view);
+    this.#deliveries = new Deliveries(options.clock, (session) => this.#deliver(session));
+  }
+
+  sessionOf(nodeId: string): Session | undefined {
+    return this.#sessions.get(nodeId);
+  }
+  /** Welcomes a new session, or one that a new leader has admitted. */
+  admit(session: Session): void {
+    const { nodeId } = session;
+    if (!this.#options.view.nodes.get(nodeId)) return session.end(swarmError('NODE_REMOVED', { id: nodeId }));
+    const before = this.#sessions.get(nodeId);
+    if (before !== session) before?.end(swarmError('SESSION_REPLACED', { id: nodeId }));
+    this.#followManagers();
+    this.#sessions.set(nodeId, session);
+    if (!session.isStarted) this.#toList.add(session);
+    this.#mark(session, this.#toWelcome);
+    this.#deliveries.begin();
+  }
+  forget(session: Session): void {
+    if (this.#sessions.get(session.nodeId) === session) this.#sessions.delete(session.nodeId);
+    this.#toWelcome.delete(session);
+    this.#toList.delete(session);
+  }
+  /** Sends what the session has noted, soon. */
+  send(session: Session): void {
+    this.#deliveries.mark(session);
+    this.#deliveries.begin();
+  }
+  stop(): void {
+    this.#deliveries.clear();
+  }
+
+  note(commit: Commit): void {
+    for (const session of this.#options.networks.note(commit)) this.#mark(session);
+    for (const event of commit.events) {
+      for (const change of assignmentChanges(event)) {
+        const session = this.#sessions.get(change.nodeId);
+        if (!session) continue;
+        session.note(change);
+        this.#mark(session);
+      }
+      for (const session of this.#sessionsOf(nodesConcerned(event))) {
+        session.noteDependencies();
+        this.#mark(session);
+      }
+      if (event.kind === 'node') this.#noteNode(event);
+      if (event.kind === 'cluster' && (event.action !== 'update' || rootsOf(event.old) !== rootsOf(event.object)))
+        this.#markAll(this.#toList);
+    }
+    const period = heartbeatPeriod(this.#options.view);
+    if (period !== this.#period) this.#markAll(this.#toWelcome);
+    this.#period = period;
+    this.#deliveries.begin();
+  }
+
+  #noteNode(event: StoreEvent & { kind: 'node' }): void {
+    const { object: node } = event;
+    const before = event.action === 'update' ? event.old : undefined;
+    if (!sameMessage(before?.manager_status ?? null, node.manager_status)) this.#followManagers();
+    const session = this.#sessions.get(node.id);
+    if (!session) return;
+    if (event.action === 'remove') session.end(swarmError('NODE_REMOVED', { id: node.id }));
+    else if (before && wentDown(before, node)) session.end(swarmError('SESSION_RENEWED', { why: 'it counts as down' }));
+    else if (before && changesList(before, node)) this.#mark(session, this.#toList);
+  }
+  #followManagers(): void {
+    const managers = this.#options.managers();
+    if (managers.join() === this.#managers.join()) return;
+    this.#managers = managers;
+    this.#markAll(this.#toList);
+  }
+
+  #sessionsOf(nodes: readonly string[] | 'all'): Iterable<Session> {
+    return nodes === 'all' ? this.#sessions.values() : nodes.flatMap((id) => this.#sessions.get(id) ?? []);
+  }
+  #mark(session: Session, due?: Set<Session>): void {
+    due?.add(session);
+    this.#deliveries.mark(session);
+  }
+  #markAll(due: Set<Session>): void {
+    for (const session of this.#sessions.values()) this.#mark(session, due);
+  }
+
+  #deliver(session: Session): void {
+    if (session.isOver) return;
+    const { view, networks, onWelcome } = this.#options;
+    if (this.#toWelcome.delete(session)) {
+      onWelcome(session, this.#period);
+      session.send(welcome(session.id, view));
+    }
+    if (this.#toList.delete(session)) session.send(managerList(session.nodeId, this.#managers, view));
+    if (session.isStarted) session.flush();
+    else session.start(networks.fullSet(session, [...view.tasks.byNode(session.nodeId)].filter(isAssigned)));
+  }
+}
+
+/**
+ * Whether a leader has given up the node without knowing of this session. Only a new hello makes it ready again, which
+ * a node that leaves must not send.
+ */
+const wentDown = (before: Node, { status }: Node): boolean =>
+  before.status.state !== 'down' && status.state === 'down' && !status.has_left;

@@ -1,0 +1,67 @@
+import type { Cancel } from '../../lib/clock.js';
+
+/**
+ * Tracks how many of its network changes an agent has in force. Each noted change begins a new revision. A message
+ * contains everything up to a revision, and the agent acknowledges messages.
+ */
+export class NetworkProgress {
+  /** The full set is the first revision. */
+  #revision = 1;
+  #sent = 0;
+  /** Messages that the agent has not acknowledged, each with the revision that it reaches. */
+  #underWay: { sequence: number; revision: number }[] = [];
+  #acknowledged = 0;
+  #lastSequence = 0;
+  readonly #waiters = new Set<{ revision: number; then: () => void }>();
+
+  /** Notes that the agent must receive a change. */
+  noted(): void {
+    this.#revision++;
+  }
+  /**
+   * Everything that was noted is in the message with this sequence. Undefined: the changes cancelled each other out, so
+   * the messages sent before already describe the state.
+   */
+  sent(sequence: number | undefined): void {
+    const last = this.#underWay.at(-1);
+    this.#sent = this.#revision;
+    if (sequence !== undefined) {
+      this.#lastSequence = sequence;
+      this.#underWay.push({ sequence, revision: this.#revision });
+    } else if (last) last.revision = this.#revision;
+    else this.#reach(this.#revision);
+  }
+  /** Notes that everything up to the message `sequence` is in force. */
+  acknowledge(sequence: number): void {
+    const done = this.#underWay.findLast((each) => each.sequence <= sequence);
+    this.#underWay = this.#underWay.filter((each) => each.sequence > sequence);
+    if (done) this.#reach(done.revision);
+  }
+  /** The session has ended, so nothing waits for it. */
+  abandon(): void {
+    this.#reach(Infinity);
+  }
+
+  /** Calls `then` once everything noted so far is in force. Only for an agent that is behind. */
+  whenInForce(then: () => void): Cancel {
+    const waiter = { revision: this.#revision, then };
+    this.#waiters.add(waiter);
+    return () => this.#waiters.delete(waiter);
+  }
+  get isBehind(): boolean {
+    return this.#acknowledged < this.#revision;
+  }
+  /** Whether changes wait to be sent. */
+  get hasNoted(): boolean {
+    return this.#sent < this.#revision;
+  }
+  /** Whether an agent that has applied the messages up to `sequence` has all changes. */
+  hasAll(sequence: number): boolean {
+    return !this.hasNoted && sequence >= this.#lastSequence;
+  }
+
+  #reach(revision: number): void {
+    this.#acknowledged = revision;
+    for (const waiter of this.#waiters) if (waiter.revision <= revision && this.#waiters.delete(waiter)) waiter.then();
+  }
+}

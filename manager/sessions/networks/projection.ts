@@ -1,0 +1,279 @@
+/**
+ * What nodes must know about networks, derived from the store: records by key, and which nodes get them. Built once
+ * from everything that is stored, then updated by the events of each commit, at a cost in proportion to what they
+ * change. Every manager derives the same records for an index.
+ */
+import { isEncrypted } from '../../../model/network/needs.js';
+import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Network, Node, NodeDescription, Service, Task } from '../../../proto/types.js';
+import { changesStandby } from '../../orchestrator/canary-traffic.js';
+import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
+import { RecordLog } from './record-log.js';
+import {
+  endpointsOf,
+  ingressOf,
+  keepsAliases,
+  keyOf,
+  networkRecord,
+  nodeRecords,
+  PEERS,
+  rangesOf,
+  serviceRecords,
+  type Group,
+  type ProjectedRecord,
+} from './records.js';
+
+/** What a commit has changed in the projection. */
+export interface Touched {
+  /** Groups with records that were created, changed or removed. */
+  groups: Set<Group>;
+  /** Networks whose own record may have changed, for every node that has them. */
+  networks: Set<string>;
+  /** Nodes that may take part in other networks than before, or in another way. */
+  nodes: Set<string>;
+}
+const untouched = (): Touched => ({ groups: new Set(), networks: new Set(), nodes: new Set() });
+
+/** Returns an id that is unique within a group. */
+const recordId = (record: ProjectedRecord): string => `${record.kind} ${keyOf(record)}`;
+
+export class NetworkProjection {
+  readonly #view: StoreView;
+  readonly #logs = new Map<Group, RecordLog>();
+  /** Records by the id of the object they come from. */
+  readonly #origins = {
+    task: new Map<string, ProjectedRecord[]>(),
+    service: new Map<string, ProjectedRecord[]>(),
+    node: new Map<string, ProjectedRecord[]>(),
+  };
+  /** By node and network: the number of reasons why the node takes part. */
+  readonly #reasons = new Map<string, Map<Group, number>>();
+  readonly #ranges = new Map<string, readonly string[]>();
+  #ports = 0;
+  #ingress: string | undefined;
+  #encrypts = false;
+  #index: number;
+  /** A log that is created now knows all changes of its group after this index. */
+  #knownSince: number;
+  #touched = untouched();
+
+  constructor(view: StoreView) {
+    this.#view = view;
+    this.#index = this.#knownSince = view.index;
+    this.#followMesh();
+    for (const node of view.nodes.values()) this.#putNode(node);
+    for (const service of view.services.values()) this.#putService(service);
+    this.#putTasks(view.tasks.values());
+  }
+
+  /** Index of the last commit that was noted. */
+  get index(): number {
+    return this.#index;
+  }
+  /** Returns the groups whose records the node must have. */
+  groupsOf(nodeId: string): Set<Group> {
+    const groups = new Set(this.#reasons.get(nodeId)?.keys());
+    if (this.#ports > 0 && this.#ingress !== undefined && this.#view.nodes.get(nodeId)) groups.add(this.#ingress);
+    for (const group of groups) if (!this.networkRecord(group, nodeId)) groups.delete(group);
+    if (groups.size > 0) groups.add(PEERS);
+    return groups;
+  }
+  /** Whether the node may send connections into one of the networks. */
+  takesPart(nodeId: string, networkIds: readonly string[]): boolean {
+    const reasons = this.#reasons.get(nodeId);
+    return networkIds.some((id) => reasons?.has(id) || (id === this.#ingress && this.#ports > 0));
+  }
+  /**
+   * Returns the networks that the node must have, by id: those whose records it gets, and those of its ended tasks that
+   * are still stored. So the next task need not wait for its network, and the engine creates networks less often. If an
+   * engine stops while it creates a network, it may refuse that network from then on.
+   */
+  networksOf(nodeId: string): Map<string, NodeNetwork> {
+    const ids = this.groupsOf(nodeId);
+    for (const { networks } of this.#view.tasks.byNode(nodeId))
+      for (const { network_id } of networks) ids.add(network_id);
+    const networks = new Map<string, NodeNetwork>();
+    for (const id of ids) {
+      const network = this.networkRecord(id, nodeId);
+      if (network) networks.set(id, network);
+    }
+    return networks;
+  }
+  /** Returns undefined for a network that is gone. */
+  logOf(group: Group): RecordLog | undefined {
+    const isStored = group === PEERS || this.#view.networks.get(group) !== undefined;
+    return isStored ? this.#log(group) : this.#logs.get(group);
+  }
+  networkRecord(networkId: Group, nodeId: string): NodeNetwork | undefined {
+    const network = this.#view.networks.get(networkId);
+    return network && networkRecord(network, nodeId, this.#view);
+  }
+
+  /** Processes a commit that the store has just applied. */
+  note(commit: Commit): Touched {
+    this.#index = commit.index;
+    this.#touched = untouched();
+    for (const event of commit.events) this.#noteEvent(event);
+    return this.#touched;
+  }
+  /** Forgets the records that were removed up to `index`. An agent that has not learnt of them needs all records. */
+  forget(index: number): void {
+    for (const [group, log] of this.#logs) {
+      log.forget(index);
+      const isGone = group !== PEERS && !this.#view.networks.get(group);
+      if (!isGone || !log.isEmpty) continue;
+      this.#logs.delete(group);
+      this.#knownSince = Math.max(this.#knownSince, log.changedAt);
+    }
+  }
+
+  #noteEvent(event: StoreEvent): void {
+    switch (event.kind) {
+      case 'task':
+        return this.#noteTask(event);
+      case 'service':
+        if (event.action === 'remove') return this.#put('service', event.object.id, []);
+        if (event.action === 'update' && changesStandby(event.old, event.object))
+          this.#putTasks(this.#view.tasks.byService(event.object.id));
+        return this.#putService(event.object);
+      case 'node':
+        return this.#noteNode(event);
+      case 'network':
+        return this.#noteNetwork(event.object, event.action);
+      case 'cluster':
+        if (event.action === 'update' && event.old.data_path_port !== event.object.data_path_port)
+          for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
+        return;
+      case 'secret':
+      case 'config':
+      case 'volume':
+      case 'backup_target':
+      case 'service_revision':
+      case 'stack_revision':
+      case 'incident':
+      case 'notice':
+      case 'silence':
+      case 'alert_channel':
+      case 'grant':
+        return;
+    }
+  }
+  #noteTask(event: StoreEvent & { kind: 'task' }): void {
+    const { object: task, action } = event;
+    const old = action === 'update' ? event.old : undefined;
+    if (task.networks.length === 0 && !old?.networks.length) return;
+    this.#put('task', task.id, action === 'remove' ? [] : endpointsOf(task, this.#view));
+    // The networks that a node keeps depend on its tasks, including ended ones.
+    if (old?.node_id !== task.node_id || !sameMessage(old.networks, task.networks))
+      this.#touched.nodes.add(task.node_id).add(old?.node_id ?? '');
+    // When a service has given up a name, the name disappears with the last task that has it.
+    const service = this.#view.services.get(task.service_id);
+    if (!service) return;
+    const had = action !== 'create' && keepsAliases(old ?? task, service);
+    const has = action !== 'remove' && keepsAliases(task, service);
+    if (had !== has) this.#putService(service);
+  }
+  #noteNode(event: StoreEvent & { kind: 'node' }): void {
+    const { object: node } = event;
+    const old = event.action === 'update' ? event.old : undefined;
+    if (event.action === 'remove') {
+      this.#put('node', node.id, []);
+      this.#setRanges(node.id, []);
+    } else this.#putNode(node);
+    if (!sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
+    // Whether its tasks serve depends only on its state, and their lasting names on its description.
+    const isDown = node.status.state === 'down';
+    if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description))
+      this.#putTasks(this.#view.tasks.byNode(node.id));
+  }
+  /** Derives again the records that refer to the network. All may refer to the ingress network, which rarely changes. */
+  #noteNetwork({ id, spec }: Network, action: StoreEvent['action']): void {
+    const view = this.#view;
+    const encrypted = this.#encrypts;
+    this.#followMesh();
+    this.#touched.networks.add(id);
+    for (const node of view.nodes.values()) {
+      if (spec.ingress || this.#reasons.get(node.id)?.has(id)) this.#touched.nodes.add(node.id);
+      const isAttached = node.attachments.some(({ network_id }) => network_id === id);
+      if (spec.ingress || isAttached || encrypted !== this.#encrypts) this.#putNode(node);
+    }
+    if (action === 'update') return;
+    for (const service of spec.ingress ? view.services.values() : view.services.byNetwork(id))
+      this.#putService(service);
+  }
+  #followMesh(): void {
+    this.#ingress = ingressOf(this.#view)?.id;
+    this.#encrypts = [...this.#view.networks.values()].some(isEncrypted);
+  }
+
+  #putTasks(tasks: Iterable<Task>): void {
+    for (const task of tasks) if (task.networks.length > 0) this.#put('task', task.id, endpointsOf(task, this.#view));
+  }
+  #putService(service: Service): void {
+    this.#put('service', service.id, serviceRecords(service, this.#view));
+  }
+  #putNode(node: Node): void {
+    this.#put('node', node.id, nodeRecords(node, this.#view, this.#encrypts));
+    this.#setRanges(node.id, rangesOf(node, this.#view));
+  }
+  /** Replaces the records of an object. */
+  #put(kind: 'task' | 'service' | 'node', id: string, records: ProjectedRecord[]): void {
+    const origins = this.#origins[kind];
+    const before = origins.get(id) ?? [];
+    if (records.length > 0) origins.set(id, records);
+    else origins.delete(id);
+    for (const record of records) this.#set(record);
+    if (before.length === 0) return;
+    const place = (record: ProjectedRecord): string => `${record.group} ${recordId(record)}`;
+    const present = new Set(records.map(place));
+    for (const record of before) if (!present.has(place(record))) this.#remove(record);
+  }
+  #set(record: ProjectedRecord): void {
+    const [log, id] = [this.#log(record.group), recordId(record)];
+    const old = log.get(id);
+    if (!log.put(id, record, this.#index)) return;
+    this.#count(record, 1);
+    if (old) this.#count(old, -1);
+  }
+  #remove(record: ProjectedRecord): void {
+    const [log, id] = [this.#log(record.group), recordId(record)];
+    // The port may already belong to another service, by the same commit.
+    if (!sameMessage(log.get(id)?.value, record.value)) return;
+    log.remove(id, this.#index);
+    this.#count(record, -1);
+  }
+  #log(group: Group): RecordLog {
+    const log = this.#logs.get(group) ?? new RecordLog(this.#knownSince);
+    this.#logs.set(group, log);
+    return log;
+  }
+
+  #count(record: ProjectedRecord, by: 1 | -1): void {
+    this.#touched.groups.add(record.group);
+    if (record.kind === 'endpoints') this.#countReason(record.value.node_id, record.group, by);
+    if (record.kind !== 'ports') return;
+    const had = this.#ports > 0;
+    this.#ports += by;
+    if (had !== this.#ports > 0) for (const { id } of this.#view.nodes.values()) this.#touched.nodes.add(id);
+  }
+  #setRanges(nodeId: string, networks: readonly string[]): void {
+    for (const id of networks) this.#countReason(nodeId, id, 1);
+    for (const id of this.#ranges.get(nodeId) ?? []) this.#countReason(nodeId, id, -1);
+    if (networks.length > 0) this.#ranges.set(nodeId, networks);
+    else this.#ranges.delete(nodeId);
+  }
+  #countReason(nodeId: string, group: Group, by: 1 | -1): void {
+    const reasons = this.#reasons.get(nodeId) ?? new Map<Group, number>();
+    this.#reasons.set(nodeId, reasons);
+    const count = (reasons.get(group) ?? 0) + by;
+    if (count > 0) reasons.set(group, count);
+    else reasons.delete(group);
+    if (reasons.size === 0) this.#reasons.delete(nodeId);
+    if (count === 0 || (count === 1 && by === 1)) this.#touched.nodes.add(nodeId);
+  }
+}
+
+function isSameHost(a: NodeDescription | null, b: NodeDescription | null): boolean {
+  return a?.hostname === b?.hostname && sameMessage(a?.platform, b?.platform);
+}

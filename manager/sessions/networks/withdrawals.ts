@@ -1,0 +1,103 @@
+/**
+ * Delays a task's stop order until no node sends it new connections. Every node first removes the endpoint from its
+ * maps, which the leader confirms for the nodes of all managers. SIGTERM follows a moment later, so that connections
+ * which are still opening succeed. Kept only in this manager's memory: another one begins again, and an agent that has
+ * received a stop order does not take it back.
+ *
+ * A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a task's or a
+ * node's.
+ */
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
+
+export interface WithdrawalsOptions {
+  clock: Clock;
+  log: Log;
+  /** Sends the question to the leader, if there is one. */
+  ask: (question: InForceQuestion) => void;
+}
+
+export interface Withdrawal {
+  id: string;
+  /** The networks whose nodes must confirm. */
+  networkIds: string[];
+  /** Shortest time to wait. */
+  linger: Millis;
+  /** Called when the stop may begin. */
+  onOut: () => void;
+}
+
+interface Waiting extends Withdrawal {
+  since: Millis;
+  question: number;
+  cancel: Cancel;
+}
+
+export class Withdrawals {
+  readonly #options: WithdrawalsOptions;
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #questions = new Map<number, { question: InForceQuestion; waiting: Set<Waiting> }>();
+  #asked = 0;
+
+  constructor(options: WithdrawalsOptions) {
+    this.#options = options;
+  }
+
+  /** Waits for the changes up to `index`. If some nodes do not confirm them, the wait ends after a time limit. */
+  begin(withdrawals: readonly Withdrawal[], index: number): void {
+    for (const alike of groupBy(withdrawals, ({ networkIds }) => networkIds.join()).values()) {
+      const question = { id: ++this.#asked, index, network_ids: alike[0]?.networkIds ?? [] };
+      this.#questions.set(question.id, {
+        question,
+        waiting: new Set(alike.map((one) => this.#wait(one, question.id))),
+      });
+      this.#options.ask(question);
+    }
+  }
+  /** Repeats the open questions for a new leader. */
+  askAgain(): void {
+    for (const { question } of this.#questions.values()) this.#options.ask(question);
+  }
+  /** Waits some more before the stop: nodes that confirm slowly are equally slow to finish opening a connection. */
+  answered(questionId: number): void {
+    const { clock } = this.#options;
+    for (const waiting of this.#questions.get(questionId)?.waiting ?? []) {
+      const took = clock.monotonic() - waiting.since;
+      const settle = Math.max(limits.endpoint_settle_ms, took, waiting.linger - took);
+      waiting.cancel();
+      waiting.cancel = clock.after(settle, () => this.end(waiting.id));
+    }
+    this.#questions.delete(questionId);
+  }
+  /** Ends the wait, and lets the stop begin. */
+  end(id: string): void {
+    const waiting = this.#waiting.get(id);
+    this.drop(id);
+    waiting?.onOut();
+  }
+  /** Ends the wait without a stop order. */
+  drop(id: string): void {
+    const waiting = this.#waiting.get(id);
+    if (!waiting) return;
+    waiting.cancel();
+    this.#waiting.delete(id);
+    const others = this.#questions.get(waiting.question)?.waiting;
+    if (others?.delete(waiting) && others.size === 0) this.#questions.delete(waiting.question);
+  }
+
+  #wait(withdrawal: Withdrawal, question: number): Waiting {
+    const { clock, log } = this.#options;
+    const { id, linger } = withdrawal;
+    this.drop(id);
+    const cancel = clock.after(Math.max(limits.endpoint_withdrawal_ms, linger), () => {
+      log.warn({ id }, 'a task or node stops although some nodes may still send connections to it');
+      this.end(id);
+    });
+    const waiting = { ...withdrawal, since: clock.monotonic(), question, cancel };
+    this.#waiting.set(id, waiting);
+    return waiting;
+  }
+}

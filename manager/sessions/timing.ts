@@ -1,0 +1,35 @@
+/** The times by which managers and the leader judge silence. */
+import { nanosToMillis, type Millis } from '../../lib/clock.js';
+import type { StoreView } from '../store/types.js';
+
+const PERIOD_DEFAULT: Millis = 1_000;
+/** Each further such number of nodes lengthens the period, so that the heartbeats of all nodes have a bounded cost. */
+const NODES_PER_PERIOD = 1_000;
+/**
+ * A node that is silent for this many periods is down. Agents send two heartbeats per period, so five are missing. The
+ * state is stored within three periods.
+ */
+const GRACE_PERIODS = 2.5;
+
+/** Each further such number of nodes gives a connection another second: those of a lost manager come all at once. */
+const NODES_PER_SECOND = 500;
+
+/** Time between two beats of a manager to the leader. */
+export const RELAY_BEAT: Millis = 500;
+/** The leader gives up a manager that is silent for this long. */
+export const RELAY_GRACE: Millis = 2_500;
+/** A manager that has no answer from a leader for this long sends its agents to the others. */
+export const RELAY_PATIENCE: Millis = 3_000;
+
+export function heartbeatPeriod(view: StoreView): Millis {
+  const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
+  const steps = Math.floor(view.nodes.size / NODES_PER_PERIOD);
+  return steps > 1 ? Math.max(stored, steps * PERIOD_DEFAULT) : stored;
+}
+
+/** How long an agent waits for a connection to a manager, before it tries the next one. */
+export const connectPatience = (view: StoreView): Millis =>
+  1_000 * (1 + Math.floor(view.nodes.size / NODES_PER_SECOND));
+
+/** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
+export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;

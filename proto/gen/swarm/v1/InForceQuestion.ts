@@ -1,0 +1,15 @@
+// Original file: proto/relay.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface InForceQuestionInput {
+  'id'?: (number | string | Long);
+  'index'?: (number | string | Long);
+  'network_ids'?: (string)[];
+}
+
+export interface InForceQuestion {
+  'id': (number);
+  'index': (number);
+  'network_ids': (string)[];
+}

@@ -1,0 +1,10 @@
+// Original file: proto/relay.proto
+
+
+export interface SessionBusyInput {
+  'is_busy'?: (boolean);
+}
+
+export interface SessionBusy {
+  'is_busy': (boolean);
+}
