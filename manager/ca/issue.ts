@@ -1,4 +1,4 @@
-/** Creates certificates: the root's, once, and those of nodes. Has no state: callers pass the root and its key. */
+/** Creates certificates: the root's, once, and those of nodes. Callers pass the root and its key. */
 import type { webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Millis } from '../../lib/clock.js';
@@ -118,12 +118,11 @@ async function certify(
   random: Random,
   { name, usages, names }: Certified,
 ): Promise<string> {
-  const rootCertificate = new X509Certificate(root.certificatePem);
-  const signer = await signerFromPem(root.keyPem);
+  const { issuerName, signer, keyIdExtension } = await issuerOf(root);
   const certificate = await X509CertificateGenerator.create({
     serialNumber: newSerial(random),
     subject: name,
-    issuer: rootCertificate.subjectName,
+    issuer: issuerName,
     notBefore: new Date(now - BACKDATE),
     notAfter: new Date(now + lifetime),
     signingAlgorithm: signer.algorithm,
@@ -135,10 +134,24 @@ async function certify(
       new ExtendedKeyUsageExtension(usages),
       new SubjectAlternativeNameExtension(names),
       await SubjectKeyIdentifierExtension.create(publicKey),
-      new AuthorityKeyIdentifierExtension(await keyIdOf(rootCertificate)),
+      keyIdExtension,
     ],
   });
   return certificatePem(certificate);
+}
+
+/** Reading a root costs as much as signing with it, and all nodes of a cluster ask for certificates of the same. */
+let lastIssuer: (Root & { issuer: ReturnType<typeof readIssuer> }) | undefined;
+
+function issuerOf(root: Root): ReturnType<typeof readIssuer> {
+  if (lastIssuer?.certificatePem !== root.certificatePem || lastIssuer.keyPem !== root.keyPem)
+    lastIssuer = { ...root, issuer: readIssuer(root) };
+  return lastIssuer.issuer;
+}
+async function readIssuer({ certificatePem, keyPem }: Root) {
+  const certificate = new X509Certificate(certificatePem);
+  const keyIdExtension = new AuthorityKeyIdentifierExtension(await keyIdOf(certificate));
+  return { issuerName: certificate.subjectName, signer: await signerFromPem(keyPem), keyIdExtension };
 }
 
 /**
