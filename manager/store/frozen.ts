@@ -1,11 +1,18 @@
 /**
- * Freezes a stored value, since other code refers to it. Bytes (certificates) cannot be frozen and stay as they are.
+ * Returns a frozen copy to store, since other code will refer to it.
+ *
+ * The copy must not begin with the spread. V8 gives each such object a hidden class of its own when it is frozen, which
+ * takes memory, and makes a search through the objects several times slower.
  */
-export function frozen<T extends object>(value: T): T {
+export const frozen = <T extends { id: string }>(object: T): T =>
+  deeplyFrozen({ id: object.id, ...(object as object) }) as T;
+
+/** Bytes (certificates) cannot be frozen and stay as they are. */
+function deeplyFrozen<T extends object>(value: T): T {
   if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return value;
   for (const key in value) {
     const part = value[key];
-    if (typeof part === 'object' && part !== null) frozen(part);
+    if (typeof part === 'object' && part !== null) deeplyFrozen(part);
   }
   return Object.freeze(value);
 }

@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { setFlagsFromString } from 'node:v8';
+import { runInThisContext } from 'node:vm';
+import { makeNode } from '../../proto/objects.js';
+import { frozen } from './frozen.js';
+
+test('stored objects share their hidden class, also those that were made by a spread', () => {
+  setFlagsFromString('--allow-natives-syntax');
+  const haveSameClass = runInThisContext('(a, b) => %HaveSameMap(a, b)') as (a: unknown, b: unknown) => boolean;
+  const node = makeNode({});
+  const nodes = Array.from({ length: 100 }, (_, i) => frozen({ ...node, id: `n${i}` }));
+  assert.ok(nodes.every((one) => Object.isFrozen(one.spec) && haveSameClass(one, nodes[0])));
+});
