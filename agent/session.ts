@@ -268,7 +268,7 @@ export class Sessions {
       signal.addEventListener('abort', onAbort);
       const giveUpAfter = (timeout: Millis, what: string): void => {
         timer();
-        const detail = `no ${what} within ${timeout / 1000} s`;
+        const detail = `no ${what} within ${Math.round(timeout / 100) / 10} s`;
         timer = clock.after(timeout, () => end(swarmError('UNREACHABLE', { addr, detail })));
       };
       const onConnected = (): void => {

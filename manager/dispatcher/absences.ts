@@ -45,14 +45,10 @@ export class Absences {
   #arrivedAt = -Infinity;
 
   constructor(options: AbsencesOptions) {
-    const { clock, sessions } = options;
+    const { clock } = options;
     this.#options = options;
     this.#liveness = new Liveness({ clock, expired: (nodeId) => this.#expired(nodeId) });
-    const census = () => {
-      const { open, late } = sessions();
-      return { nodes: open + this.#unexplained.size, missing: late + this.#unexplained.size };
-    };
-    this.#brake = new Brake({ ...options, census, onDown: (nodeId) => this.#down(nodeId) });
+    this.#brake = new Brake({ ...options, onDown: (nodeId) => this.#down(nodeId) });
   }
 
   /** The nodes that may work, with networks as they were when they lost their manager. */
@@ -120,7 +116,11 @@ export class Absences {
       const rest = Math.max(since + this.#searchTime, this.#arrivedAt + this.grace) - clock.monotonic();
       if (rest > 0) return this.#liveness.watch(nodeId, rest);
     }
-    this.#brake.overdue(nodeId);
+    const { open, late } = this.#options.sessions();
+    const absent = this.#unexplained.size;
+    // Nodes that search for a manager cast no doubt on the silence of one that had a manager.
+    const missing = late + absent - (since === undefined ? this.#searching.size : 0);
+    this.#brake.overdue(nodeId, { nodes: open + absent, missing });
   }
   #down(nodeId: string): void {
     this.forget(nodeId);

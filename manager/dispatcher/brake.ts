@@ -17,8 +17,6 @@ const SHARE_PER_STEP = 0.02;
 export interface BrakeOptions {
   clock: Clock;
   log: Log;
-  /** Counts the nodes that are not down, and those of them that are absent or late without having said why. */
-  census: () => { nodes: number; missing: number };
   onDown: (nodeId: string) => void;
 }
 
@@ -32,10 +30,10 @@ export class Brake {
     this.#options = options;
   }
 
-  overdue(nodeId: string): void {
-    const { census, log, onDown } = this.#options;
+  /** `nodes`: those that are not down. `missing`: those of them that are absent or late without a known cause. */
+  overdue(nodeId: string, { nodes, missing }: { nodes: number; missing: number }): void {
+    const { log, onDown } = this.#options;
     if (!this.#cancel) {
-      const { nodes, missing } = census();
       if (missing < NODES_MIN || missing <= SHARE * nodes) return onDown(nodeId);
       log.warn({ nodes, missing }, 'many nodes are silent at once: they are declared down slowly, in case they work');
       this.#stepAfter(FIRST_WAIT, Math.ceil(SHARE_PER_STEP * nodes));
