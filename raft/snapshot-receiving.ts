@@ -1,3 +1,4 @@
+import { assert } from '../lib/assert.js';
 import type { Pieces } from '../lib/pieces.js';
 import type { InstallSnapshot } from './messages.js';
 
@@ -36,5 +37,6 @@ export class SnapshotReceiving {
     if (offset > this.#received || offset + data.length <= this.#received) return;
     this.#data.push(data.subarray(this.#received - offset));
     this.#received = offset + data.length;
+    assert(this.#received <= this.#total, 'a chunk ends within its snapshot');
   }
 }

@@ -12,6 +12,7 @@ export interface Weather {
   readonly stragglers: number;
 }
 
+const SNAPSHOT_COPY_DELAY_MAX = 3000; // ms
 const KEPT_MAX = 500; // messages; the buffers of a connection are limited too
 
 /**
@@ -40,13 +41,16 @@ export class Network {
     for (const message of this.#context.dice.shuffled(kept)) this.#carry(message);
   }
   send(messages: readonly Message[]): void {
-    const { dice, stats, trace } = this.#context;
+    const { dice, queue, stats, trace } = this.#context;
     const { loss, duplication } = this.weather;
     stats.messages += messages.length;
     for (const message of messages) {
       if (dice.chance(loss)) trace?.(`${message.from} -> ${message.to} ${message.kind} is lost`);
       else this.#carry(message);
-      if (dice.chance(duplication)) this.#carry(message);
+      if (!dice.chance(duplication)) continue;
+      // A copy of a snapshot can do harm only when its receiver has gone far beyond it.
+      if (message.kind === 'snapshot') queue.after(dice.span(0, SNAPSHOT_COPY_DELAY_MAX), () => this.#carry(message));
+      else this.#carry(message);
     }
   }
   #carry(message: Message): void {
