@@ -17,7 +17,9 @@ export function serviceOf(view: StoreView, stack: string, name: string): Service
 export function observedOf(view: StoreView, serviceIds: readonly string[], since = ''): Observed {
   const byId = <T extends { id: string }>(all: Iterable<T>) => new Map([...all].map((one) => [one.id, one]));
   const tasks = new Map(serviceIds.map((id) => [id, byId(view.tasks.byService(id))]));
-  const old = [...tasks.values()].flatMap((own) => [...own.values()]).filter(({ created_at }) => created_at < since);
+  const all = [...tasks.values()].flatMap((own) => [...own.values()]);
+  const hosts = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
+  const old = all.filter(({ created_at }) => created_at < since);
   const services = serviceIds.flatMap((id) => view.services.get(id) ?? []);
   // A wait for a stopped service would never end.
   const needed = services.flatMap(({ spec }) =>
@@ -26,7 +28,8 @@ export function observedOf(view: StoreView, serviceIds: readonly string[], since
   return {
     services: byId([...services, ...needed.filter(({ stopped }) => stopped)]),
     tasks,
-    nodes: byId(view.nodes.values()),
+    // Only the nodes of these tasks matter. But no node at all would mean that nothing is known about nodes.
+    nodes: byId(hosts.length > 0 ? hosts : view.nodes.values()),
     revisions: new Map(),
     synced: true,
     first: new Map(old.map((task) => [task.id, stateAt(task, since)])),

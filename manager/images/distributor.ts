@@ -50,6 +50,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
   protected take(event: StoreEvent): void {
     if (event.kind === 'node') {
+      // Most clusters need no such image, and each run goes through all tasks and nodes.
+      if (this.#known.size === 0 && event.object.images.length === 0) return;
       if (event.action !== 'update' || hasChanged(event.old, event.object)) this.#askAgain([event.object.id]);
       // A manager of an older version drops the records when it writes a node.
       else if (event.object.images.length < event.old.images.length) this.mark(ALL);

@@ -58,7 +58,11 @@ export function successor(facts: MembersFacts): string | undefined {
  * answer.
  */
 export function statusChanges(facts: MembersFacts): StoreChange[] {
-  return [...facts.view.nodes.values()].flatMap((node) => {
+  const members = everybodyIn(facts.membership);
+  const concerned = [...facts.view.nodes.values()].filter(
+    (node) => node.manager_status !== null || members.has(node.id),
+  );
+  return concerned.flatMap((node) => {
     const manager_status = statusOf(facts, node);
     if (sameMessage(manager_status, node.manager_status)) return [];
     return [{ action: 'update', kind: 'node', object: withManager(node, manager_status) }];
@@ -79,7 +83,6 @@ function statusOf(facts: MembersFacts, node: Node): ManagerStatus | null {
   const isMember = everybodyIn(facts.membership).has(node.id);
   const stored = node.manager_status;
   if (!isMember && node.spec.role === 'worker') return null;
-  if (!isMember && !stored) return null; // it should be a manager, but has not asked to join yet
   const addr = (isMember ? facts.addressOf(node.id) : undefined) ?? stored?.addr ?? '';
   // Which manager leads is not stored, but read from raft when it is shown.
   return { leader: false, addr, reachability: reachability(facts, node.id, stored?.reachability ?? 'unknown') };

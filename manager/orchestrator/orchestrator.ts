@@ -27,6 +27,7 @@ import { isGlobal } from '../../model/service/job-runs.js';
 import type { Plan } from './plan.js';
 import { reconcile } from './reconcile.js';
 import { hasEnded } from './task.js';
+import { Waiters } from './waiters.js';
 import { hostZoneWarnings } from './zone-check.js';
 
 /**
@@ -44,15 +45,15 @@ export class Orchestrator extends KeyedLoop {
   readonly #attentive = new Set<string>();
   /** Services with a task that stays on a node that is down: see isStranded. */
   readonly #stranded = new Set<string>();
-  /** Services that waited for others in their last decision, with the names of those. */
-  readonly #waiting = new Map<string, readonly string[]>();
+  /** Services that waited for others in their last decision. */
+  #waiters = new Waiters();
   /** Services with a task on each node. */
   readonly #global = new Set<string>();
   readonly #zoneWarning = hostZoneWarnings(this.options);
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#waiting.clear();
+    this.#waiters = new Waiters();
     this.#attentive.clear();
     this.#stranded.clear();
   }
@@ -71,8 +72,7 @@ export class Orchestrator extends KeyedLoop {
   }
   /** Notes what the plan waits for. It must be known before the next commit, which may be that of another service. */
   #heed(serviceId: string, plan: Plan): void {
-    if (plan.heeded.length > 0) this.#waiting.set(serviceId, plan.heeded);
-    else this.#waiting.delete(serviceId);
+    this.#waiters.set(serviceId, plan.heeded);
     if (plan.isAttentive) this.#attentive.add(serviceId);
     else this.#attentive.delete(serviceId);
     if (plan.isStranded) this.#stranded.add(serviceId);
@@ -96,7 +96,7 @@ export class Orchestrator extends KeyedLoop {
         if (event.action === 'remove') this.#global.delete(event.object.id);
         return;
       case 'task':
-        if (this.#waiting.size > 0) this.#markWaiting(event.object.service_name);
+        this.#markWaiting(event.object.service_name);
         if (this.#concerns(event)) this.mark(event.object.service_id);
         return;
       case 'node':
@@ -152,8 +152,7 @@ export class Orchestrator extends KeyedLoop {
   }
   /** Marks the services that wait for the service with this name, or for any service. */
   #markWaiting(name?: string): void {
-    for (const [serviceId, names] of this.#waiting)
-      if (name === undefined || names.includes(name)) this.mark(serviceId);
+    for (const serviceId of this.#waiters.of(name)) this.mark(serviceId);
   }
   #markService(service: Service): void {
     if (isGlobal(service)) this.#global.add(service.id);
