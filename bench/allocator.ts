@@ -5,8 +5,10 @@
 import { nextTurn, SystemClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
+import { FEATURE_LEVEL } from '../lib/version.js';
 import { Allocator } from '../manager/allocator/allocator.js';
 import { isWaiting } from '../manager/allocator/tasks.js';
+import { NetworkApi } from '../manager/control/networks.js';
 import { MemoryStore } from '../manager/store/memory-store.js';
 import type { StoreChange } from '../manager/store/types.js';
 import type { NetworkSpecInput } from '../proto/gen/swarm/v1/NetworkSpec.js';
@@ -26,6 +28,9 @@ const onFatal = (error: unknown): never => {
 };
 const allocator = new Allocator({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal });
 
+const api = new NetworkApi({ store, clock, random: new SeededRandom(2) });
+const create = (spec: NetworkSpecInput): Promise<unknown> => api.create({ spec: makeNetwork({ spec }).spec });
+
 const times = <T>(count: number, make: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => make(i));
 async function write(changes: readonly StoreChange[]): Promise<void> {
   for (let at = 0; at < changes.length; at += 100) await store.update(() => changes.slice(at, at + 100));
@@ -38,7 +43,11 @@ const network = (id: string, spec: NetworkSpecInput = {}): StoreChange => ({
 const node = (i: number): StoreChange => ({
   action: 'create',
   kind: 'node',
-  object: makeNode({ id: `node${i}`, status: { state: 'ready', addr: `10.128.${i >> 8}.${i & 255}` } }),
+  object: makeNode({
+    id: `node${i}`,
+    description: { feature_level: FEATURE_LEVEL },
+    status: { state: 'ready', addr: `10.128.${i >> 8}.${i & 255}` },
+  }),
 });
 function service(id: string, target: string, replicas: number, publishes: boolean): StoreChange[] {
   const ports = publishes ? [{ target_port: 80 }] : [];
@@ -94,10 +103,13 @@ console.log('| | in all | longest turn | tasks that wait |\n| --- | --- | --- | 
 await measure('give everything its addresses', () => allocator.start());
 await allocator.stop();
 await measure('start on a new leader', () => allocator.start());
-await measure('create a network', () => write([network('plain')]));
-await measure('create an attachable network', () => write([network('tools', { attachable: true })]));
+await measure('create a network with --subnet', () =>
+  create({ name: 'small', ipam: { configs: [{ subnet: '10.99.0.0/24' }] } }),
+);
+await measure('create an attachable network', () => create({ name: 'tools', attachable: true }));
+await measure('grow the ingress network', () => create({ name: 'more', extension: true }));
 await measure('a node joins', () => write([node(NODES)]));
-const crowd = service('crowd', 'plain', 10_000, false);
+const crowd = service('crowd', store.view.networks.byName('small')?.id ?? '', 10_000, false);
 await measure('10,000 tasks in a /24', () => write(crowd));
 const ended = store.view.tasks.get('crowd.0');
 await measure('one of them is removed', () => write(ended ? [{ action: 'remove', kind: 'task', object: ended }] : []));

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { swarmError } from '../lib/errors.js';
 import { makeNetwork } from '../proto/objects.js';
 import { ask, stage } from '../api/testing/api.js';
+import { asOverlay } from './overlays.js';
 
 const OWN = { Id: 'b'.repeat(64), Name: 'bridge', Scope: 'local', Driver: 'bridge', Labels: {} };
 const overlay = (Id: string, Name: string, of: string, IPRange = '10.0.1.240/28') => ({
@@ -168,4 +169,9 @@ test('a new container cannot take a port that a service publishes, since it woul
   assert.equal((await create('80/tcp', '', '8081')).status, 201);
   assert.equal((await create('80/tcp', '', '')).status, 201, 'the engine chooses one');
   assert.equal((await create('80/tcp', '::1', '8080')).status, 201);
+});
+
+test('overlays: an extension of the ingress network has its own name', () => {
+  const { Name, Ingress } = asOverlay(overlay('e3', '0-swarm-ingress.ingress-2', 'swarmmore'));
+  assert.deepEqual([Name, Ingress], ['ingress-2', true]);
 });

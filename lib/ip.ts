@@ -31,7 +31,18 @@ export function parseAddress(text: string): Address | undefined {
   return { family: 6, value };
 }
 
-const ipv4Value = (text: string): bigint => BigInt(text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0));
+function ipv4Value(text: string): bigint {
+  let value = 0;
+  let part = 0;
+  for (const char of text) {
+    if (char !== '.') part = part * 10 + Number(char);
+    else {
+      value = (value + part) * 256;
+      part = 0;
+    }
+  }
+  return BigInt(value + part);
+}
 const hexPair = (value: bigint): string => `${(value >> 16n).toString(16)}:${(value & 0xffffn).toString(16)}`;
 
 /** Whether a port published at this address is published at all addresses of its host: "0.0.0.0", "::" or "". */

@@ -4,7 +4,6 @@
  */
 import { wireguardPortOf } from '../model/network/encryption.js';
 import { parseAddr } from '../proto/rpc/address.js';
-import type { PortConfig } from '../proto/types.js';
 import { isEncrypted } from '../model/network/needs.js';
 import type { StoreView } from './store/types.js';
 
@@ -13,17 +12,13 @@ export const DATA_PATH_PORT_DEFAULT = 4789;
 
 export const dataPathPortOf = (view: StoreView): number => view.cluster()?.data_path_port || DATA_PATH_PORT_DEFAULT;
 
-/** Returns what the cluster needs the port for, or undefined if it does not need it. */
-export function reservedFor({ protocol, published_port }: PortConfig, view: StoreView): string | undefined {
-  if (protocol === 'udp') {
-    const ofNetworks = dataPathPortOf(view);
-    if (published_port === ofNetworks) return 'packets of networks between the nodes';
-    const isWireguard = published_port === wireguardPortOf(ofNetworks) && [...view.networks.values()].some(isEncrypted);
-    return isWireguard ? 'packets of encrypted networks between the nodes' : undefined;
-  }
-  if (protocol !== 'tcp') return undefined;
-  for (const { manager_status } of view.nodes.values()) {
-    if (manager_status?.addr && parseAddr(manager_status.addr).port === published_port) return 'the managers';
-  }
-  return undefined;
+/** Returns what the cluster needs its ports for, by their keys, such as "tcp/2377". */
+export function reservedPorts(view: StoreView): Map<string, string> {
+  const ofNetworks = dataPathPortOf(view);
+  const uses = new Map([[`udp/${ofNetworks}`, 'packets of networks between the nodes']]);
+  if ([...view.networks.values()].some(isEncrypted))
+    uses.set(`udp/${wireguardPortOf(ofNetworks)}`, 'packets of encrypted networks between the nodes');
+  for (const { manager_status } of view.nodes.values())
+    if (manager_status?.addr) uses.set(`tcp/${parseAddr(manager_status.addr).port}`, 'the managers');
+  return uses;
 }

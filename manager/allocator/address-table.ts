@@ -2,11 +2,11 @@
  * What is assigned, kept up to date by events, so that no decision has to walk over all tasks or parse all subnets. A
  * new leader loads the same table from the store. Only the positions from which searches continue are lost.
  */
-import { bitsOf, parseAddress, type Block } from '../../lib/ip.js';
+import type { Block } from '../../lib/ip.js';
 import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { holdsAddresses, isUsable } from '../../model/network/needs.js';
 import type { Network, Node, Service, Task } from '../../proto/types.js';
-import { addressesOfNode } from '../node-addresses.js';
+import { hostAddressesOf } from '../node-addresses.js';
 import type { StoreEvent, StoreView } from '../store/types.js';
 import { takenBy, wishOf, type Taken } from './network-state.js';
 import { Pool } from './pool.js';
@@ -63,7 +63,7 @@ export class AddressTable {
       }
     };
     yield* eachInSteps(nodes, (node) => {
-      this.hosts.set(node.id, hostBlocks(node));
+      this.hosts.set(node.id, hostAddressesOf(node));
       load(node, ofNode(node));
     });
     yield* eachInSteps(services, (service) => load(service, ofService(service)));
@@ -81,7 +81,7 @@ export class AddressTable {
     if (event.kind === 'service') return this.#replace(...changed(event, ofService));
     if (event.kind === 'node') {
       if (event.action === 'remove') this.hosts.delete(event.object.id);
-      else this.hosts.set(event.object.id, hostBlocks(event.object));
+      else this.hosts.set(event.object.id, hostAddressesOf(event.object));
       return this.#replace(...changed(event, ofNode));
     }
     if (event.kind !== 'network') return [];
@@ -157,9 +157,4 @@ const isEqual = (a: Holding, b: Holding | undefined): boolean => a[0] === b?.[0]
 function without(holdings: readonly Holding[], others: readonly Holding[]): Holding[] {
   const known = new Set(others.map((holding) => holding.join()));
   return holdings.filter((holding) => !known.has(holding.join()));
-}
-
-function hostBlocks(node: Node): Block[] {
-  const addresses = addressesOfNode(node).flatMap((addr) => parseAddress(addr) ?? []);
-  return addresses.map(({ family, value }) => ({ family, base: value, prefix: bitsOf(family) }));
 }

@@ -47,9 +47,13 @@ export class Allocator extends KeyedLoop {
     while (!this.#table.isLoaded) await inSlices(this.#table.loading, clock);
     this.#agenda.offerFreed(new Draft(this.#table), () => idsOf(store.view.nodes.values()));
     const due = this.#agenda.next();
+    const stillWaits = (id: string): boolean => {
+      const task = store.view.tasks.get(id);
+      return task !== undefined && isWaiting(task);
+    };
     try {
       // Level-triggered: another run finds what did not fit, or what depends on the values that were just assigned.
-      if ((await this.#give(due)) > 0) this.#agenda.addAll(due);
+      if ((await this.#give(due)) > 0) this.#agenda.addAll({ ...due, tasks: due.tasks.filter(stillWaits) });
     } catch (error) {
       this.#agenda.addAll(due); // the loop runs again after a pause
       throw error;

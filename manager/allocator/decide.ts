@@ -8,7 +8,8 @@ import { Draft } from './draft.js';
 import { ingressChanges } from './ingress.js';
 import { stateOf, takenBy, twinsOf } from './network-state.js';
 import { NodeShares } from './nodes.js';
-import { endpointOf, isReady, type NextPorts } from './services.js';
+import { PortSearch } from './port-search.js';
+import { endpointOf, isReady } from './services.js';
 import { allocated, isWaiting } from './tasks.js';
 import { SUBNETS, type Awaited } from './waiting.js';
 
@@ -90,10 +91,10 @@ class Decision implements Allocations {
 
   /** Services that give something up are written first, since another service may get it in the same transaction. */
   checkServices(ids: readonly string[]): void {
-    const next: NextPorts = new Map();
+    const search = new PortSearch(this.#view);
     const others: StoreChange[] = [];
     for (const service of ids.flatMap((id) => this.#view.services.get(id) ?? [])) {
-      const { endpoint, shortages } = endpointOf(service, this.#view, this.#draft, next);
+      const { endpoint, shortages } = endpointOf(service, this.#view, this.#draft, search);
       this.#shortages.set(service.id, shortages[0]?.message ?? '');
       if (shortages.length > 0)
         this.short.push({ kind: 'services', id: service.id, awaited: shortages.map(({ of }) => of) });
@@ -116,7 +117,7 @@ class Decision implements Allocations {
 
   #shortageOf(service: Service): string {
     const tried = (): string =>
-      endpointOf(service, this.#view, new Draft(this.#table), new Map()).shortages[0]?.message ?? '';
+      endpointOf(service, this.#view, new Draft(this.#table), new PortSearch(this.#view)).shortages[0]?.message ?? '';
     const shortage = this.#shortages.get(service.id) ?? tried();
     this.#shortages.set(service.id, shortage);
     return shortage;

@@ -6,16 +6,12 @@ import { must } from '../../lib/assert.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Endpoint, PortConfig, Service } from '../../proto/types.js';
 import { hasVirtualIps, holdsAddresses, isMeshPort, isUsable, portsOf, usesMesh } from '../../model/network/needs.js';
-import { reservedFor } from '../reserved-ports.js';
 import { isUser, networkIds } from '../store/references.js';
 import { isChosenFor, portKey } from '../store/ports.js';
 import type { StoreView } from '../store/types.js';
 import type { Draft } from './draft.js';
-import { PORTS, type Shortage } from './waiting.js';
-
-// As in Docker (swarmkit's portallocator): below the ports that clients use for outgoing connections.
-export const PORT_FIRST = 30_000;
-export const PORT_LAST = 32_767;
+import { NO_PORT_LEFT, type PortSearch } from './port-search.js';
+import type { Shortage } from './waiting.js';
 
 /** `shortages`: what is missing, and may become free later. */
 export interface EndpointWish {
@@ -23,13 +19,10 @@ export interface EndpointWish {
   shortages: Shortage[];
 }
 
-/** By protocol: the port at which this decision's search continues. */
-export type NextPorts = Map<string, number>;
-
 /** Returns the service's endpoint. Networks that are not usable yet get their virtual addresses later. */
-export function endpointOf(service: Service, view: StoreView, draft: Draft, next: NextPorts): EndpointWish {
+export function endpointOf(service: Service, view: StoreView, draft: Draft, search: PortSearch): EndpointWish {
   const shortages: Shortage[] = [];
-  const ports = portsFor(service, view, next, shortages);
+  const ports = portsFor(service, view, search, shortages);
   const virtual_ips = virtualIpsFor(service, view, draft, shortages);
   const endpoint = ports.length + virtual_ips.length > 0 ? { ports, virtual_ips } : null;
   return { endpoint, shortages };
@@ -89,14 +82,14 @@ function hasTaskIn({ id }: Service, networkId: string, view: StoreView): boolean
 }
 
 /** A port that was chosen once stays. */
-function portsFor(service: Service, view: StoreView, next: NextPorts, shortages: Shortage[]): PortConfig[] {
+function portsFor(service: Service, view: StoreView, search: PortSearch, shortages: Shortage[]): PortConfig[] {
   const known = (service.endpoint?.ports ?? []).filter(isMeshPort);
   return portsOf(service.spec).map((wanted) => {
     if (!isMeshPort(wanted) || wanted.published_port !== 0) return wanted;
     const at = known.findIndex((port) => isChosenFor(port, wanted) && isOurs(port, service, view));
     const kept = known.splice(at, at < 0 ? 0 : 1)[0];
-    const port = kept ?? choosePort(wanted, view, next);
-    if (!port) shortages.push({ of: PORTS, message: `published ports ${PORT_FIRST} to ${PORT_LAST} are all in use` });
+    const port = kept ?? search.take(wanted);
+    if (!port) shortages.push(NO_PORT_LEFT);
     return port ?? wanted;
   });
 }
@@ -107,14 +100,4 @@ function portsFor(service: Service, view: StoreView, next: NextPorts, shortages:
 function isOurs(port: PortConfig, service: Service, view: StoreView): boolean {
   if (portsOf(service.spec).some((wanted) => portKey(wanted) === portKey(port))) return false;
   return [...view.services.byPort(portKey(port))].every(({ id }) => id === service.id);
-}
-
-function choosePort(wanted: PortConfig, view: StoreView, next: NextPorts): PortConfig | undefined {
-  for (let published_port = next.get(wanted.protocol) ?? PORT_FIRST; published_port <= PORT_LAST; published_port++) {
-    next.set(wanted.protocol, published_port + 1);
-    const port = { ...wanted, published_port };
-    if (!view.services.byPort(portKey(port))[Symbol.iterator]().next().done) continue;
-    if (reservedFor(port, view) === undefined) return port;
-  }
-  return undefined;
 }

@@ -18,7 +18,8 @@ import {
 } from '../../../lib/ip.js';
 import type { Block } from '../../../lib/ip.js';
 import { isEncrypted, isUsable } from '../../../model/network/needs.js';
-import { nodeAddresses } from '../../node-addresses.js';
+import { hostAddressesOf } from '../../node-addresses.js';
+import { nodeName } from '../../resolve.js';
 import { dataPathPortOf } from '../../reserved-ports.js';
 import { ingressOf } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -138,11 +139,12 @@ export function checkNetworkFree(
     throw swarmError('LIMIT_REACHED', { what: 'the number of networks', limit: limits.networks_max });
   const ingress = spec.ingress && !spec.extension ? ingressOf(networks) : undefined;
   if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
+  checkWireguardPort(view, spec);
+  const wish = wishOf({ spec });
+  if (wish.vni === 0 && wish.subnets.length === 0) return;
   const others = networks
     .filter((network) => network.id !== id)
     .map((network) => (isUsable(network) ? takenBy(network) : wishOf(network)));
-  const wish = wishOf({ spec });
-  checkWireguardPort(view, spec);
   const owner = others.find(({ vni }) => vni !== 0 && vni === wish.vni);
   if (owner) throw problem(`VXLAN identifier ${wish.vni} is in use by network ${owner.name}`);
   for (const block of wish.subnets) {
@@ -157,10 +159,11 @@ export function checkNetworkFree(
       throw problem(
         `subnet ${text} differs from that of network ${twin.name} only in its first number: choose another one`,
       );
-    for (const { hostname, addr } of nodeAddresses(view)) {
-      const address = parseAddress(addr);
-      if (address && contains(block, address))
-        throw problem(`subnet ${text} contains the address of node ${hostname} (${addr})`);
+    for (const node of view.nodes.values()) {
+      const host = hostAddressesOf(node).find((address) => isWithin(address, block));
+      if (!host) continue;
+      const addr = formatAddress({ family: host.family, value: host.base });
+      throw problem(`subnet ${text} contains the address of node ${nodeName(node) || node.id} (${addr})`);
     }
   }
 }

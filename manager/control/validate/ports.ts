@@ -1,7 +1,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { isMeshPort, portsOf, usesMesh } from '../../../model/network/needs.js';
-import { reservedFor } from '../../reserved-ports.js';
+import { reservedPorts } from '../../reserved-ports.js';
 import { portConflict, portKey } from '../../store/ports.js';
 import { ingressOf } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -22,9 +22,10 @@ export function checkPorts(
   if (usesMesh(service.spec) && (!ingress || (ingress.pending_delete && !hadMesh)))
     throw swarmError('INGRESS_MISSING', {});
   const had = new Set([stored?.spec, stored?.previous_spec].flatMap((spec) => (spec ? meshKeys(spec) : [])));
-  for (const port of portsOf(service.spec).filter(isMeshPort)) {
-    if (had.has(portKey(port))) continue;
-    const use = reservedFor(port, view);
+  const added = portsOf(service.spec).filter((port) => isMeshPort(port) && !had.has(portKey(port)));
+  const reserved = added.length > 0 ? reservedPorts(view) : undefined;
+  for (const port of added) {
+    const use = reserved?.get(portKey(port));
     if (use !== undefined) throw swarmError('PORT_RESERVED', { port: `${port.published_port}/${port.protocol}`, use });
   }
   const conflict = portConflict(service, (key) => [...view.services.byPort(key)].filter(counts));
