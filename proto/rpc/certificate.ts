@@ -26,7 +26,7 @@ export interface NodeCertificateFacts {
 
 /** Returns the cluster id in a node's certificate, or in a root that the managers have created. */
 function clusterIdOf(certificate: X509Certificate): string | undefined {
-  return subjectField(certificate, 'O');
+  return subjectFields(certificate, ['O'])[0];
 }
 
 /**
@@ -51,9 +51,7 @@ export function verifyNodeCertificate(
 
 /** Returns the facts of a certificate without verifying them. Throws CERTIFICATE_REFUSED if it is not a node's. */
 export function readNodeCertificate(certificate: X509Certificate): NodeCertificateFacts {
-  const nodeId = subjectField(certificate, 'CN');
-  const clusterId = clusterIdOf(certificate);
-  const unit = subjectField(certificate, 'OU');
+  const [nodeId, clusterId, unit] = subjectFields(certificate, ['CN', 'O', 'OU']);
   const role = unit === ROLE_UNITS.manager ? 'manager' : unit === ROLE_UNITS.worker ? 'worker' : undefined;
   if (!nodeId || !clusterId || !role) throw refused('it carries no node id, cluster id or role');
   return {
@@ -80,11 +78,10 @@ function strangeness(certificate: X509Certificate, ours: string | undefined): st
   return "not signed by this cluster's root";
 }
 
-function subjectField(certificate: X509Certificate, name: 'CN' | 'O' | 'OU'): string | undefined {
+function subjectFields(certificate: X509Certificate, names: readonly ('CN' | 'O' | 'OU')[]): (string | undefined)[] {
   // Undefined for an empty subject, and a list for a repeated field. Neither is in our certificates.
   const subject = certificate.toLegacyObject().subject as Partial<Record<string, unknown>> | undefined;
-  const value = subject?.[name];
-  return typeof value === 'string' ? value : undefined;
+  return names.map((name) => subject?.[name]).map((value) => (typeof value === 'string' ? value : undefined));
 }
 
 const refused = (detail: string): SwarmError => swarmError('CERTIFICATE_REFUSED', { detail });

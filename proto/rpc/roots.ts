@@ -23,6 +23,17 @@ export function certificatesIn(pem: string): string[] {
   return pem.match(CERTIFICATE) ?? [];
 }
 
+/** Parsing a certificate costs more than verifying one, and each connection needs the same one or two roots. */
+const parsedRoots = new Map<string, X509Certificate>();
+const PARSED_ROOTS_MAX = 8;
+
+function parsedRoot(pem: string): X509Certificate {
+  const root = parsedRoots.get(pem) ?? new X509Certificate(pem);
+  if (parsedRoots.size >= PARSED_ROOTS_MAX) parsedRoots.clear();
+  parsedRoots.set(pem, root);
+  return root;
+}
+
 export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
@@ -40,7 +51,7 @@ export function voucherOf(
   const isIssuer = (each: X509Certificate): boolean =>
     each.ca && parseTime(each.validFrom) <= now && now <= parseTime(each.validTo) && isSignedBy(certificate, each);
   const signerOf = (each: X509Certificate): string | undefined =>
-    roots.find((root) => isSignedBy(each, new X509Certificate(root)));
+    roots.find((root) => isSignedBy(each, parsedRoot(root)));
   return (
     signerOf(certificate) ??
     between
