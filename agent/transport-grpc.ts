@@ -13,7 +13,7 @@ import type { Link, LogSink, SessionEvents, SessionStream, Transport } from './t
 
 /** gRPC over mutual TLS. `start` is called for each session. */
 export function grpcTransport(identity: LiveIdentity, start?: () => DaemonStart): Transport {
-  const client = (addr: string): Client => connect(Dispatcher, { addr, identity }, { keepalive: true });
+  const client = (addr: string): Client => connect(Dispatcher, { addr, identity }, { keepalive: 'seldom' });
   return { open: (addr) => new GrpcLink(addr, client(addr), start?.()), knock };
 }
 

@@ -91,7 +91,7 @@ export class RemoteReads {
     this.#lostAt = undefined;
     if (!mayRead) return this.#disconnect();
     if (this.#client) return;
-    this.#client = connect(Control, { addr, identity }, { keepalive: true });
+    this.#client = connect(Control, { addr, identity }, { keepalive: 'often' });
     onConnected();
   }
 

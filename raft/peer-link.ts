@@ -70,7 +70,7 @@ export class PeerLink {
     this.#options = options;
     this.addr = addr;
     this.#identity = dialer.identity.current;
-    this.#client = dialer.connect(Raft, addr, { nodeId: hello.to, keepalive: true });
+    this.#client = dialer.connect(Raft, addr, { nodeId: hello.to, keepalive: 'often' });
     this.#cancelTimeout = clock.after(ACCEPT_MS, () => this.#finish({ kind: 'timeout' }));
     this.#call = this.#client.Stream((error) => this.#finish(error ? this.#reasonOf(error) : { kind: 'closed' }));
     this.#call.on('metadata', () => {

@@ -56,6 +56,6 @@ export function skimmingTransport(identity: LiveIdentity, start: () => DaemonSta
   }
   return {
     ...grpcTransport(identity),
-    open: (addr) => new GrpcLink(addr, connect(Client, { addr, identity }, { keepalive: true }), start()),
+    open: (addr) => new GrpcLink(addr, connect(Client, { addr, identity }, { keepalive: 'seldom' }), start()),
   };
 }

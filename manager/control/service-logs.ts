@@ -47,7 +47,7 @@ export function forwardLogs(
   reader: Reader,
   signal: AbortSignal,
 ): Promise<void> {
-  const client = dialer.connect(Control, addr, { keepalive: true });
+  const client = dialer.connect(Control, addr, { keepalive: 'often' });
   const metadata = new Metadata();
   metadata.set(FORWARDED, 'yes');
   const lines = client.ServiceLogs(request, metadata);

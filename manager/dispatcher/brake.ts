@@ -10,9 +10,9 @@ import type { Log } from '../../lib/log.js';
 const SHARE = 0.15;
 const NODES_MIN = 5;
 const FIRST_WAIT: Millis = 10_000;
-/** After that, this share of the nodes is declared down in each step. */
+/** After that, this share of the nodes is declared down in each step. It is smaller if most are missing. */
 const STEP: Millis = 1_000;
-const SHARE_PER_STEP = 0.02;
+const SHARE_PER_STEP = { some: 0.02, most: 0.002 };
 
 export interface BrakeOptions {
   clock: Clock;
@@ -24,6 +24,7 @@ export class Brake {
   readonly #options: BrakeOptions;
   /** The longest overdue first. */
   readonly #overdue = new Set<string>();
+  #perStep = 0;
   #cancel: Cancel | undefined;
 
   constructor(options: BrakeOptions) {
@@ -36,8 +37,9 @@ export class Brake {
     if (!this.#cancel) {
       if (missing < NODES_MIN || missing <= SHARE * nodes) return onDown(nodeId);
       log.warn({ nodes, missing }, 'many nodes are silent at once: they are declared down slowly, in case they work');
-      this.#stepAfter(FIRST_WAIT, Math.ceil(SHARE_PER_STEP * nodes));
+      this.#stepAfter(FIRST_WAIT);
     }
+    this.#perStep = Math.ceil(nodes * SHARE_PER_STEP[missing > nodes / 2 ? 'most' : 'some']);
     this.#overdue.add(nodeId);
   }
   /** The node is back, or was removed. */
@@ -50,10 +52,10 @@ export class Brake {
     this.#cancel = undefined;
   }
 
-  #stepAfter(wait: Millis, count: number): void {
+  #stepAfter(wait: Millis): void {
     this.#cancel = this.#options.clock.after(wait, () => {
-      this.#stepAfter(STEP, count);
-      for (const nodeId of [...this.#overdue].slice(0, count)) {
+      this.#stepAfter(STEP);
+      for (const nodeId of [...this.#overdue].slice(0, this.#perStep)) {
         this.forget(nodeId);
         this.#options.onDown(nodeId);
       }

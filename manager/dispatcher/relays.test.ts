@@ -3,7 +3,7 @@ import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { Agent, change, hello, newTask, report } from '../testing/dispatcher.js';
+import { Agent, change, hello, newNode, newTask, report } from '../testing/dispatcher.js';
 import { inNetwork, network, Told } from '../testing/networks.js';
 import { addrOf, sessionGroup } from '../testing/session-group.js';
 
@@ -235,4 +235,14 @@ test('relays: another manager continues the network records from the position of
     await store().update(() => [newTask(id, 'n1', 'pending')]);
   }
   assert.deepEqual((await keysAfter(position))[0], false, 'the removal is forgotten');
+});
+
+test('relays: a cluster that grows gives its agents a longer period, and more time for a connection', async () => {
+  const { store, pass, join } = await sessionGroup(['n1']);
+  const agent = await join('n1', 'm2');
+  for (let more = 0; more < 600; more += 200)
+    await store().update(() => names(200).map((id) => newNode(`${more}${id}`, 'down')));
+  await pass(500);
+  const { heartbeat_period, connect_patience } = must(agent.got.findLast(({ welcome }) => welcome)?.welcome, 'one');
+  assert.deepEqual([heartbeat_period, connect_patience], [3e9, 2_000]);
 });

@@ -3,8 +3,12 @@ import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import type { StoreView } from '../store/types.js';
 
 const PERIOD_DEFAULT: Millis = 1_000;
-/** Each further such number of nodes lengthens the period, so that the heartbeats of all nodes have a bounded cost. */
-const NODES_PER_PERIOD = 1_000;
+/**
+ * From twice this number of nodes on, the period has a second for each such number, up to a limit. So the managers
+ * together get at most 800 heartbeats a second from 4,000 nodes. Each takes a fifth of a millisecond with its answer.
+ */
+const NODES_PER_PERIOD = 200;
+const SCALED_PERIOD_MAX: Millis = 10_000;
 /**
  * A node that is silent for this many periods is down. Agents send two heartbeats per period, so five are missing. The
  * state is stored within three periods.
@@ -24,7 +28,7 @@ export const RELAY_PATIENCE: Millis = 3_000;
 export function heartbeatPeriod(view: StoreView): Millis {
   const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
   const steps = Math.floor(view.nodes.size / NODES_PER_PERIOD);
-  return steps > 1 ? Math.max(stored, steps * PERIOD_DEFAULT) : stored;
+  return steps > 1 ? Math.max(stored, Math.min(steps * PERIOD_DEFAULT, SCALED_PERIOD_MAX)) : stored;
 }
 
 /** How long an agent waits for a connection to a manager, before it tries the next one. */

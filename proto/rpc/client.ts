@@ -35,19 +35,20 @@ export type Target =
   | { addr: string; trust: 'nobody' };
 
 export interface ConnectOptions {
-  /** Detects a lost peer, even while a stream is silent. */
-  keepalive?: boolean;
+  /** Detects a lost peer, even while a stream is silent. `seldom`: for connections that every node has. */
+  keepalive?: keyof typeof PING_EVERY;
 }
 
 /**
  * Only detects hosts that are gone. A peer that is merely busy answers late, and a lost connection would cost it even
  * more. Code that must know sooner uses heartbeats, which allow for delays.
  */
-const KEEPALIVE: ChannelOptions = {
-  'grpc.keepalive_time_ms': 1_000,
+const pings = (every: Millis): ChannelOptions => ({
+  'grpc.keepalive_time_ms': every,
   'grpc.keepalive_timeout_ms': 6_000,
   'grpc.keepalive_permit_without_calls': 1,
-};
+});
+const PING_EVERY = { often: 1_000, seldom: 5_000 };
 const ALWAYS: ChannelOptions = {
   'grpc.max_receive_message_length': limits.message_bytes_max,
   'grpc.max_send_message_length': limits.message_bytes_max,
@@ -82,7 +83,10 @@ export function connect<C extends Client>(
   options: ConnectOptions = {},
 ): C {
   const address = 'unix' in target ? `unix:${target.unix}` : `dns:${target.addr}`;
-  return new Service(address, credentialsFor(target), { ...ALWAYS, ...(options.keepalive ? KEEPALIVE : {}) });
+  return new Service(address, credentialsFor(target), {
+    ...ALWAYS,
+    ...(options.keepalive && pings(PING_EVERY[options.keepalive])),
+  });
 }
 
 type UnaryShape<Request, Response> = (argument: Request, callback: requestCallback<Response>) => ClientUnaryCall;

@@ -373,7 +373,7 @@ test('a quiet stream notices that the other side is gone', async (t) => {
     near.pipe(far).pipe(near);
   });
   relay.listen(between);
-  const client = connect(Control, { unix: between }, { keepalive: true });
+  const client = connect(Control, { unix: between }, { keepalive: 'often' });
   t.after(() => {
     client.close();
     relay.close();
