@@ -29,6 +29,10 @@ export const control = {
     'network {name} cannot grow: only the ingress network can. Create a network with a larger --subnet, and move the services there',
     'INVALID_ARGUMENT',
   ),
+  NO_SUBNET_LEFT: row(
+    'the ingress network cannot grow, because no subnet of {pools} is free: give one with --subnet',
+    'FAILED_PRECONDITION',
+  ),
   NODES_TOO_OLD: row(
     'the ingress network cannot grow, because these nodes could not reach tasks at the new addresses: {nodes}. Upgrade swarm-ts there, or remove them',
     'FAILED_PRECONDITION',

@@ -106,6 +106,13 @@ test('extension: it has the settings of the ingress network, and a subnet whose 
   await assert.rejects(swarm.create({ name: 'second', ingress: true }), { code: 'INGRESS_EXISTS' });
 });
 
+test('extension: if the pools have no subnet left, it is refused unless it brings its own', async (t) => {
+  const swarm = await fullSwarm(t, subnet('172.20.0.0/29'));
+  await swarm.create({ name: 'huge', ...subnet('10.0.0.0/8') });
+  await assert.rejects(swarm.grow('more'), { code: 'NO_SUBNET_LEFT' });
+  await swarm.grow('more', subnet('172.21.0.0/16'));
+});
+
 test('extension: an older node prevents it, and one that joins later takes no part until it is upgraded', async (t) => {
   const swarm = await fullSwarm(t);
   await swarm.node('n1', EXTENSIONS_LEVEL - 1);

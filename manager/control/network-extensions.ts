@@ -4,7 +4,10 @@ import { someOf } from '../../lib/some-of.js';
 import { EXTENSIONS_LEVEL } from '../../model/features/table.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
 import type { Network } from '../../proto/types.js';
+import { takenBy, wishOf } from '../allocator/network-state.js';
+import { ingressSubnet, poolsOf } from '../allocator/subnets.js';
 import { nameOf, nodeLevel } from '../features/levels.js';
+import { hostAddressesOf } from '../node-addresses.js';
 import { ingressOf } from '../store/references.js';
 import type { StoreView } from '../store/types.js';
 
@@ -26,4 +29,12 @@ export function asExtension(view: StoreView, wanted: Network): Network {
     ...wanted,
     spec: { ...ingress.spec, name, ipam, extension: true, driver_config: { name: 'overlay', options } },
   };
+}
+
+/** Throws NO_SUBNET_LEFT if the extension has no subnet, and the cluster's pools have none for it. */
+export function checkSubnetLeft(view: StoreView, extension: Network): void {
+  if (wishOf(extension).subnets.some(({ family }) => family === 4)) return;
+  const taken = [...view.networks.values()].flatMap((network) => takenBy(network).subnets);
+  if (ingressSubnet(view.cluster(), taken.concat([...view.nodes.values()].flatMap(hostAddressesOf)))) return;
+  throw swarmError('NO_SUBNET_LEFT', { pools: poolsOf(view.cluster()).pools.join(', ') });
 }

@@ -12,7 +12,7 @@ import { resolveNetwork } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
 import { filterNetworks } from './filters.js';
 import { checkNetworkUnused, networksInUse, servicesIn, stillThere, tasksLeftIn } from './network-users.js';
-import { asExtension } from './network-extensions.js';
+import { asExtension, checkSubnetLeft } from './network-extensions.js';
 import { membersOf, usageOf } from './network-members.js';
 import { checkNetworkFree, validateNetworkSpec } from './validate/network-spec.js';
 
@@ -51,12 +51,13 @@ export class NetworkApi {
 
   /**
    * Throws INVALID_SPEC, LIMIT_REACHED, NAME_CONFLICT and INGRESS_EXISTS; NETWORK_GOING and NETWORK_HELD if it
-   * conflicts with a removed network; NODES_TOO_OLD for an extension.
+   * conflicts with a removed network; NODES_TOO_OLD and NO_SUBNET_LEFT for an extension.
    */
   async create(request: CreateNetworkRequest): Promise<Network> {
     const wanted = makeNetwork({ id: newId(this.#random), spec: request.spec });
     const object = wanted.spec.extension ? asExtension(this.#store.view, wanted) : wanted;
     validateNetworkSpec(object.spec);
+    if (object.spec.extension) checkSubnetLeft(this.#store.view, object);
     await this.#store.update((view) => {
       const stored = [...view.networks.values()];
       checkNetworkFree(

@@ -2,7 +2,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { unary } from '../../call.js';
 import { collect } from '../../flags/define.js';
 import { ipamConfigs } from '../../flags/ipam.js';
-import { getNetwork, type AddCommand } from '../shared.js';
+import { getNetwork, listNetworks, type AddCommand } from '../shared.js';
 
 const HELP = `
 Adds a subnet to the network of published ports, as a further network such as ingress-2. Running tasks and
@@ -23,15 +23,15 @@ export const addCommand: AddCommand = (command, app) => {
       const ipam = { configs: ipamConfigs({ subnets, ranges: [], gateways: [] }) };
       const { spec } = await getNetwork(app, ref);
       if (!spec.ingress) throw swarmError('CANNOT_GROW', { name: spec.name });
-      const { networks } = await unary(app.control, 'ListNetworks', {});
-      const name = freeName(new Set(networks.map((network) => network.spec?.name.toLowerCase())));
+      const networks = await listNetworks(app);
+      const name = freeName(new Set(networks.map((network) => network.spec.name.toLowerCase())));
       await unary(app.control, 'CreateNetwork', { spec: { name, ingress: true, extension: true, ipam } });
       app.io.out(`${name}\n`);
     }),
   );
 };
 
-function freeName(taken: ReadonlySet<string | undefined>): string {
+function freeName(taken: ReadonlySet<string>): string {
   let number = 2;
   while (taken.has(`ingress-${number}`)) number++;
   return `ingress-${number}`;

@@ -328,3 +328,11 @@ test('verify: reports correct nodes, and differences with exit code 1', async ()
     'host-1=12\nhost-2=14\nhost-10=1\n',
   );
 });
+
+test('grow: adds an extension under a free name, and only to the ingress network', async () => {
+  for (const line of ['--ingress mesh', 'Ingress-2']) await swarm(`network create ${line}`);
+  assert.deepEqual(await swarm('network grow --subnet 10.9.0.0/16 mesh'), { code: 0, out: 'ingress-3\n', err: '' });
+  const { spec } = makeNetwork(fake.sent('CreateNetwork').at(-1) as { spec: NetworkSpecInput });
+  assert.deepEqual([spec.extension, spec.ipam?.configs[0]?.subnet], [true, '10.9.0.0/16']);
+  assert.match((await swarm('network grow Ingress-2')).err, /cannot grow: only the ingress network can/);
+});
