@@ -32,7 +32,7 @@ export interface AbsencesOptions {
 }
 
 /** What the node has said about its absence: nothing, that its daemon restarts, or why it will be down. */
-export type Notice = 'none' | 'returns' | 'stays away';
+export type Excuse = 'none' | 'returns' | 'stays away';
 
 export class Absences {
   readonly #options: AbsencesOptions;
@@ -57,18 +57,18 @@ export class Absences {
   }
 
   /** The node's session has ended. `silentFor`: how long it was silent before that. */
-  left(nodeId: string, notice: Notice, silentFor: Millis): void {
-    this.#expect(nodeId, notice, this.grace - silentFor);
+  left(nodeId: string, excuse: Excuse, silentFor: Millis): void {
+    this.#expect(nodeId, excuse, this.grace - silentFor);
   }
   /**
    * The node has lost its manager, or this leader is new. If the node is a manager that is silent in raft too, it gets
    * no more time than any other. It is usually the one that was lost.
    */
-  lostManager(nodeId: string, notice: Notice, silentFor: Millis): void {
+  lostManager(nodeId: string, excuse: Excuse, silentFor: Millis): void {
     const { view, clock } = this.#options;
-    if (notice === 'none') this.#searching.set(nodeId, clock.monotonic());
-    const isWorker = notice === 'none' && !view.nodes.get(nodeId)?.manager_status;
-    this.#expect(nodeId, notice, isWorker ? this.#searchTime : this.grace - silentFor);
+    if (excuse === 'none') this.#searching.set(nodeId, clock.monotonic());
+    const isWorker = excuse === 'none' && !view.nodes.get(nodeId)?.manager_status;
+    this.#expect(nodeId, excuse, isWorker ? this.#searchTime : this.grace - silentFor);
   }
   /** Declares the node down again after a while, because that could not be stored. */
   retry(nodeId: string): void {
@@ -100,9 +100,9 @@ export class Absences {
     return noticing + MANAGERS_GONE * connectPatience(view) + 4 * delay();
   }
 
-  #expect(nodeId: string, notice: Notice, within: Millis): void {
-    if (notice === 'none') this.#unexplained.add(nodeId);
-    const wait = notice === 'returns' ? RESTART + within : within;
+  #expect(nodeId: string, excuse: Excuse, within: Millis): void {
+    if (excuse === 'none') this.#unexplained.add(nodeId);
+    const wait = excuse === 'returns' ? RESTART + within : within;
     if (wait > 0) this.#liveness.watch(nodeId, wait);
     else this.#expired(nodeId);
   }

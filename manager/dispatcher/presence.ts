@@ -4,7 +4,7 @@ import { NO_MESSAGE, nodeReason, type NodeMessage } from '../../model/reasons.js
 import type { Farewell } from '../../proto/gen/swarm/v1/Farewell.js';
 import type { LoopOptions } from '../keyed-loop.js';
 import type { Arrival } from '../sessions/sessions.js';
-import { Absences, type AbsencesOptions, type Notice } from './absences.js';
+import { Absences, type AbsencesOptions, type Excuse } from './absences.js';
 import { Clones } from './clones.js';
 import { Refusals } from './refusals.js';
 import type { StatusWriter } from './status-writer.js';
@@ -52,8 +52,8 @@ export class Presence {
   start(): void {
     this.#clones.begin();
     for (const { id, status } of this.#options.store.view.nodes.values()) {
-      const notice = nodeReason(status) === 'restarting' ? 'returns' : 'none';
-      if (status.state !== 'down') this.#absences.lostManager(id, notice, 0);
+      const excuse = nodeReason(status) === 'restarting' ? 'returns' : 'none';
+      if (status.state !== 'down') this.#absences.lostManager(id, excuse, 0);
     }
   }
   stop(): void {
@@ -81,12 +81,12 @@ export class Presence {
   left(nodeId: string, { wasSilent }: { wasSilent: boolean }): void {
     this.#clones.left(nodeId);
     if (this.#isExpected(nodeId))
-      this.#absences.left(nodeId, this.#noticeOf(nodeId), wasSilent ? this.#absences.grace : 0);
+      this.#absences.left(nodeId, this.#excuseOf(nodeId), wasSilent ? this.#absences.grace : 0);
   }
   /** The node has to find another manager. `silentFor`: how long its last one was silent. */
   lostManager(nodeId: string, silentFor: Millis): void {
     this.#clones.left(nodeId);
-    if (this.#isExpected(nodeId)) this.#absences.lostManager(nodeId, this.#noticeOf(nodeId), silentFor);
+    if (this.#isExpected(nodeId)) this.#absences.lostManager(nodeId, this.#excuseOf(nodeId), silentFor);
   }
   /** The node was removed. */
   forget(nodeId: string): void {
@@ -116,7 +116,7 @@ export class Presence {
     const node = this.#options.store.view.nodes.get(nodeId);
     return node !== undefined && !(node.status.has_left && this.#farewells.get(nodeId)?.leaves);
   }
-  #noticeOf(nodeId: string): Notice {
+  #excuseOf(nodeId: string): Excuse {
     const said = this.#farewells.get(nodeId);
     if (!said) return 'none';
     return said.returns ? 'returns' : 'stays away';

@@ -101,6 +101,7 @@ export class Uplink {
     const leader = this.#isStarted ? this.#options.leader() : undefined;
     if (!leader || leader.name === this.#current?.leader) return;
     this.#isRefused = false;
+    this.#unanswered = 0; // a new leader gives all nodes their full time
     this.#backoff.reset();
     this.#dial();
   }

@@ -93,8 +93,8 @@ export class SessionNetworks {
   fullSet(session: Session, tasks: readonly Task[]): Task[] {
     this.#expected.delete(session);
     this.#started.add(session);
-    const held = tasks.filter(mayWait).map((task) => this.#hold(session, task));
-    this.#withdrawals.begin(held, this.projection.index);
+    const withdrawals = tasks.filter(mayWait).map((task) => this.#hold(session, task));
+    this.#withdrawals.begin(withdrawals, this.projection.index);
     return tasks.map((task) => (mayWait(task) ? { ...task, desired_state: 'running' } : task));
   }
   ended(session: Session): void {
@@ -111,8 +111,8 @@ export class SessionNetworks {
   note(commit: Commit): Set<Session> {
     const changed = this.#concerned(this.projection.note(commit));
     for (const { progress } of changed) progress.noted();
-    const held = commit.events.flatMap((event) => this.#noteTask(event) ?? []);
-    this.#withdrawals.begin(held, commit.index);
+    const withdrawals = commit.events.flatMap((event) => this.#noteTask(event) ?? []);
+    this.#withdrawals.begin(withdrawals, commit.index);
     this.#sweep();
     return changed;
   }
