@@ -60,7 +60,8 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
     const stored = view.services.byName(spec.name);
     const service = { ...makeService({ id: stored?.id ?? spec.name, endpoint: stored?.endpoint ?? null }), spec };
     const others = specs.filter((other) => other !== spec).map((other) => ({ spec: other }));
-    if (!stored) checkNameFree('service', [...others, ...[...view.services.values()].filter(stays)], spec.name);
+    if (!stored)
+      checkNameFree('service', [...others, ...[...view.services.byCaselessName(spec.name)].filter(stays)], spec.name);
     const conflict = portConflict(service, () => made);
     if (conflict) throw conflict;
     made.push(service);

@@ -3,6 +3,7 @@
  * returns one transaction. Users' requests and the leader's deploys both use them.
  */
 import { SwarmError, swarmError } from '../../lib/errors.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
 import { isJob, isNewRun } from '../../model/service/mode.js';
 import { joinsStoppedStack } from '../../model/service/stopped.js';
@@ -40,12 +41,12 @@ export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpe
 export function creation(moment: Moment, id: string, spec: ServiceSpec, by: Returning): StoreChange[] {
   const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
-  const stopped = joinsStoppedStack(spec, view.services.values());
+  const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
   const service = { ...BLANK, id, stopped, spec: withNetworkIds(view, spec), run_skipped: isSkipped(spec, by) };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
   // and show the reason of this second refusal.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });
-  checkNameFree('service', view.services.values(), spec.name);
+  checkNameFree('service', view.services.byCaselessName(spec.name), spec.name);
   return withRevision(moment, undefined, service, { ...by, cause: 'created' });
 }
 

@@ -4,8 +4,7 @@ import { STACK_LABEL } from '../../model/labels.js';
 import type { Service, ServiceSpec, Task, TaskState } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 
-export const servicesOf = (view: StoreView, stack: string): Service[] =>
-  [...view.services.values()].filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
+export const servicesOf = (view: StoreView, stack: string): Service[] => [...view.services.byStack(stack)];
 
 /** Returns the service of this name, if it belongs to the stack. */
 export function serviceOf(view: StoreView, stack: string, name: string): Service | undefined {

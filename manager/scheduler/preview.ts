@@ -4,6 +4,7 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { isWanted } from '../../model/task/state.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
@@ -151,7 +152,7 @@ function wishedService(view: StoreView, spec: ServiceSpec, at: number): Service 
   const version = { index: view.index + 1 };
   const job_status = isNewRun(spec, stored?.spec) ? { job_iteration: version } : (stored?.job_status ?? null);
   if (stored) return { ...makeService({ ...stored, job_status, spec }), spec, version, spec_version: version };
-  const stopped = joinsStoppedStack(spec, view.services.values());
+  const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
   return makeService({ id: `preview-${at + 1}`, spec, stopped, version, spec_version: version, job_status });
 }
 

@@ -1,4 +1,5 @@
 /** A view of the store with changes that are not stored. Decisions that build on each other read and write it. */
+import { STACK_LABEL } from '../../model/labels.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Cluster, Service, Task, Volume } from '../../proto/types.js';
 import { claimKeys } from './ports.js';
@@ -40,6 +41,12 @@ class Services extends DraftTable<Service, StoreView['services']> {
   byName(name: string): Service | undefined {
     const stored = this.stored.byName(name);
     return this.select(stored ? [stored] : [], ({ spec }) => spec.name === name)[0];
+  }
+  byCaselessName(name: string): Service[] {
+    return this.select(this.stored.byCaselessName(name), ({ spec }) => spec.name.toLowerCase() === name.toLowerCase());
+  }
+  byStack(stack: string): Service[] {
+    return this.values().filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
   }
   byPort(key: string): Service[] {
     return this.values().filter((service) => claimKeys(service).includes(key));

@@ -1,4 +1,5 @@
 import { must } from '../../lib/assert.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type {
   AlertChannel,
@@ -178,10 +179,18 @@ class NamedTable<T extends { id: string; spec: { name: string } }> extends Objec
 }
 
 class ServiceTable extends NamedTable<Service> {
+  readonly #byCaselessName = this.addIndex(({ spec }) => spec.name.toLowerCase());
+  readonly #byStack = this.addIndex(({ spec }) => spec.labels[STACK_LABEL] ?? '');
   readonly #byPort = this.addMultiIndex(claimKeys);
   readonly #byNetwork = this.addMultiIndex((service) => namedIds(service, ['network']));
   readonly #byPayload = this.addMultiIndex((service) => namedIds(service, ['secret', 'config']));
 
+  byCaselessName(name: string): Iterable<Service> {
+    return this.#byCaselessName.get(name.toLowerCase());
+  }
+  byStack(stack: string): Iterable<Service> {
+    return this.#byStack.get(stack);
+  }
   byPort(key: string): Iterable<Service> {
     return this.#byPort.get(key);
   }

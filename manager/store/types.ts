@@ -98,6 +98,9 @@ export interface StoreView {
   readonly nodes: Table<Node>;
   readonly services: Table<Service> & {
     byName(name: string): Service | undefined;
+    /** Returns the services with this name, ignoring case. */
+    byCaselessName(name: string): Iterable<Service>;
+    byStack(stack: string): Iterable<Service>;
     /** Returns the services that publish a port with this key (ports.ts), or would do so again after a rollback. */
     byPort(key: string): Iterable<Service>;
     /** Returns the services that name the network in their present or previous specification. */

@@ -17,7 +17,7 @@ export function checkPorts(
   counts: (other: Service) => boolean = () => true,
 ): void {
   const stored = view.services.get(service.id) ?? view.services.byName(service.spec.name);
-  const ingress = ingressOf(view.networks.values());
+  const ingress = usesMesh(service.spec) ? ingressOf(view.networks.values()) : undefined;
   const hadMesh = stored !== undefined && usesMesh(stored.spec);
   if (usesMesh(service.spec) && (!ingress || (ingress.pending_delete && !hadMesh)))
     throw swarmError('INGRESS_MISSING', {});
