@@ -23,7 +23,7 @@ import { Logs } from './logs.js';
 import type { Commands } from './network/commands.js';
 import { NameServer } from './network/dns/server.js';
 import { EngineNames } from './network/engine-names.js';
-import { Networks } from './network/networks.js';
+import { Networks, type NetworksOptions } from './network/networks.js';
 import { flushNeighbour } from './neighbour.js';
 import { NetworkTalk } from './network-talk.js';
 import type { AgentOwner } from './owner.js';
@@ -81,6 +81,8 @@ export interface AgentOptions {
   disk?: (folder: string) => DiskSpace;
   /** Reads what the host and its containers use. Undefined: the node takes no samples. */
   meter?: Meter | undefined;
+  /** Default: one that answers containers at the gateways of their networks. */
+  nameServer?: NetworksOptions['nameServer'];
   /** Runs the system's programs that configure networks. */
   commands: Commands;
   /**
@@ -95,7 +97,7 @@ export interface AgentOptions {
   log: Log;
   /** Creates this node's end of the managers' tunnels: `nodeTunnels(…)`. Undefined: their requests are ignored. */
   tunnels?: CreateTunnels | undefined;
-  /** Learns what the managers say about this node. Undefined: the agent runs alone, as in the simulator. */
+  /** Learns what the managers say about this node. Undefined: the agent runs alone. */
   owner?: AgentOwner;
 }
 
@@ -152,19 +154,21 @@ export class Agent {
       databases,
       selfAddr: () => dataPath.known.local,
       ownPort: this.#options.ownPort,
-      nameServer: new NameServer({
-        clock,
-        random,
-        log,
-        servers: {
-          specified: (taskId) => worker.nameservers(taskId),
-          ofContainer: async (taskId) => {
-            const id = await worker.containerId(taskId, this.#stop.signal);
-            return id === undefined ? [] : ((await engine.inspectContainer(id)).nameservers ?? []);
+      nameServer:
+        this.#options.nameServer ??
+        new NameServer({
+          clock,
+          random,
+          log,
+          servers: {
+            specified: (taskId) => worker.nameservers(taskId),
+            ofContainer: async (taskId) => {
+              const id = await worker.containerId(taskId, this.#stop.signal);
+              return id === undefined ? [] : ((await engine.inspectContainer(id)).nameservers ?? []);
+            },
           },
-        },
-        besides: (source, name) => engineNames.addressesOf(source, name),
-      }),
+          besides: (source, name) => engineNames.addressesOf(source, name),
+        }),
       onAttached: (containers) => talk.attached(containers),
       onLeft: (containerId) => worker.containerLeft(containerId),
       onAbility: () => {

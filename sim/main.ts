@@ -2,19 +2,20 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { SystemClock } from '../lib/clock.js';
-import { renderOutcome } from './cluster/report.js';
+import { renderOutcome, renderTally } from './cluster/report.js';
+import { sweepClusters, type Tally } from './cluster/sweep.js';
 import { simulateCluster } from './cluster/world.js';
 import { renderFailure, renderSummary, SECONDS } from './report.js';
 import { spread } from './failover.js';
-import { sweep } from './sweep.js';
+import { sweep, type Sweep } from './sweep.js';
 import { simulate } from './world.js';
 
 const USAGE = `npm run sim -- [--seeds N] [--first K] [--jobs J] [--failures F] [--seconds S]
 npm run sim -- --seed N [--seconds S] [--trace]
 npm run sim -- --failover N
-npm run sim -- --clusters [--seeds N] [--first K] [--seed N] [--seconds S] [--trace]
+npm run sim -- --clusters …
 
---seeds N     how many seeds (1000)
+--seeds N     how many seeds (1000; of clusters, 100)
 --first K     the first of them (1)
 --jobs J      threads (as many as there are cores)
 --failures F  stop after so many that fail (10)
@@ -22,9 +23,10 @@ npm run sim -- --clusters [--seeds N] [--first K] [--seed N] [--seconds S] [--tr
 --seed N      only this one
 --failover N  how long N groups of three are without a leader when it is lost
 --trace       print what happens in it
---clusters    whole clusters, with agents and engines, instead of raft groups
+--clusters    whole clusters, with agents and engines, instead of raft groups; with the options of the first two lines
 `;
 const PROGRESS_EVERY = 1000; // seeds
+const CLUSTERS_PROGRESS_EVERY = 100;
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error; // a reader such as `head` may end first
@@ -51,6 +53,14 @@ function number(name: string, otherwise: number): number {
 
 const seconds = number('seconds', SECONDS);
 
+const range = (seeds: number): Sweep => ({
+  first: number('first', 1),
+  seeds: number('seeds', seeds),
+  seconds,
+  jobs: number('jobs', availableParallelism()),
+  failuresMax: number('failures', 10),
+});
+
 function one(seed: number): void {
   const trace = options.get('trace') ? { trace: print } : {};
   const result = simulate(seed, { seconds, ...trace });
@@ -65,14 +75,7 @@ function one(seed: number): void {
 async function many(): Promise<void> {
   const begin = clock.monotonic();
   let told = 0;
-  const range = {
-    first: number('first', 1),
-    seeds: number('seeds', 1000),
-    seconds,
-    jobs: number('jobs', availableParallelism()),
-    failuresMax: number('failures', 10),
-  };
-  const summary = await sweep(range, (sofar) => {
+  const summary = await sweep(range(1000), (sofar) => {
     if (sofar.seeds - told < PROGRESS_EVERY) return;
     told = sofar.seeds;
     process.stderr.write(`${renderSummary(sofar)}\n`);
@@ -82,17 +85,23 @@ async function many(): Promise<void> {
   if (summary.failures.length > 0) process.exitCode = 1;
 }
 
-async function clusters(): Promise<void> {
-  const first = number('seed', number('first', 1));
-  const count = options.has('seed') ? 1 : number('seeds', 100);
-  let failures = 0;
-  for (let seed = first; seed < first + count; seed++) {
-    const outcome = await simulateCluster(seed, { seconds });
-    if (options.get('trace')) print(outcome.trace.join('\n'));
-    if (outcome.failure && ++failures) print(renderOutcome(outcome, seconds));
-  }
-  print(`${count} clusters, ${failures} failed`);
-  if (failures > 0) process.exitCode = 1;
+async function oneCluster(seed: number): Promise<void> {
+  const outcome = await simulateCluster(seed, { seconds, trace: options.get('trace') ? print : undefined });
+  print(outcome.failure ? renderOutcome(outcome, seconds) : `cluster ${seed} is well`);
+  if (outcome.failure) process.exitCode = 1;
+}
+
+async function manyClusters(): Promise<void> {
+  const told = (tally: Tally): string => {
+    const { user, system } = process.cpuUsage();
+    return `${renderTally(tally)} (${((user + system) / 1e6).toFixed(0)} s of processor time)`;
+  };
+  const tally = await sweepClusters(range(100), (outcome, sofar) => {
+    if (outcome.failure) print(renderOutcome(outcome, seconds));
+    if (sofar.seeds % CLUSTERS_PROGRESS_EVERY === 0) process.stderr.write(`${told(sofar)}\n`);
+  });
+  print(told(tally));
+  if (tally.failed.length > 0) process.exitCode = 1;
 }
 
 function failover(seeds: number): void {
@@ -103,7 +112,7 @@ function failover(seeds: number): void {
 }
 
 if (options.get('help')) print(USAGE);
-else if (options.get('clusters')) await clusters();
+else if (options.get('clusters')) await (options.has('seed') ? oneCluster(number('seed', 1)) : manyClusters());
 else if (options.has('failover')) failover(number('failover', 1));
 else if (options.has('seed')) one(number('seed', 1));
 else await many();

@@ -5,7 +5,7 @@ import type { ManagerMessageInput } from '../../proto/gen/swarm/v1/ManagerMessag
 import { parseAddr, type HostPort } from '../../proto/rpc/address.js';
 import { contextOf, endWithError } from '../../proto/rpc/handlers.js';
 import { startFromMetadata } from '../../proto/rpc/daemon-start.js';
-import { hasAcknowledgedAll } from '../../proto/rpc/tcp-table.js';
+import { factsOf } from '../../proto/rpc/authorize.js';
 import type { PublishedLines } from '../logs/published-lines.js';
 import { publishLogsHandler } from '../logs/service.js';
 import type { AgentSession, Arrival, Sessions } from './sessions.js';
@@ -36,7 +36,7 @@ function sessionHandler(
       session = sessions.open(node, {
         send: (encoded) => call.write(encoded as ManagerMessageInput), // see proto/load.ts
         close: (error) => (error ? endWithError(call, error) : call.end()),
-        isAcknowledged: () => hasAcknowledgedAll(node.peer),
+        isAcknowledged: factsOf(call).isAcknowledged,
       });
     } catch (error) {
       return endWithError(call, error);

@@ -3,9 +3,11 @@ import { ServerInterceptingCall, ServerListenerBuilder, type Metadata, type Serv
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { parseAddr } from './address.js';
 import type { Caller } from './caller.js';
 import { methodName, refusal } from './policy.js';
 import type { SeldomLog } from './strangers.js';
+import { hasAcknowledgedAll } from './tcp-table.js';
 import { toStatus } from './to-status.js';
 
 /** What is known about a call besides its messages. */
@@ -15,6 +17,8 @@ export interface CallFacts {
   method: string;
   /** address:port of the other side, for logs. */
   peer: string;
+  /** Whether the caller's host has acknowledged all that was sent on this connection. */
+  isAcknowledged: () => Promise<boolean>;
   log: Log;
 }
 
@@ -42,6 +46,8 @@ export interface GateOptions {
   /** Whether this worker may read the swarm. Checked with each call. */
   isReader: (nodeId: string) => boolean;
   peer: string;
+  /** Default: asks this host's kernel. */
+  isAcknowledged?: CallFacts['isAcknowledged'];
   log: Log;
   /** Log of refused calls. */
   refusals: Pick<SeldomLog, 'info'>;
@@ -63,11 +69,11 @@ export function gate(options: GateOptions): ServerInterceptor {
 
 /** Returns why a call is refused. If it is not, its handler can find the call's facts from now on. */
 export function admit(path: string, metadata: Metadata, options: GateOptions): SwarmError | undefined {
-  const { peer, log } = options;
+  const { peer, log, isAcknowledged = () => hasAcknowledgedAll(parseAddr(peer, 'peer')) } = options;
   const caller = presently(options);
   const error = whyRefused(path, caller, options);
   if (error) options.refusals.info({ method: path, peer, code: error.code }, error.message);
-  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, log });
+  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, isAcknowledged, log });
   return error;
 }
 

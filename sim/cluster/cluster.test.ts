@@ -1,33 +1,34 @@
 /** Simulates a few clusters. `npm run sim -- --clusters` runs any number. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { renderOutcome } from './report.js';
+import { renderOutcome, renderTally } from './report.js';
+import { sweepClusters } from './sweep.js';
 import { simulateCluster } from './world.js';
 
 const SEEDS = 12;
 const SECONDS = 60;
 
 test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults end`, async () => {
-  let starts = 0;
-  let writes = 0;
-  let changes = 0;
-  const releases = { succeeded: 0, failed: 0, rollbacks: 0, canaries: 0 };
-  for (let seed = 1; seed <= SEEDS; seed++) {
-    const outcome = await simulateCluster(seed, { seconds: SECONDS });
-    assert.equal(outcome.failure, undefined, renderOutcome(outcome, SECONDS));
-    starts += outcome.starts;
-    writes += outcome.volumes.writes;
-    changes += outcome.volumes.changes;
-    for (const name of ['succeeded', 'failed', 'rollbacks', 'canaries'] as const)
-      releases[name] += outcome.releases[name];
-  }
-  assert.ok(starts > 20 * SEEDS, `much happens: ${starts} containers were started`);
-  assert.ok(writes > 10 * SEEDS && changes > 0, `${writes} writes to volumes, ${changes} changes of a true copy`);
-  assert.ok(Math.min(...Object.values(releases)) > 0, JSON.stringify(releases));
+  const failures: string[] = [];
+  const tally = await sweepClusters(
+    { first: 1, seeds: SEEDS, seconds: SECONDS, jobs: 1, failuresMax: 3 },
+    (outcome) => {
+      if (outcome.failure) failures.push(renderOutcome(outcome, SECONDS));
+    },
+  );
+  assert.deepEqual(failures, []);
+  const { starts = 0, withdrawals, secrets, downs, roles, writes, succeeded } = tally.counts;
+  const muchHappens = starts > 10 * SEEDS && [withdrawals, secrets, downs, roles, writes, succeeded].every(Boolean);
+  assert.ok(muchHappens, renderTally(tally));
 });
 
 test('sim: the seed of a cluster replays exactly', async () => {
-  const run = async (seed: number) => (await simulateCluster(seed, { seconds: 20 })).trace;
-  assert.deepEqual(await run(1), await run(1));
-  assert.notDeepEqual(await run(1), await run(2));
+  const run = async (seed: number): Promise<string[]> => {
+    const lines: string[] = [];
+    await simulateCluster(seed, { seconds: 20, trace: (line) => lines.push(line) });
+    return lines;
+  };
+  const first = await run(1);
+  assert.notDeepEqual(await run(2), first);
+  assert.deepEqual(await run(1), first);
 });

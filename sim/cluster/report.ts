@@ -1,8 +1,15 @@
+import type { Tally } from './sweep.js';
 import type { Outcome } from './world.js';
 
 /** Renders the broken rule, with the command that replays it. Returns "" if there is none. */
 export function renderOutcome({ seed, failure }: Outcome, seconds: number): string {
   if (!failure) return '';
   const again = `npm run sim -- --clusters --seed ${seed} --seconds ${seconds} --trace`;
-  return `cluster ${seed} broke the rule "${failure.rule}": ${failure.message}\n  ${again}`;
+  return `cluster ${seed} broke the rule "${failure.rule}" at ${failure.at.toFixed(0)} ms: ${failure.message}\n  ${again}`;
+}
+
+export function renderTally({ seeds, failed, counts }: Tally): string {
+  const events = Object.entries(counts).map(([name, count]) => `${name} ${count.toLocaleString('en-US')}`);
+  const which = failed.length > 0 ? ` (${failed.join(', ')})` : '';
+  return `${seeds.toLocaleString('en-US')} clusters, ${failed.length} failed${which}; ${events.join(', ')}`;
 }

@@ -1,38 +1,54 @@
 /** Stands in for the work of nodes on volumes: surveys, moves, backups and restores. The leader's loops are real. */
-import { rfc3339, sleep } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
-import type { LoopOptions } from '../../manager/keyed-loop.js';
-import type { LeaderLoop } from '../../manager/store/types.js';
-import { VolumeOperations } from '../../manager/volumes/operations.js';
-import type { Outcome, Run } from '../../manager/volumes/run.js';
-import { VolumeSurveyor, type AskNode } from '../../manager/volumes/surveyor.js';
-import { withFilledCopy } from '../../model/volume/copies.js';
-import type { Disks } from './disks.js';
-import type { Surroundings } from './surroundings.js';
+import { rfc3339, sleep } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { LoopOptions } from '../../../manager/keyed-loop.js';
+import type { LeaderLoop, Store } from '../../../manager/store/types.js';
+import { updated, withOperation } from '../../../manager/volumes/operation.js';
+import { VolumeOperations } from '../../../manager/volumes/operations.js';
+import type { Outcome, Run } from '../../../manager/volumes/run.js';
+import { VolumeSurveyor, type AskNode } from '../../../manager/volumes/surveyor.js';
+import { withFilledCopy } from '../../../model/volume/copies.js';
+import type { Cluster } from '../cluster.js';
+import type { Disks } from '../rules/volumes.js';
+import type { Surroundings } from '../surroundings.js';
+import type { Host } from './host.js';
 
 const HOLD_MS = 15_000;
 
 export class VolumeWork {
   readonly #disks: Disks;
-  readonly #answers: (nodeId: string) => boolean;
+  readonly #cluster: Cluster;
   readonly #around: Surroundings;
   /** The content of each volume's last backup. */
   readonly #backups = new Map<string, number>();
+  readonly #stores = new Map<Host, Store>();
+  #operations = 0;
 
-  /** `answers`: whether a call reaches the node at this time. */
-  constructor(disks: Disks, answers: (nodeId: string) => boolean, around: Surroundings) {
+  constructor(disks: Disks, cluster: Cluster, around: Surroundings) {
     this.#disks = disks;
-    this.#answers = answers;
+    this.#cluster = cluster;
     this.#around = around;
   }
 
-  loops(options: LoopOptions): LeaderLoop[] {
+  loops(host: Host, options: LoopOptions): LeaderLoop[] {
+    this.#stores.set(host, options.store);
     const procedures = {
       move: { run: (run: Run) => this.#move(run) },
       backup: { run: (run: Run) => this.#backUp(run) },
       restore: { run: (run: Run) => this.#restore(run) },
     };
     return [new VolumeSurveyor({ ...options, ask: this.#ask }), new VolumeOperations({ ...options, procedures })];
+  }
+
+  /** Stores an operation through the leader. The real API would ask nodes and backup targets first. */
+  async request(volumeId: string, kind: 'move' | 'backup' | 'restore', nodeId: string): Promise<void> {
+    const { leader } = this.#cluster;
+    const wish = { id: `o${++this.#operations}`, kind, node_id: nodeId };
+    await (leader && this.#stores.get(leader))?.update(({ volumes }) => {
+      const volume = volumes.get(volumeId);
+      const isPossible = volume?.has_data && volume.node_id !== nodeId;
+      return isPossible ? [updated(withOperation(volume, wish, this.#around.clock.now()))] : [];
+    });
   }
 
   readonly #ask: AskNode = async (nodeId, names, signal) => {
@@ -79,7 +95,9 @@ export class VolumeWork {
   async #call(nodeId: string, signal: AbortSignal): Promise<void> {
     const { clock, dice } = this.#around;
     await sleep(clock, dice.pick([5, 50, 1_000]), signal);
-    if (!this.#answers(nodeId)) throw unreachable(nodeId);
+    const { members, leader, network } = this.#cluster;
+    const host = members.find(({ id }) => id === nodeId);
+    if (!host?.daemon || !leader || network.isCut(host.ip, leader.ip)) throw unreachable(nodeId);
   }
 }
 

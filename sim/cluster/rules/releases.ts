@@ -1,11 +1,11 @@
 /** The rules for releases of the shop. They judge by what tasks have done, and not by the outcomes in revisions. */
-import { must } from '../../lib/assert.js';
-import type { Commit, StoreEvent, StoreView } from '../../manager/store/types.js';
-import { isUnderWay } from '../../model/revision/stack-history.js';
-import { isAfter, isWanted } from '../../model/task/state.js';
-import type { Service, StackRevision, Task } from '../../proto/types.js';
-import { rule } from '../context.js';
-import { MIGRATE, releaseOf, STACK, WEB, WORKER } from './shop.js';
+import { must } from '../../../lib/assert.js';
+import type { Commit, StoreEvent, StoreView } from '../../../manager/store/types.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isAfter, isWanted } from '../../../model/task/state.js';
+import type { Service, StackRevision, Task } from '../../../proto/types.js';
+import { rule } from '../../context.js';
+import { MIGRATE, releaseOf, STACK, WEB, WORKER } from '../users/shop.js';
 
 const isSound = ({ spec }: Task): boolean => ['good:1', 'slow:1'].includes(spec.container_spec.image);
 
@@ -13,7 +13,6 @@ export class ReleaseRules {
   /** What has happened, so that a test can see that the rules had something to check. */
   readonly counts = { succeeded: 0, failed: 0, rollbacks: 0, canaries: 0 };
   readonly #trace: (line: string) => void;
-  #index = 0;
   /** The newest release whose migration has ended well. */
   #schema = 0;
   /** The newest release that the web service has had. */
@@ -37,10 +36,7 @@ export class ReleaseRules {
     this.#hasChangesByHand = true;
   }
 
-  /** Every manager reports each commit. Only the first report counts. */
-  noteCommit({ index, events }: Commit, view: StoreView): void {
-    if (index <= this.#index) return;
-    this.#index = index;
+  noteCommit({ events }: Commit, view: StoreView): void {
     for (const event of events) {
       if (event.kind === 'task' && event.action !== 'remove') this.#noteTask(event, view);
       else if (event.kind === 'service' && event.object.spec.name === WEB) this.#noteWeb(event, view);

@@ -1,38 +1,64 @@
 /** Rules for a cluster that had no faults and no changes for long enough. */
-import { TASK_LABEL, NODE_LABEL } from '../../engine/labels.js';
-import { must } from '../../lib/assert.js';
-import type { StoreView } from '../../manager/store/types.js';
-import { bytesOf } from '../../manager/testing/store.js';
-import type { Service, Task, Volume } from '../../proto/types.js';
-import { isJob } from '../../model/service/mode.js';
-import { isTerminal } from '../../model/task/state.js';
-import { copyOn } from '../../model/volume/copies.js';
-import { rule } from '../context.js';
-import type { Machine } from './machine.js';
-import type { SimManager } from './manager.js';
+import { TASK_LABEL, NODE_LABEL } from '../../../engine/labels.js';
+import { must } from '../../../lib/assert.js';
+import type { StoreView } from '../../../manager/store/types.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
+import { isJob } from '../../../model/service/mode.js';
+import { isTerminal } from '../../../model/task/state.js';
+import { copyOn } from '../../../model/volume/copies.js';
+import { rule } from '../../context.js';
+import type { Cluster } from '../cluster.js';
+import type { Host } from '../host/host.js';
+import { SERVICE_LABEL } from '../host/meter.js';
+import { checkNetworks } from './networks-at-rest.js';
 
-const SERVICE_LABEL = 'com.docker.swarm.service.id';
-
-export function checkAtRest(managers: readonly SimManager[], machines: readonly Machine[]): void {
-  const stores = managers.map(({ id, running }) => must(running, `manager ${id}`).store);
-  const [first, ...others] = stores;
-  const view = must(first, 'a manager').view;
-  for (const [i, other] of others.entries())
-    rule(
-      bytesOf(must(first, 'a manager')).equals(bytesOf(other)),
-      'one state',
-      () => `${String(managers[i + 1]?.id)} has another state than ${String(managers[0]?.id)}`,
-    );
-  for (const machine of machines) checkContainers(machine, view);
+export function checkAtRest(cluster: Cluster): void {
+  const { view, members: hosts } = cluster;
+  checkMembers(cluster);
+  checkOneState(cluster);
+  for (const host of hosts) checkContainers(host, view);
   for (const volume of view.volumes.values()) checkVolume(volume, view);
   for (const service of view.services.values()) {
     if (isJob(service.spec)) checkJob(service, view);
-    else checkService(service, view, machines);
+    else checkService(service, view, hosts);
+  }
+  for (const host of hosts) checkNetworks(host, view);
+}
+
+/** Checks that all nodes are ready, and that exactly those manage and vote that should. */
+function checkMembers({ view, members }: Cluster): void {
+  const wanted = [...view.nodes.values()].flatMap(({ id, spec }) => (spec.role === 'manager' ? id : []));
+  for (const { id, manager, raftFolder } of members) {
+    const { status, manager_status: stored } = must(view.nodes.get(id), 'the node of a member');
+    rule(status.state === 'ready', 'nodes return', () => `${id} is ${status.state}: ${status.message}`);
+    const { members: voters = [], learners = [] } = manager?.probe.raft.status().membership ?? {};
+    const hasRole = wanted.includes(id)
+      ? stored?.reachability === 'reachable' &&
+        learners.length === 0 &&
+        voters.toSorted().join() === wanted.sort().join()
+      : !manager && !stored && !raftFolder;
+    rule(
+      hasRole,
+      'roles settle',
+      () => `${id} has ${JSON.stringify({ stored, voters, learners })}; wanted: ${wanted.join()}`,
+    );
   }
 }
 
+function checkOneState({ view, managers }: Cluster): void {
+  for (const { probe } of managers) {
+    const isSame = (table: 'nodes' | 'services' | 'tasks' | 'networks' | 'secrets' | 'volumes'): boolean =>
+      JSON.stringify(byId(probe.store.view[table].values())) === JSON.stringify(byId(view[table].values()));
+    const isOne =
+      probe.store.view === view ||
+      (['nodes', 'services', 'tasks', 'networks', 'secrets', 'volumes'] as const).every(isSame);
+    rule(isOne, 'one state', () => `${probe.raft.status().id} has another state than the latest`);
+  }
+}
+const byId = (objects: Iterable<{ id: string }>): object[] => [...objects].sort((a, b) => (a.id < b.id ? -1 : 1));
+
 /** Checks that each container belongs to a task, and that the task's status is true. */
-function checkContainers({ id, engine }: Machine, view: StoreView): void {
+function checkContainers({ id, engine, filesOfTasks }: Host, view: StoreView): void {
   for (const { labels, state } of engine.containers) {
     const task = view.tasks.get(labels[TASK_LABEL] ?? '');
     rule(labels[NODE_LABEL] === id, 'own containers', () => `${id} runs a container of ${String(labels[NODE_LABEL])}`);
@@ -40,18 +66,23 @@ function checkContainers({ id, engine }: Machine, view: StoreView): void {
     const says = task.status.state === 'running';
     rule(says === (state === 'running'), 'true status', () => `${told(task)}: its container is ${state} on ${id}`);
   }
+  for (const taskId of filesOfTasks) {
+    const task = view.tasks.get(taskId);
+    const isLive = task !== undefined && !isTerminal(task.status.state);
+    rule(isLive, 'secrets go with their tasks', () => `${id} has files of ${task ? told(task) : taskId}`);
+  }
 }
 
 /** Checks that the service runs as requested: the number of tasks, the version, and only on allowed nodes. */
-function checkService(service: Service, view: StoreView, machines: readonly Machine[]): void {
+function checkService(service: Service, view: StoreView, hosts: readonly Host[]): void {
   const { id, spec, update_status: update } = service;
   const { image } = spec.task_template.container_spec;
   const tasks = [...view.tasks.byService(id)];
   const story = (): string => `${spec.name}: ${tasks.map(told).join('; ')}`;
   const active = [...view.nodes.values()].filter(({ spec: node }) => node.availability === 'active');
   const wanted = spec.mode?.global ? active.length : (spec.mode?.replicated?.replicas ?? 1);
-  const running = machines.flatMap((machine) =>
-    machine.engine.containers.filter(({ labels, state }) => labels[SERVICE_LABEL] === id && state === 'running'),
+  const running = hosts.flatMap((host) =>
+    host.engine.containers.filter(({ labels, state }) => labels[SERVICE_LABEL] === id && state === 'running'),
   );
   const state = update?.state ?? 'completed';
   rule(!['updating', 'rollback_started'].includes(state), 'updates end', () => `${spec.name} is ${state}; ${story()}`);

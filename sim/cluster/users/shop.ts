@@ -1,8 +1,8 @@
 /** The stack that simulated users ship: a migration, a database, a web service, and sometimes a worker. */
-import { STACK_LABEL } from '../../model/labels.js';
-import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { TaskSpec } from '../../proto/types.js';
-import type { Dice } from '../dice.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { TaskSpec } from '../../../proto/types.js';
+import type { Dice } from '../../dice.js';
 
 export const STACK = 'shop';
 export const [DB, MIGRATE, WEB, WORKER] = ['shop_db', 'shop_migrate', 'shop_web', 'shop_worker'];
@@ -41,6 +41,7 @@ export function shopRelease(release: number, flaw: Flaw, dice: Dice): ServiceSpe
       container_spec: container(flaw === 'none' || flaw === 'migration' ? dice.pick(['good:1', 'slow:1']) : flaw),
       restart_policy: { condition: 'any', delay: dice.pick([0, 1]) * SECOND },
     },
+    endpoint_spec: { ports: [{ target_port: 80, published_port: 443 }] },
     update_config: {
       parallelism: dice.between(0, 2),
       order: dice.pick(['start_first', 'stop_first']),

@@ -2,18 +2,17 @@
  * What the volumes of the hosts contain, and the rules about them that must hold at every step. Writes have rising
  * numbers, and each builds on the one before, so the content of a copy is the number of its last write.
  */
-import { TASK_LABEL } from '../../engine/labels.js';
-import type { Commit, StoreView } from '../../manager/store/types.js';
-import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
-import type { VolumeFinding } from '../../model/volume/calls/survey.js';
-import { copyOn } from '../../model/volume/copies.js';
-import { volumeNamesOf } from '../../model/volume/names.js';
-import type { Task, Volume } from '../../proto/types.js';
-import { rule } from '../context.js';
-import type { Machine } from './machine.js';
+import { TASK_LABEL } from '../../../engine/labels.js';
+import type { Commit, StoreView } from '../../../manager/store/types.js';
+import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
+import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import { copyOn } from '../../../model/volume/copies.js';
+import { volumeNamesOf } from '../../../model/volume/names.js';
+import type { Task, Volume } from '../../../proto/types.js';
+import { rule } from '../../context.js';
+import type { Cluster } from '../cluster.js';
+import { LOOSE } from '../users/specs.js';
 
-/** The only volume whose services choose `empty`. All others wait for their data. */
-export const LOOSE = 'loose';
 const EMPTY = 0;
 /** A task leaves a stale copy with the orchestrator's next decision. Other loops may commit this often before. */
 const COMMITS_MAX = 20;
@@ -21,7 +20,7 @@ const COMMITS_MAX = 20;
 export class Disks {
   /** Confirmed writes, and how often a true copy with data was replaced. */
   readonly counts = { writes: 0, changes: 0 };
-  readonly #machines: readonly Machine[];
+  readonly #cluster: Cluster;
   /** By "node name". */
   readonly #copies = new Map<string, number>();
   /** By the volume's name: the last confirmed write, and the nodes of all such writes. */
@@ -30,12 +29,9 @@ export class Disks {
   readonly #staged = new Map<string, number>();
   /** By the task's id: for how many commits it has been wanted on a stale copy. */
   readonly #overdue = new Map<string, number>();
-  /** The latest committed state. */
-  #view: StoreView | undefined;
-  #index = 0;
 
-  constructor(machines: readonly Machine[]) {
-    this.#machines = machines;
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
   }
 
   content(nodeId: string, name: string): number {
@@ -49,10 +45,7 @@ export class Disks {
     this.#staged.set(`${id} ${attempts}`, content);
   }
 
-  /** Takes the commits of all managers, and judges each when the first of them applies it. */
-  noteCommit({ index, events }: Commit, view: StoreView): void {
-    if (index <= this.#index) return;
-    [this.#index, this.#view] = [index, view];
+  noteCommit({ events }: Commit, view: StoreView): void {
     let isOfVolume = false;
     for (const event of events) {
       if (event.kind === 'volume') {
@@ -72,9 +65,8 @@ export class Disks {
    * writes are confirmed. Those on a copy that a restore or a user has replaced are given up on purpose.
    */
   write(): void {
-    const view = this.#view;
-    if (!view || view.index !== this.#index) return;
-    for (const { id: nodeId, engine } of this.#machines) {
+    const { view, members } = this.#cluster;
+    for (const { id: nodeId, engine } of members) {
       const tasks = engine.containers.flatMap(({ state, labels }) => {
         const task = state === 'running' ? view.tasks.get(labels[TASK_LABEL] ?? '') : undefined;
         return task && hasMounts(task) ? task : [];
@@ -131,7 +123,7 @@ export class Disks {
     const isOne = more.length === 0 && !(volume && copyOn(volume, volume.node_id));
     rule(isOne, 'one true copy', () => `${name}: ${JSON.stringify([volume, ...more])}`);
     for (const nodeId of this.#confirmed.get(name)?.nodes ?? []) {
-      const isKnown = volume && (volume.node_id === nodeId || copyOn(volume, nodeId));
+      const isKnown = !view.nodes.get(nodeId) || (volume && (volume.node_id === nodeId || copyOn(volume, nodeId)));
       rule(Boolean(isKnown), 'no forgotten data', () => `no record knows the copy of ${name} on ${nodeId}`);
     }
   }

@@ -1,22 +1,25 @@
 /** Simulates the users who ship the shop: they deploy, promote and go back. Some releases have a flaw. */
-import { isUnderWay, lastRequested, rollbackTarget } from '../../model/revision/stack-history.js';
-import { awaitsPromotion } from '../../model/service/canary.js';
-import type { DeployStackRequest, DeployStackRequestInput } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
-import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { UpdateServiceRequest, UpdateServiceRequestInput } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
-import { codec } from '../../proto/messages.js';
-import type { Service } from '../../proto/types.js';
-import type { Running, SimManager } from './manager.js';
-import type { ReleaseRules } from './release-rules.js';
+import type { Manager } from '../../../manager/manager.js';
+import { isUnderWay, lastRequested, rollbackTarget } from '../../../model/revision/stack-history.js';
+import { awaitsPromotion } from '../../../model/service/canary.js';
+import type { DeployStackRequest, DeployStackRequestInput } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
+import type {
+  UpdateServiceRequest,
+  UpdateServiceRequestInput,
+} from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
+import { codec } from '../../../proto/messages.js';
+import type { Service } from '../../../proto/types.js';
+import type { ReleaseRules } from '../rules/releases.js';
 import { MIGRATE, releaseOf, shopRelease, STACK, WEB, WORKER, type Flaw } from './shop.js';
-import { ask, type Surroundings } from './surroundings.js';
+import type { Surroundings } from '../surroundings.js';
+import { ask } from './ask.js';
 
 const deploys = codec<DeployStackRequestInput, DeployStackRequest>('DeployStackRequest');
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 const FLAWS: readonly Flaw[] = ['migration', 'migration', 'broken:1', 'missing:1', 'crashes:1'];
 
 export class ReleaseTeam {
-  readonly #managers: readonly SimManager[];
   readonly #rules: ReleaseRules;
   readonly #around: Surroundings;
   /** Whether these users also change single services. */
@@ -25,20 +28,16 @@ export class ReleaseTeam {
   #releases = 0;
   #last: ServiceSpecInput[] = [];
 
-  constructor(managers: readonly SimManager[], rules: ReleaseRules, around: Surroundings) {
-    this.#managers = managers;
+  constructor(rules: ReleaseRules, around: Surroundings) {
     this.#rules = rules;
     this.#around = around;
     this.#isHandsOn = around.dice.chance(400);
   }
 
   /** Sends one request to a manager, without waiting for the answer. */
-  act(): void {
+  act(manager: Manager): void {
     const { dice } = this.#around;
-    const up = this.#managers.flatMap(({ running }) => running ?? []);
-    if (up.length === 0) return;
-    const manager = dice.pick(up);
-    const { view } = manager.store;
+    const { view } = manager.probe.store;
     const [web, migrate] = [view.services.byName(WEB), view.services.byName(MIGRATE)];
     if (web && awaitsPromotion(web) && dice.chance(500)) return this.#promote(manager, web);
     if (web && migrate && this.#isHandsOn && dice.chance(300)) return this.#changeByHand(manager, web, migrate);
@@ -50,25 +49,20 @@ export class ReleaseTeam {
   }
 
   /** Ships a release without a flaw. */
-  shipGood(): void {
-    const manager = this.#leader();
-    if (manager) this.#ship(manager, 'none');
+  shipGood(manager: Manager): void {
+    this.#ship(manager, 'none');
   }
   /** Promotes the canaries that hold. */
-  promote(): void {
-    const manager = this.#leader();
-    const web = manager?.store.view.services.byName(WEB);
-    if (manager && web && awaitsPromotion(web)) this.#promote(manager, web);
+  promote(manager: Manager): void {
+    const web = manager.probe.store.view.services.byName(WEB);
+    if (web && awaitsPromotion(web)) this.#promote(manager, web);
   }
 
-  #leader(): Running | undefined {
-    return this.#managers.find(({ leads }) => leads)?.running;
-  }
-  #ship(manager: Running, flaw: Flaw): void {
+  #ship(manager: Manager, flaw: Flaw): void {
     this.#last = shopRelease(++this.#releases, flaw, this.#around.dice);
     this.#deploy(manager, this.#last, `deploy release ${this.#releases} with flaw ${flaw}`);
   }
-  #deploy(manager: Running, specs: readonly ServiceSpecInput[], what: string): void {
+  #deploy(manager: Manager, specs: readonly ServiceSpecInput[], what: string): void {
     const { dice } = this.#around;
     const rollback_on_failure = dice.chance(500);
     const timeout = dice.pick([0, 0, 0, 40]) * 1e9;
@@ -76,16 +70,16 @@ export class ReleaseTeam {
     const told = `${what}, canary ${canary}, rollback on failure ${rollback_on_failure}, timeout ${timeout / 1e9}`;
     this.#request(manager, specs, { rollback_on_failure, timeout }, told);
   }
-  #rollBack(manager: Running): void {
+  #rollBack(manager: Manager): void {
     const { dice } = this.#around;
-    const history = manager.store.view.stackRevisions.byStack(STACK);
+    const history = manager.probe.store.view.stackRevisions.byStack(STACK);
     if (history.length === 0) return;
     const target = dice.chance(700) ? rollbackTarget(history) : dice.pick(history);
     if (!target || target.services.length === 0) return;
     this.#request(manager, target.services, { restores: target.number }, `roll back to revision ${target.number}`);
   }
-  #request(manager: Running, specs: readonly ServiceSpecInput[], more: DeployStackRequestInput, what: string): void {
-    const { view } = manager.store;
+  #request(manager: Manager, specs: readonly ServiceSpecInput[], more: DeployStackRequestInput, what: string): void {
+    const { view } = manager.probe.store;
     const request = deploys.canonical({
       stack: STACK,
       id: `request-${++this.#requests}`,
@@ -94,21 +88,21 @@ export class ReleaseTeam {
       services: specs.map((spec) => ({ spec })),
       ...more,
     });
-    ask(this.#around, what, () => manager.stacks.deploy(request));
+    ask(this.#around, what, (call) => manager.api.deployStack(request, call));
   }
 
-  #promote(manager: Running, { id, version, spec }: Service): void {
+  #promote(manager: Manager, { id, version, spec }: Service): void {
     const release = releaseOf(spec.task_template);
     this.#rules.notePromotion(release);
     const promotions = [{ ref: id, version: version.index }];
-    ask(this.#around, `promote release ${release}`, () => manager.services.promote({ promotions }));
+    ask(this.#around, `promote release ${release}`, (call) => manager.api.promote({ promotions }, call));
   }
-  #changeByHand(manager: Running, web: Service, migrate: Service): void {
+  #changeByHand(manager: Manager, web: Service, migrate: Service): void {
     const { dice } = this.#around;
     this.#rules.noteChangeByHand();
     const update = ({ id, version }: Service, change: UpdateServiceRequestInput, what: string): void =>
-      ask(this.#around, what, () =>
-        manager.services.update(updates.canonical({ ref: id, version: version.index, ...change })),
+      ask(this.#around, what, (call) =>
+        manager.api.updateService(updates.canonical({ ref: id, version: version.index, ...change }), call),
       );
     if (dice.chance(500)) {
       const service = dice.pick([web, migrate]);

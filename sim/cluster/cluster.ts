@@ -1,0 +1,97 @@
+/** The hosts of a simulated cluster, and what an observer who sees all of them knows. */
+import { must } from '../../lib/assert.js';
+import { swarmError } from '../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
+import { clusterWithIngress } from '../../manager/allocator/ingress.js';
+import type { Manager } from '../../manager/manager.js';
+import { roleOf } from '../../manager/members/role.js';
+import type { Commit, StoreView } from '../../manager/store/types.js';
+import { makeCluster, makeNode } from '../../proto/objects.js';
+import type { NodeRole } from '../../proto/types.js';
+import { CLUSTER_ID, Host, type HostWorld } from './host/host.js';
+import { Network } from './net/network.js';
+import type { Surroundings } from './surroundings.js';
+
+export interface Observer extends Pick<HostWorld, 'volumeLoops' | 'onAssignments'> {
+  /** Called for each commit, when the first manager applies it. */
+  onCommit(commit: Commit, view: StoreView): void;
+}
+
+export class Cluster {
+  readonly network: Network;
+  /** All that there ever were. */
+  readonly hosts: readonly Host[];
+  readonly #around: Surroundings;
+  #latest: { view: StoreView; index: number } | undefined;
+
+  constructor(around: Surroundings, observer: Observer) {
+    const { dice, trace } = around;
+    this.#around = around;
+    this.network = new Network(around);
+    const world: HostWorld = {
+      ...observer,
+      around,
+      network: this.network,
+      certify: (host) => this.#certify(host),
+      onManager: ({ id }, { probe: { store, raft } }) => {
+        this.#latest ??= { view: store.view, index: store.view.index };
+        raft.onLeadership((leads) => leads && trace(`${id} leads`));
+        store.watch((commit) => {
+          if (commit.index < (this.#latest?.index ?? 0)) return;
+          const isNew = commit.index !== this.#latest?.index;
+          this.#latest = { view: store.view, index: commit.index };
+          if (isNew) observer.onCommit(commit, store.view);
+        });
+      },
+    };
+    const managers = dice.pick([1, 3, 3]);
+    const length = dice.between(managers, managers === 1 ? 4 : 5);
+    this.hosts = Array.from({ length }, (_, i) => new Host(i + 1, i < managers ? 'manager' : 'worker', world));
+  }
+
+  /** The latest committed state. */
+  get view(): StoreView {
+    return must(this.#latest, 'a founded cluster').view;
+  }
+  /** The hosts that have not been removed. */
+  get members(): Host[] {
+    return this.hosts.filter(({ id }) => this.view.nodes.get(id));
+  }
+  /** The managers that run. */
+  get managers(): Manager[] {
+    return this.hosts.flatMap(({ manager }) => manager ?? []);
+  }
+  get leader(): Host | undefined {
+    return this.hosts.find(({ manager }) => manager?.standing.leader);
+  }
+
+  /** Starts all hosts. The first founds the cluster, with the others as nodes that have just got a certificate. */
+  found(): void {
+    const { dice } = this.#around;
+    const founder = must(this.hosts[0], 'a founder');
+    const spec = {
+      task_history_retention_limit: dice.pick([0, 1, 5]),
+      on_loss: 'wait',
+      raft: { snapshot_interval: 50 },
+    } as const;
+    const cluster = makeCluster({ id: CLUSTER_ID, feature_level: FEATURE_LEVEL, spec });
+    const nodes = this.hosts.map(({ id, addr, recordedRole: role }) => {
+      const manager_status = id === founder.id ? ({ leader: true, reachability: 'reachable', addr } as const) : null;
+      const object = makeNode({ id, spec: { role, availability: 'active' }, manager_status });
+      return { action: 'create', kind: 'node', object } as const;
+    });
+    const seed = [...clusterWithIngress(cluster, dice, { ipv6: false }), ...nodes];
+    for (const host of this.hosts) {
+      host.managers = [founder.addr];
+      host.start(host === founder ? seed : undefined);
+    }
+  }
+
+  #certify({ id, ip }: Host): NodeRole {
+    const signs = (host: Host): boolean => host.manager?.standing.quorum === true && !this.network.isCut(ip, host.ip);
+    if (!this.hosts.some(signs)) throw swarmError('UNREACHABLE', { addr: 'any manager', detail: 'none can sign' });
+    const node = this.view.nodes.get(id);
+    if (!node) throw swarmError('NODE_REMOVED', { id });
+    return roleOf(node);
+  }
+}

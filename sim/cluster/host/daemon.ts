@@ -1,0 +1,165 @@
+/** One start of `swarmd`: the real agent, the real manager, and the real steps between the two roles. */
+import { Agent } from '../../../agent/agent.js';
+import { sleep } from '../../../lib/clock.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import type { Log } from '../../../lib/log.js';
+import { SeededRandom, type Random } from '../../../lib/random.js';
+import { Manager } from '../../../manager/manager.js';
+import type { ManagerStart } from '../../../manager/options.js';
+import type { StoreChange } from '../../../manager/store/types.js';
+import type { NetworkRecords } from '../../../model/network/facts.js';
+import { FakeProbes } from '../../../agent/testing/probes.js';
+import { RoleReconciler, type RoleActs } from '../../../node/membership/role-reconciler.js';
+import { testCipher } from '../../../raft/testing/cipher.js';
+import { agentTransport, managerTransport, type Party } from '../net/transport.js';
+import { PORT, type Host } from './host.js';
+import { Inbox } from './inbox.js';
+import { daemonLog } from './log.js';
+import { steadyMeter } from './meter.js';
+import { Process } from './process.js';
+import { RaftFolder, taskFiles } from './storage.js';
+
+/** The simulated disks seal nothing. */
+const KEYS = { cipher: testCipher(), lockWith: () => Promise.resolve(false) };
+
+export class Daemon {
+  readonly inbox: Inbox;
+  /** The agent's network records, as it has given them to its name server. */
+  records: NetworkRecords | undefined;
+  manager: Manager | undefined;
+  readonly #host: Host;
+  readonly #process: Process;
+  readonly #party: Party;
+  readonly #shared: { clock: Process['clock']; random: Random; log: Log };
+  readonly #roles: RoleReconciler;
+  readonly #agent: Agent;
+  readonly #stopping = new AbortController();
+
+  constructor(host: Host) {
+    const { around, network } = host.world;
+    const process = new Process(around.clock);
+    const log = daemonLog(host.id, process, around);
+    this.#host = host;
+    this.#process = process;
+    this.#party = { network, process, host: host.ip, identity: host.identity, log };
+    this.#shared = { clock: process.clock, random: new SeededRandom(around.dice.int(2 ** 31)), log };
+    this.inbox = new Inbox(around.clock, (assignments) => host.world.onAssignments(host, assignments));
+    this.#roles = new RoleReconciler({ ...this.#shared, acts: this.#roleActs() });
+    this.#agent = this.#newAgent();
+  }
+
+  /** With a seed, it founds the cluster. */
+  async start(seed?: readonly StoreChange[]): Promise<void> {
+    if (seed) await this.#openManager({ kind: 'found', seed });
+    await this.#agent.start();
+    this.#roles.start();
+  }
+  /** Ends in good order, as for an upgrade. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#roles.stop();
+    await this.#agent.stop('restart');
+    await this.#closeManager();
+    this.#process.end();
+  }
+  /** Ends like `kill -9`. */
+  kill(): void {
+    this.#process.end();
+    void this.#agent.stop(); // only takes its listeners out of the engine
+  }
+
+  #newAgent(): Agent {
+    const host = this.#host;
+    const process = this.#process;
+    const start = { name: newId(this.#shared.random), isCopy: false };
+    const nothing = (): undefined => undefined;
+    return new Agent({
+      ...this.#shared,
+      nodeId: host.id,
+      transport: this.inbox.tap(agentTransport(this.#party, start)),
+      managers: () => (this.manager ? [...new Set([...host.managers, host.addr])] : host.managers),
+      engine: process.reach(host.engine),
+      commands: process.reach(host.kernel),
+      databases: (path) => process.reach(host.databases(path)),
+      taskFiles: process.reach(taskFiles(host.filesOfTasks)),
+      probes: new FakeProbes().probes,
+      meter: steadyMeter(host.engine, process.clock),
+      nameServer: {
+        update: (records) => void (this.records = records),
+        listen: () => Promise.resolve(''),
+        close: () => Promise.resolve(),
+      },
+      stateDir: host.id,
+      tasksDir: host.id,
+      allowed: [],
+      ownPort: () => this.manager && PORT,
+      dataPath: () => Promise.resolve({ announced: host.ip, local: host.ip }),
+      owner: {
+        describe: () => ({ tlsInfo: {}, notice: '' }),
+        onUpdate: ({ managers, role }) => {
+          if (managers.length > 0) host.managers = managers;
+          this.#roles.told(role);
+        },
+        onSessionEnded: nothing,
+        onCopied: (reason) => this.#fail(reason),
+      },
+    });
+  }
+
+  #roleActs(): RoleActs {
+    const host = this.#host;
+    const { identity } = host;
+    const { signal } = this.#stopping;
+    const via = (): string[] => host.managers.filter((addr) => addr !== host.addr);
+    return this.#process.reach({
+      facts: () => ({
+        certified: identity.current.role,
+        recorded: host.recordedRole,
+        hasLog: host.raftFolder !== undefined,
+        running: this.manager !== undefined,
+      }),
+      renew: async () => {
+        await sleep(this.#process.clock, 20, signal);
+        const role = host.world.certify(host);
+        identity.swap({ ...identity.current, role });
+        return role;
+      },
+      record: (role) => Promise.resolve(void (host.recordedRole = role)),
+      open: () =>
+        this.#openManager({ kind: 'resume', via }).catch((error: unknown) => {
+          if (!(error instanceof SwarmError)) this.#fail(error);
+          throw error;
+        }),
+      close: () => this.#closeManager(),
+      wipe: () => Promise.resolve(void (host.raftFolder = undefined)),
+    });
+  }
+
+  async #openManager(start: ManagerStart): Promise<void> {
+    const host = this.#host;
+    this.manager = await Manager.open({
+      ...this.#shared,
+      disk: (host.raftFolder ??= new RaftFolder()).openedBy(this.#process),
+      transport: managerTransport(this.#party, host.addr),
+      keys: KEYS,
+      advertiseAddr: host.addr,
+      start,
+      signal: this.#stopping.signal,
+      registry: { distribution: (image) => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: '' })) },
+      volumeWork: (options) => host.world.volumeLoops(host, options),
+      onFatal: (error) => this.#fail(error),
+      onRemoved: () => this.#roles.expelled(),
+      onRoots: () => undefined,
+    });
+    host.world.onManager(host, this.manager);
+  }
+  async #closeManager(): Promise<void> {
+    const { manager } = this;
+    this.manager = undefined;
+    await manager?.close();
+  }
+  #fail(error: unknown): void {
+    if (this.#process.isAlive) this.#host.world.around.onFatal(this.#host.id, error);
+  }
+}

@@ -1,0 +1,58 @@
+/** What one agent has been sent, read from the messages on their way into it. */
+import type { SessionEvents, Transport } from '../../../agent/transport.js';
+import type { Clock, Millis } from '../../../lib/clock.js';
+import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
+
+export class Inbox {
+  /** The present session, from its first assignments. `addr`: of its manager. */
+  session: { addr: string; since: Millis } | undefined;
+  /** Ids of the secrets that the agent holds. */
+  readonly secrets = new Set<string>();
+  readonly #clock: Clock;
+  readonly #onAssignments: (assignments: Assignments) => void;
+
+  /** `onAssignments` is called before the agent gets them. */
+  constructor(clock: Clock, onAssignments: (assignments: Assignments) => void) {
+    this.#clock = clock;
+    this.#onAssignments = onAssignments;
+  }
+
+  tap(transport: Transport): Transport {
+    return {
+      ...transport,
+      open: (addr) => {
+        const link = transport.open(addr);
+        return {
+          session: (events) => link.session(this.#overhear(addr, events)),
+          publishLogs: () => link.publishLogs(),
+          close: () => {
+            this.session = undefined;
+            link.close();
+          },
+        };
+      },
+    };
+  }
+
+  #overhear(addr: string, events: SessionEvents): SessionEvents {
+    const parts: Assignments[] = [];
+    return {
+      ...events,
+      onMessage: (message) => {
+        const { assignments } = message;
+        if (assignments) parts.push(assignments);
+        if (assignments && assignments.kind !== 'part') {
+          this.session ??= { addr, since: this.#clock.monotonic() };
+          if (assignments.kind === 'full') this.secrets.clear();
+          for (const part of parts.splice(0)) this.#take(part);
+        }
+        events.onMessage(message);
+      },
+    };
+  }
+  #take(assignments: Assignments): void {
+    for (const { id } of assignments.update_secrets) this.secrets.add(id);
+    for (const id of assignments.remove_secret_ids) this.secrets.delete(id);
+    this.#onAssignments(assignments);
+  }
+}

@@ -1,0 +1,71 @@
+/** What a host stores, in memory. Each write is durable at once. */
+import type { Database, Databases, Operation } from '../../../agent/database.js';
+import type { TaskFiles } from '../../../agent/dependencies/folder.js';
+import type { ManagerDisk } from '../../../manager/disk.js';
+import type { HistoryDb } from '../../../manager/sealed-db.js';
+import { MemoryStorage } from '../../../raft/storage-memory.js';
+import type { Process } from './process.js';
+
+type Records = Map<string, Uint8Array>;
+
+const done = (_change?: unknown): Promise<void> => Promise.resolve();
+const sorted = (records: Records, isWanted: (key: string) => boolean): [string, Uint8Array][] =>
+  [...records].filter(([key]) => isWanted(key)).sort(([a], [b]) => (a < b ? -1 : 1));
+
+/** The folder of a manager. */
+export class RaftFolder {
+  readonly #log = Object.assign(new MemoryStorage(), { reseal: done });
+  readonly #histories = { timeline: history(), usage: history() };
+
+  openedBy(process: Process): ManagerDisk {
+    return { raftLog: () => process.reach(this.#log), history: (name) => this.#histories[name] };
+  }
+}
+
+function history(): HistoryDb {
+  const records: Records = new Map();
+  return {
+    get: (key) => Promise.resolve(records.get(key)),
+    read: ({ gt = '', gte = '', lt = '\uffff', limit }) =>
+      Promise.resolve(sorted(records, (key) => key > gt && key >= gte && key < lt).slice(0, limit)),
+    write: (writes) => done(writes.map(([key, value]) => (value ? records.set(key, value) : records.delete(key)))),
+    compact: done,
+    room: () => Infinity,
+    close: done,
+  };
+}
+
+export function agentDatabases(): Databases {
+  const disks = new Map<string, Records>();
+  return (path) => {
+    const records: Records = disks.get(path) ?? new Map<string, Uint8Array>();
+    disks.set(path, records);
+    const write = (operation: Operation): unknown =>
+      operation.type === 'put' ? records.set(operation.key, operation.value) : records.delete(operation.key);
+    const database: Database = {
+      open: done,
+      close: done,
+      get: (key) => Promise.resolve(records.get(key)),
+      put: (key, value) => done(records.set(key, value)),
+      batch: (operations) => done(operations.map(write)),
+      clear: () => done(void records.clear()),
+      async *iterator({ gt, lt } = { gt: '', lt: '\uffff' }) {
+        await Promise.resolve();
+        yield* sorted(records, (key) => key > gt && key < lt);
+      },
+    };
+    return database;
+  };
+}
+
+/** The tmpfs with the files of secrets. `tasks`: the ids of the tasks that have files there. */
+export const taskFiles = (tasks: Set<string>): TaskFiles => ({
+  sweep: (kept) => done([...tasks].map((id) => kept.has(id) || tasks.delete(id))),
+  has: (id) => Promise.resolve(tasks.has(id)),
+  write: (id, files) => {
+    tasks.add(id);
+    return Promise.resolve(files.map(({ path, target }) => ({ source: `/tasks/${id}/${path}`, target })));
+  },
+  release: (id) => done(tasks.delete(id)),
+  remove: () => done(void tasks.clear()),
+});

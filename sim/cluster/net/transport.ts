@@ -1,0 +1,57 @@
+/** The transports of managers and agents, over the simulated network. */
+import type { Client } from '@grpc/grpc-js';
+import { GrpcLink } from '../../../agent/transport-grpc.js';
+import type { Transport } from '../../../agent/transport.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { Log } from '../../../lib/log.js';
+import { Dispatcher } from '../../../proto/load.js';
+import type { ClientConstructor } from '../../../proto/rpc/client.js';
+import type { DaemonStart } from '../../../proto/rpc/daemon-start.js';
+import type { LiveIdentity } from '../../../proto/rpc/identity.js';
+import type { ClusterTransport, DialOptions } from '../../../proto/rpc/transport.js';
+import type { Process } from '../host/process.js';
+import { Channel } from './channel.js';
+import { handshake } from './connection.js';
+import type { Network } from './network.js';
+import { Server, type Method } from './server.js';
+
+/** A daemon, as the network sees it. */
+export interface Party {
+  network: Network;
+  process: Process;
+  host: string;
+  /** Stands for its certificate. */
+  identity: LiveIdentity;
+  log: Log;
+}
+
+const HANDSHAKE_MS = 3_000;
+
+function connect<C extends Client>(party: Party, Service: ClientConstructor<C>, addr: string, options: DialOptions): C {
+  const { service } = Service as unknown as { service: Record<string, Method> };
+  return new Channel(party, addr, options).client(service) as C;
+}
+
+/** `ownAddr`: host:port of its server. */
+export const managerTransport = (party: Party, ownAddr: string): ClusterTransport => ({
+  identity: party.identity,
+  connect: (Service, addr, options = {}) => connect(party, Service, addr, options),
+  probe: async (addr, nodeId) => {
+    const found = await handshake(party, addr, HANDSHAKE_MS);
+    if (found?.nodeId !== nodeId) throw swarmError('UNREACHABLE', { addr, detail: `${nodeId} does not answer` });
+  },
+  whoAnswers: async (addr) => {
+    const found = await handshake(party, addr, HANDSHAKE_MS);
+    return found && { ...found, notBefore: 0, notAfter: Infinity, serial: '' };
+  },
+  server: (standings) => new Server(party, ownAddr, standings),
+});
+
+export const agentTransport = (party: Party, start: DaemonStart): Transport => ({
+  open: (addr) => new GrpcLink(addr, connect(party, Dispatcher, addr, { keepalive: true }), start),
+  knock: (addr, signal) =>
+    new Promise((resolve) => {
+      signal.addEventListener('abort', () => resolve(false), { once: true });
+      void handshake(party, addr, HANDSHAKE_MS).then((found) => resolve(found !== undefined));
+    }),
+});

@@ -1,0 +1,157 @@
+/**
+ * Rules about what nodes are sent and have in force. They compare the agents and their kernels with the latest commit,
+ * and know nothing of how managers get it there.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { Commit, StoreView } from '../../../manager/store/types.js';
+import { isAtLeast, isTerminal } from '../../../model/task/state.js';
+import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
+import type { Task } from '../../../proto/types.js';
+import { rule } from '../../context.js';
+import type { Cluster } from '../cluster.js';
+import type { Host } from '../host/host.js';
+import type { Surroundings } from '../surroundings.js';
+import { addressesOf } from './addresses.js';
+
+/** How long a connected node may keep what it should no longer have. After this time, a task stops in any case. */
+const LAG: Millis = limits.endpoint_withdrawal_ms;
+/** A node that has been well for so long has found a manager, whatever has happened to the others. */
+const WELL: Millis = 15_000;
+
+const secretsOf = (task: Task): string[] => task.spec.container_spec.secrets.map(({ secret_id }) => secret_id);
+const isUnwanted = ({ desired_state }: Pick<Task, 'desired_state'>): boolean => isAtLeast(desired_state, 'shutdown');
+
+export class NodeRules {
+  /** What has happened, so that a test can see that the rules had something to check. */
+  readonly counts = { withdrawals: 0, secrets: 0, downs: 0, roles: 0, removals: 0 };
+  readonly #cluster: Cluster;
+  readonly #around: Surroundings;
+  /** When each host last had a fault, or a cut to any other. */
+  readonly #troubled = new Map<Host, Millis>();
+  /** When each host last could not reach the manager of its session. */
+  readonly #cutOff = new Map<Host, Millis>();
+  /** Since when connected hosts have had what they should not have, by its description. */
+  #overdue = new Map<string, Millis>();
+  /** "node secret" for each secret that a task on the node has ever used. */
+  readonly #entitled = new Set<string>();
+  /** By the task's id: when it became unwanted while it ran, until its node is told. */
+  readonly #stopping = new Map<string, Millis>();
+
+  constructor(cluster: Cluster, around: Surroundings) {
+    this.#cluster = cluster;
+    this.#around = around;
+    cluster.network.watch(() => this.noteFaults());
+  }
+  get #now(): Millis {
+    return this.#around.clock.monotonic();
+  }
+
+  /** Call it after each fault. */
+  noteFaults(): void {
+    const { hosts, network } = this.#cluster;
+    for (const host of hosts) {
+      const unreachable = hosts.filter(({ ip }) => network.isCut(host.ip, ip));
+      const isUnwell = !host.daemon || !host.engine.networks || (host.engine.latency.list ?? 0) > 1;
+      if (isUnwell || unreachable.some(({ isOn }) => isOn)) this.#troubled.set(host, this.#now);
+      if (unreachable.some(({ addr }) => addr === host.daemon?.inbox.session?.addr)) this.#cutOff.set(host, this.#now);
+    }
+  }
+
+  noteCommit({ events }: Commit): void {
+    for (const event of events) {
+      if (event.kind === 'task' && event.action !== 'remove') {
+        const { object: task } = event;
+        for (const id of secretsOf(task)) this.#entitled.add(`${task.node_id} ${id}`);
+        const stops = event.action === 'update' && isUnwanted(task) && !isUnwanted(event.old);
+        if (stops && task.status.state === 'running') this.#stopping.set(task.id, this.#now);
+      } else if (event.kind === 'node' && event.action === 'update') {
+        const { id, status, spec } = event.object;
+        if (spec.role !== event.old.spec.role) this.counts.roles++;
+        if (status.state === 'down' && event.old.status.state !== 'down') this.#checkDown(id, status.message);
+      } else if (event.kind === 'node' && event.action === 'remove') this.counts.removals++;
+    }
+  }
+
+  noteAssignments(host: Host, { update_secrets, update_tasks }: Assignments): void {
+    for (const { id, spec } of update_secrets) {
+      this.counts.secrets++;
+      const isEntitled = this.#entitled.has(`${host.id} ${id}`);
+      rule(
+        isEntitled,
+        'secrets go with their tasks',
+        () => `${host.id} gets ${String(spec?.name)}, and has no task for it`,
+      );
+    }
+    for (const task of update_tasks) if (isUnwanted(task)) this.#checkStop(task.id);
+  }
+
+  /** Checks the rules with a time limit. Call it often, compared with that limit. */
+  look(): void {
+    const { view, members } = this.#cluster;
+    const before = this.#overdue;
+    this.#overdue = new Map();
+    this.noteFaults();
+    const live = [...view.tasks.values()].filter(({ status }) => !isTerminal(status.state));
+    const wanted = new Map(
+      live.flatMap((task) => (isUnwanted(task) ? [] : addressesOf(task).map((each) => [each, task]))),
+    );
+    for (const host of members) {
+      const connected = this.#connectedSince(host);
+      if (connected === Infinity) continue;
+      const limit = (name: string, what: string): void => {
+        const since = Math.max(before.get(what) ?? this.#now, connected);
+        this.#overdue.set(what, since);
+        rule(this.#now - since <= LAG, name, () => `${what}, for more than ${LAG} ms`);
+      };
+      for (const address of host.backends()) {
+        if (!mayServe(wanted.get(address), host, view))
+          limit('no endpoint of a dead task', `${host.id} sends connections to ${address}`);
+      }
+      for (const id of host.daemon?.inbox.secrets ?? []) {
+        if (!live.some((task) => task.node_id === host.id && secretsOf(task).includes(id)))
+          limit('secrets go with their tasks', `${host.id} keeps secret ${id} without a task`);
+      }
+    }
+  }
+
+  /** Returns since when the host has had its session, with an open way to that manager. Infinity: it has none. */
+  #connectedSince(host: Host): Millis {
+    const { session } = host.daemon?.inbox ?? {};
+    const manager = this.#cluster.hosts.find(({ addr }) => addr === session?.addr);
+    if (!session || !manager?.manager || this.#cluster.network.isCut(host.ip, manager.ip)) return Infinity;
+    return Math.max(session.since, this.#cutOff.get(host) ?? 0);
+  }
+
+  #checkDown(id: string, why: string): void {
+    const host = this.#cluster.hosts.find((each) => each.id === id);
+    const well = this.#now - ((host && this.#troubled.get(host)) ?? 0);
+    this.counts.downs++;
+    this.#around.trace(`${id} is down: ${why}`);
+    rule(well < WELL, 'no live node is down', () => `${id} has been well for ${Math.round(well)} ms: ${why}`);
+  }
+
+  #checkStop(taskId: string): void {
+    const { view, members } = this.#cluster;
+    const [since, task] = [this.#stopping.get(taskId), view.tasks.get(taskId)];
+    this.#stopping.delete(taskId);
+    if (since === undefined || task?.status.state !== 'running' || task.networks.length === 0) return;
+    this.counts.withdrawals++;
+    if (this.#now - since >= LAG) return;
+    const addresses = addressesOf(task);
+    for (const host of members) {
+      if (this.#connectedSince(host) > since) continue;
+      const address = host.backends().find((each) => addresses.includes(each));
+      rule(
+        !address,
+        'withdrawn before stopped',
+        () =>
+          `task ${taskId} on ${task.node_id} is told to stop, but ${host.id} still sends connections to ${String(address)}`,
+      );
+    }
+  }
+}
+
+/** A node that counts as down may go on using its own tasks. */
+const mayServe = (task: Task | undefined, host: Host, view: StoreView): boolean =>
+  task !== undefined && (task.node_id === host.id || view.nodes.get(task.node_id)?.status.state === 'ready');

@@ -1,0 +1,98 @@
+/** Simulates users, who create, change, scale and remove services, and work on volumes. */
+import type { Manager } from '../../../manager/manager.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isJob } from '../../../model/service/mode.js';
+import type {
+  UpdateServiceRequest,
+  UpdateServiceRequestInput,
+} from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
+import { codec } from '../../../proto/messages.js';
+import type { Service, Volume } from '../../../proto/types.js';
+import type { VolumeWork } from '../host/volume-work.js';
+import type { Surroundings } from '../surroundings.js';
+import { ask } from './ask.js';
+import { hasHostPort, inShort, nodesIn, SELDOM, SOUND, Specs } from './specs.js';
+
+const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
+
+export class Workload {
+  readonly #work: VolumeWork;
+  readonly #around: Surroundings;
+  readonly #specs: Specs;
+
+  constructor(work: VolumeWork, around: Surroundings) {
+    this.#work = work;
+    this.#around = around;
+    this.#specs = new Specs(around.dice);
+  }
+
+  /** Sends one request of a user to a manager, without waiting for the answer. */
+  act(manager: Manager): void {
+    const { dice } = this.#around;
+    const { api, probe } = manager;
+    const { view } = probe.store;
+    const services = singleServices(manager);
+    const volumes = [...view.volumes.values()].filter(({ has_data }) => has_data);
+    if (volumes.length > 0 && dice.chance(400)) return this.#workOn(manager, dice.pick(volumes));
+    if (services.length === 0 || (services.length < 5 && dice.chance(300))) {
+      const spec = this.#specs.create(services, view);
+      return ask(this.#around, `create ${spec.name} ${inShort(spec)}`, (call) => api.createService({ spec }, call));
+    }
+    const service = dice.pick(services);
+    const { name } = service.spec;
+    if (dice.chance(80))
+      return ask(this.#around, `remove ${name}`, (call) => api.removeService({ ref: service.id }, call));
+    if (dice.chance(100)) return this.#update(manager, service, { rollback: true }, `roll back ${name}`);
+    const spec = this.#specs.change(service, view);
+    this.#update(manager, service, { spec }, `update ${name} ${inShort(spec)}`);
+  }
+  /**
+   * Repairs the services: continues paused updates, replaces versions that cannot work, and removes dependencies on
+   * services that may never run. Gives up the data and the room of nodes that were removed.
+   */
+  repair(manager: Manager): void {
+    const { view } = manager.probe.store;
+    for (const { id, node_id } of view.volumes.values())
+      if (node_id !== '' && !view.nodes.get(node_id)) this.#giveUp(manager, id);
+    // A job with a schedule may not run before the end of the simulation.
+    const coming = singleServices(manager).filter(({ spec }) => spec.schedule === '');
+    const names = new Set(coming.map(({ spec }) => spec.name));
+    for (const service of singleServices(manager)) {
+      const { spec } = service;
+      const depends_on = spec.depends_on.filter((one) => names.has(one.service));
+      const { image } = spec.task_template.container_spec;
+      const isSound = SOUND.includes(image) || (isJob(spec) && image === 'work:1');
+      const isPaused = ['paused', 'rollback_paused'].includes(service.update_status?.state ?? '');
+      const schedule = spec.schedule === '' ? '' : SELDOM;
+      const isCalm = schedule === spec.schedule;
+      const fits = !hasHostPort(spec) || (spec.mode.replicated?.replicas ?? 0) <= nodesIn(view);
+      if (isSound && isCalm && fits && !isPaused && depends_on.length === spec.depends_on.length) continue;
+      const container_spec = { ...spec.task_template.container_spec, image: isJob(spec) ? 'work:1' : 'good:1' };
+      const task_template = { ...spec.task_template, container_spec };
+      const mode = fits ? spec.mode : { replicated: { replicas: nodesIn(view) } };
+      const repaired = { ...spec, mode, schedule, task_template, depends_on };
+      this.#update(manager, service, { spec: repaired }, `repair ${spec.name}`);
+    }
+  }
+
+  #workOn(manager: Manager, { id, node_id: home, copies }: Volume): void {
+    const { dice } = this.#around;
+    const others = [...manager.probe.store.view.nodes.values()].map((node) => node.id).filter((node) => node !== home);
+    const hasFreeNode = others.some((node) => copies.every(({ node_id }) => node_id !== node));
+    if (hasFreeNode && dice.chance(200)) return this.#giveUp(manager, id);
+    const kind = others.length === 0 ? 'backup' : dice.pick(['move', 'move', 'backup', 'restore'] as const);
+    const nodeId = kind === 'backup' ? '' : dice.pick(others);
+    ask(this.#around, `${kind} ${id} ${nodeId}`, () => this.#work.request(id, kind, nodeId));
+  }
+  #giveUp({ api }: Manager, id: string): void {
+    ask(this.#around, `give up ${id}`, (call) => api.useVolume({ ref: id, node: '' }, call));
+  }
+  #update({ api }: Manager, { id, version }: Service, change: UpdateServiceRequestInput, what: string): void {
+    const request = updates.canonical({ ref: id, version: version.index, ...change });
+    ask(this.#around, what, (call) => api.updateService(request, call));
+  }
+}
+
+/** Those of the stack belong to release-team.ts. */
+const singleServices = ({ probe }: Manager): Service[] =>
+  [...probe.store.view.services.values()].filter(({ spec }) => !(STACK_LABEL in spec.labels));
