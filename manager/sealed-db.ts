@@ -7,6 +7,8 @@
  */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { deflateRaw, inflateRaw } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
@@ -42,7 +44,10 @@ export interface KeyRange {
 /** Without a value, it deletes the record. */
 export type Write = readonly [key: string, value?: Uint8Array];
 
-export type HistoryDb = Pick<SealedDb, 'get' | 'read' | 'write' | 'compact' | 'room' | 'close'>;
+export type HistoryDb = Pick<
+  SealedDb,
+  'get' | 'read' | 'write' | 'compress' | 'decompress' | 'compact' | 'room' | 'close'
+>;
 /** Makes the database of a history. `onLost`: see SealedDbOptions. */
 export type OpenDb = (onLost: () => void) => HistoryDb;
 
@@ -64,6 +69,9 @@ class Damaged extends Error {}
 
 /** Calls run one after the other. They reject with HISTORY_UNAVAILABLE, whose cause is already logged. */
 export class SealedDb {
+  /** For owners whose values compress: sealed data does not. Both work in other threads. */
+  readonly compress: (content: Buffer) => Promise<Buffer> = promisify(deflateRaw);
+  readonly decompress: (stored: Uint8Array) => Promise<Buffer> = promisify(inflateRaw);
   readonly #options: SealedDbOptions;
   readonly #turns = new Turns();
   readonly #unregister: Cancel;

@@ -7,10 +7,9 @@ import type { RelayHandlers } from '../../proto/gen/swarm/v1/Relay.js';
 import type { ToLeader, ToLeaderInput } from '../../proto/gen/swarm/v1/ToLeader.js';
 import { Relay } from '../../proto/load.js';
 import { codec } from '../../proto/messages.js';
-import { parseAddr } from '../../proto/rpc/address.js';
+import { factsOf } from '../../proto/rpc/authorize.js';
 import { asThrown } from '../../proto/rpc/client.js';
 import { contextOf, endWithError } from '../../proto/rpc/handlers.js';
-import { hasAcknowledgedAll } from '../../proto/rpc/tcp-table.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
 import { StreamLink } from '../sessions/link-grpc.js';
 import type { Dial } from '../sessions/link.js';
@@ -22,11 +21,11 @@ const down = codec<FromLeaderInput, FromLeader>('FromLeader');
 export function relayHandlers(dispatcher: Dispatcher): RelayHandlers {
   return {
     Connect: (call) => {
-      const { caller, peer, signal } = contextOf(call);
+      const { caller, signal } = contextOf(call);
       assert(caller.kind === 'node', 'only managers relay sessions'); // proto/rpc/policy.ts
       const hangUp = (error: Error): void => endWithError(call, error);
       const link = new StreamLink<FromLeader, ToLeader>({ stream: call, sent: down, received: up, hangUp });
-      const isAcknowledged = (): Promise<boolean> => hasAcknowledgedAll(parseAddr(peer, 'peer'));
+      const { isAcknowledged } = factsOf(call);
       link.listen(dispatcher.accept({ managerId: caller.nodeId, isAcknowledged }, link));
       signal.addEventListener('abort', () => link.ended(signal.reason as Error));
     },

@@ -2,8 +2,6 @@
  * A page is a run of entries that is compressed and sealed as one record. Entries repeat most of their neighbours, and
  * sealed data does not compress, so records of single entries would take several times the room.
  */
-import { promisify } from 'node:util';
-import { deflateRaw, inflateRaw } from 'node:zlib';
 import { must } from '../../lib/assert.js';
 import { parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
@@ -26,8 +24,6 @@ const PAGE_MS = 24 * 3_600_000;
 
 const pageCodec = codec<TimelinePage, TimelinePage>('TimelinePage');
 
-export const compress: (content: Buffer) => Promise<Buffer> = promisify(deflateRaw);
-export const decompress: (stored: Uint8Array) => Promise<Buffer> = promisify(inflateRaw);
 export const entriesOf = (content: Buffer): TimelineEntry[] => pageCodec.decode(content).entries;
 
 export const hasRoom = ({ content_bytes, earliest }: Head, { time }: TimelineEntry): boolean =>

@@ -12,7 +12,7 @@ import type { TimelineSpans } from '../../proto/gen/swarm/v1/TimelineSpans.js';
 import { codec } from '../../proto/messages.js';
 import type { HistoryDb, Write } from '../sealed-db.js';
 import { BEGINNING, positionOf } from './keys.js';
-import { compress, decompress, entriesOf, fill, hasRoom, type Head, type Page } from './pages.js';
+import { entriesOf, fill, hasRoom, type Head, type Page } from './pages.js';
 import { contains, including, missing, since, within, type Span } from './spans.js';
 
 /** All entries of one budget in a span of commits. */
@@ -140,7 +140,7 @@ export class Shelf {
       missing(contents.known, { after: before.last, through: span.after }).length === 0;
     const old = isContinued ? await this.#page(before) : undefined;
     const { page, taken } = fill(old, entries);
-    const stored = await compress(page.content);
+    const stored = await this.#options.db.compress(page.content);
     const head = { ...page.head, stored_bytes: stored.length + PAGE_OVERHEAD_BYTES };
     const through = taken < entries.length ? positionOf(head.last) : span.through;
     const next = {
@@ -208,7 +208,7 @@ export class Shelf {
 
   async #content(first: string): Promise<Buffer | undefined> {
     const stored = await this.#options.db.get(this.#key('page', first));
-    return stored && decompress(stored);
+    return stored && this.#options.db.decompress(stored);
   }
 
   #key(kind: 'page' | 'head' | 'known', first: string): string {

@@ -24,6 +24,7 @@ import { Disks } from './rules/volumes.js';
 import type { Surroundings } from './surroundings.js';
 import { Admin } from './users/admin.js';
 import { ReleaseTeam } from './users/release-team.js';
+import { Specs } from './users/specs.js';
 import { Workload } from './users/workload.js';
 
 export interface Outcome {
@@ -86,8 +87,10 @@ class World {
     this.#releases = new ReleaseRules(around.trace);
     this.#nodes = new NodeRules(cluster, around);
     const work = new VolumeWork(this.#disks, cluster, around);
-    this.#admin = new Admin(cluster, around);
-    this.#workload = new Workload(work, around);
+    // Data on a removed node needs decisions that these users cannot make.
+    const hasVolumes = around.dice.chance(667);
+    this.#admin = new Admin(cluster, around, { removesNodes: !hasVolumes });
+    this.#workload = new Workload(new Specs(around.dice, { hasVolumes }), work, around);
     this.#team = around.dice.chance(667) ? new ReleaseTeam(this.#releases, around) : undefined;
   }
 

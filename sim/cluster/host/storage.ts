@@ -29,6 +29,8 @@ function history(): HistoryDb {
     read: ({ gt = '', gte = '', lt = '\uffff', limit }) =>
       Promise.resolve(sorted(records, (key) => key > gt && key >= gte && key < lt).slice(0, limit)),
     write: (writes) => done(writes.map(([key, value]) => (value ? records.set(key, value) : records.delete(key)))),
+    compress: (content) => Promise.resolve(content),
+    decompress: (stored) => Promise.resolve(Buffer.from(stored)),
     compact: done,
     room: () => Infinity,
     close: done,

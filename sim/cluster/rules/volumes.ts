@@ -123,7 +123,7 @@ export class Disks {
     const isOne = more.length === 0 && !(volume && copyOn(volume, volume.node_id));
     rule(isOne, 'one true copy', () => `${name}: ${JSON.stringify([volume, ...more])}`);
     for (const nodeId of this.#confirmed.get(name)?.nodes ?? []) {
-      const isKnown = !view.nodes.get(nodeId) || (volume && (volume.node_id === nodeId || copyOn(volume, nodeId)));
+      const isKnown = volume && (volume.node_id === nodeId || copyOn(volume, nodeId));
       rule(Boolean(isKnown), 'no forgotten data', () => `no record knows the copy of ${name} on ${nodeId}`);
     }
   }

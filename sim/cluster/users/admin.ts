@@ -17,9 +17,11 @@ const secrets = codec<CreateSecretRequestInput, CreateSecretRequest>('CreateSecr
 export class Admin {
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
+  readonly #removesNodes: boolean;
   #count = 0;
 
-  constructor(cluster: Cluster, around: Surroundings) {
+  constructor(cluster: Cluster, around: Surroundings, { removesNodes }: { removesNodes: boolean }) {
+    this.#removesNodes = removesNodes;
     this.#cluster = cluster;
     this.#around = around;
   }
@@ -42,7 +44,7 @@ export class Admin {
     const node = dice.pick(nodes);
     const overlays = [...view.networks.values()].filter(({ spec }) => !spec.ingress);
     const stored = [...view.secrets.values()];
-    switch (dice.int(10)) {
+    switch (dice.int(11)) {
       case 0: {
         if (overlays.length === 0 || dice.chance(500)) return this.#createNetwork(manager);
         const { id: ref, spec } = dice.pick(overlays);
@@ -54,12 +56,13 @@ export class Admin {
         return ask(this.#around, `remove ${spec.name}`, (call) => api.removeSecret({ ref, when_unused: false }, call));
       }
       case 2:
-        if (nodes.length <= 2) return;
-        return ask(this.#around, `remove ${node.id}`, (call) => api.removeNode({ ref: node.id, force: true }, call));
       case 3:
+        if (!this.#removesNodes || nodes.length <= 2) return;
+        return ask(this.#around, `remove ${node.id}`, (call) => api.removeNode({ ref: node.id, force: true }, call));
       case 4:
       case 5:
       case 6:
+      case 7:
         return this.#change(manager, node, { role: node.spec.role === 'manager' ? 'worker' : 'manager' });
       default:
         return this.#change(manager, node, {

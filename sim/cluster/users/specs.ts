@@ -37,15 +37,17 @@ const VOLUMES = [
 
 export class Specs {
   readonly #dice: Dice;
+  readonly #hasVolumes: boolean;
   #count = 0;
 
-  constructor(dice: Dice) {
+  constructor(dice: Dice, { hasVolumes }: { hasVolumes: boolean }) {
+    this.#hasVolumes = hasVolumes;
     this.#dice = dice;
   }
 
   create(others: readonly Service[], view: StoreView): ServiceSpecInput {
     const plain = this.#withSecrets(this.#withNetworks(this.#plain(others, view), view), view);
-    return this.#dice.chance(400) ? this.#withVolume(plain) : plain;
+    return this.#hasVolumes && this.#dice.chance(500) ? this.#withVolume(plain) : plain;
   }
   change({ spec }: Service, view: StoreView): ServiceSpecInput {
     const dice = this.#dice;

@@ -11,7 +11,7 @@ import type { Service, Volume } from '../../../proto/types.js';
 import type { VolumeWork } from '../host/volume-work.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask } from './ask.js';
-import { hasHostPort, inShort, nodesIn, SELDOM, SOUND, Specs } from './specs.js';
+import { hasHostPort, inShort, nodesIn, SELDOM, SOUND, type Specs } from './specs.js';
 
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 
@@ -20,10 +20,10 @@ export class Workload {
   readonly #around: Surroundings;
   readonly #specs: Specs;
 
-  constructor(work: VolumeWork, around: Surroundings) {
+  constructor(specs: Specs, work: VolumeWork, around: Surroundings) {
     this.#work = work;
     this.#around = around;
-    this.#specs = new Specs(around.dice);
+    this.#specs = specs;
   }
 
   /** Sends one request of a user to a manager, without waiting for the answer. */
@@ -48,12 +48,10 @@ export class Workload {
   }
   /**
    * Repairs the services: continues paused updates, replaces versions that cannot work, and removes dependencies on
-   * services that may never run. Gives up the data and the room of nodes that were removed.
+   * services that may never run. Scales down those that needed a node that was removed.
    */
   repair(manager: Manager): void {
     const { view } = manager.probe.store;
-    for (const { id, node_id } of view.volumes.values())
-      if (node_id !== '' && !view.nodes.get(node_id)) this.#giveUp(manager, id);
     // A job with a schedule may not run before the end of the simulation.
     const coming = singleServices(manager).filter(({ spec }) => spec.schedule === '');
     const names = new Set(coming.map(({ spec }) => spec.name));
@@ -79,13 +77,11 @@ export class Workload {
     const { dice } = this.#around;
     const others = [...manager.probe.store.view.nodes.values()].map((node) => node.id).filter((node) => node !== home);
     const hasFreeNode = others.some((node) => copies.every(({ node_id }) => node_id !== node));
-    if (hasFreeNode && dice.chance(200)) return this.#giveUp(manager, id);
+    if (hasFreeNode && dice.chance(200))
+      return ask(this.#around, `give up ${id}`, (call) => manager.api.useVolume({ ref: id, node: '' }, call));
     const kind = others.length === 0 ? 'backup' : dice.pick(['move', 'move', 'backup', 'restore'] as const);
     const nodeId = kind === 'backup' ? '' : dice.pick(others);
     ask(this.#around, `${kind} ${id} ${nodeId}`, () => this.#work.request(id, kind, nodeId));
-  }
-  #giveUp({ api }: Manager, id: string): void {
-    ask(this.#around, `give up ${id}`, (call) => api.useVolume({ ref: id, node: '' }, call));
   }
   #update({ api }: Manager, { id, version }: Service, change: UpdateServiceRequestInput, what: string): void {
     const request = updates.canonical({ ref: id, version: version.index, ...change });
