@@ -13,7 +13,7 @@ import { ROOT } from './tidy/project.js';
 const FILES_PER_CORE = 2; // test processes spend much of their time waiting
 
 /** `npm test` leaves these out to stay short. They test the tests, and need a core for minutes. */
-const LONG = ['/sim/mutations.test.js'];
+const LONG = ['/sim/mutations.test.js', '/sim/cluster/mutations.test.js'];
 
 /**
  * Returns the compiled files that end with `suffix` and whose paths contain one of the words. Removes compiled files

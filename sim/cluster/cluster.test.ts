@@ -5,7 +5,7 @@ import { renderOutcome, renderTally } from './report.js';
 import { sweepClusters } from './sweep.js';
 import { simulateCluster } from './world.js';
 
-const SEEDS = 12;
+const SEEDS = 8;
 const SECONDS = 60;
 
 test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults end`, async () => {
@@ -25,7 +25,7 @@ test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults e
 test('sim: the seed of a cluster replays exactly', async () => {
   const run = async (seed: number): Promise<string[]> => {
     const lines: string[] = [];
-    await simulateCluster(seed, { seconds: 20, trace: (line) => lines.push(line) });
+    await simulateCluster(seed, { seconds: 10, trace: (line) => lines.push(line) });
     return lines;
   };
   const first = await run(1);

@@ -1,5 +1,5 @@
 /** What goes wrong in a cluster. Most faults end after a while. */
-import type { Cancel, Millis } from '../../lib/clock.js';
+import { sleep, type Cancel, type Millis } from '../../lib/clock.js';
 import type { Cluster } from './cluster.js';
 import type { Host } from './host/host.js';
 import type { Surroundings } from './surroundings.js';
@@ -17,13 +17,13 @@ export class Faults {
 
   /** Starts a random fault. */
   strike(): void {
-    const { dice, trace } = this.#around;
+    const { clock, dice, trace } = this.#around;
     const { members, leader } = this.#cluster;
     const host = leader && dice.chance(200) ? leader : dice.pick(members);
     if (!host.isOn) return;
     const { id, engine } = host;
     const managers = members.filter(({ recordedRole }) => recordedRole === 'manager');
-    switch (dice.int(11)) {
+    switch (dice.int(12)) {
       case 0:
         host.kill();
         return this.#lasts(`swarmd is killed on ${id}`, () => host.start());
@@ -63,6 +63,15 @@ export class Faults {
         const container = dice.pick(engine.containers);
         trace(`fault: somebody removes a container of ${container.config.Image} from ${id}`);
         return engine.destroy(container.id);
+      }
+      case 10: {
+        const { kernel } = host;
+        const ms = dice.pick([1_000, 5_000]);
+        const paused: Promise<void> = sleep(clock, ms).then(
+          () => void (kernel.paused === paused && (kernel.paused = undefined)),
+        );
+        kernel.paused = paused;
+        return trace(`fault: programs that change the networks of ${id} hang for ${ms} ms`);
       }
       default: {
         const call = dice.pick(['create', 'start', 'stop', 'inspect', 'remove', 'list'] as const);

@@ -47,6 +47,9 @@ export interface Settings {
  * tasks. A deploy that makes no progress fails after ten minutes.
  */
 const PATIENCE: Millis = 15 * 60_000;
+/** These rules depend on no update and no restart, so they get less. */
+const PROMPT = ['a leader', 'nodes return', 'roles settle', 'networks as stored', 'secrets go with their tasks'];
+const PROMPT_PATIENCE: Millis = 60_000;
 /** How long it must stay at rest. */
 const QUIET: Millis = 10_000;
 const LOOK: Millis = 2_000;
@@ -147,6 +150,7 @@ class World {
    */
   async #until(quiet: Millis, check: () => void, promoter?: ReleaseTeam): Promise<void> {
     const begun = this.clock.monotonic();
+    let broken: { rule: string; since: Millis } | undefined;
     for (let goodSince = Infinity; this.clock.monotonic() - goodSince < quiet;) {
       const leader = this.#cluster.leader?.manager;
       if (leader) {
@@ -158,10 +162,15 @@ class World {
       try {
         this.#leader();
         check();
+        broken = undefined;
         goodSince = Math.min(goodSince, this.clock.monotonic());
       } catch (error) {
         goodSince = Infinity;
-        if (!(error instanceof Violation) || this.clock.monotonic() - begun > PATIENCE) throw error;
+        if (!(error instanceof Violation)) throw error;
+        const now = this.clock.monotonic();
+        if (broken?.rule !== error.rule) broken = { rule: error.rule, since: now };
+        if (now - begun > PATIENCE || (PROMPT.includes(error.rule) && now - broken.since > PROMPT_PATIENCE))
+          throw error;
       }
     }
   }

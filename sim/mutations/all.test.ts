@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { mutations } from './all.js';
+import { clusterMutations } from './cluster.js';
+import { compiled } from './plant.js';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
 
@@ -11,10 +13,14 @@ test('sim: each planted mistake replaces a text that its file has exactly once',
     mutations.filter(({ file, find }) => read(file).split(find).length !== 2),
     [],
   );
+  assert.deepEqual(
+    clusterMutations.filter((mutation) => readFileSync(compiled(mutation), 'utf8').split(mutation.find).length !== 2),
+    [],
+  );
 });
 
 test('sim: the README lists all planted mistakes', () => {
   const page = read('sim/README.md').replace(/ +/g, ' ');
   const missing = mutations.filter(({ title, section }) => !page.includes(`| ${title} | ${section} |`));
-  assert.deepEqual(missing, []);
+  assert.deepEqual([...missing, ...clusterMutations.filter(({ title }) => !page.includes(`| ${title} |`))], []);
 });

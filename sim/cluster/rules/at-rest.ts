@@ -15,7 +15,6 @@ import { checkNetworks } from './networks-at-rest.js';
 export function checkAtRest(cluster: Cluster): void {
   const { view, members: hosts } = cluster;
   checkMembers(cluster);
-  checkOneState(cluster);
   for (const host of hosts) checkContainers(host, view);
   for (const volume of view.volumes.values()) checkVolume(volume, view);
   for (const service of view.services.values()) {
@@ -23,6 +22,7 @@ export function checkAtRest(cluster: Cluster): void {
     else checkService(service, view, hosts);
   }
   for (const host of hosts) checkNetworks(host, view);
+  checkOneState(cluster);
 }
 
 /** Checks that all nodes are ready, and that exactly those manage and vote that should. */
@@ -46,16 +46,21 @@ function checkMembers({ view, members }: Cluster): void {
 }
 
 function checkOneState({ view, managers }: Cluster): void {
-  for (const { probe } of managers) {
-    const isSame = (table: 'nodes' | 'services' | 'tasks' | 'networks' | 'secrets' | 'volumes'): boolean =>
-      JSON.stringify(byId(probe.store.view[table].values())) === JSON.stringify(byId(view[table].values()));
-    const isOne =
-      probe.store.view === view ||
-      (['nodes', 'services', 'tasks', 'networks', 'secrets', 'volumes'] as const).every(isSame);
-    rule(isOne, 'one state', () => `${probe.raft.status().id} has another state than the latest`);
+  const others = managers.filter(({ probe }) => probe.store.view !== view);
+  const latest = others.length > 0 && contentOf(view);
+  for (const { probe } of others) {
+    const isSame = contentOf(probe.store.view) === latest;
+    rule(isSame, 'one state', () => `${probe.raft.status().id} has another state than the latest`);
   }
 }
-const byId = (objects: Iterable<{ id: string }>): object[] => [...objects].sort((a, b) => (a.id < b.id ? -1 : 1));
+/** The order in a table may differ, as after a snapshot. */
+function contentOf(view: StoreView): string {
+  const { nodes, services, tasks, networks, secrets, volumes, stackRevisions } = view;
+  const all = [nodes, services, tasks, networks, secrets, volumes, stackRevisions].flatMap((table) => [
+    ...table.values(),
+  ]);
+  return JSON.stringify(all.sort((a, b) => (a.id < b.id ? -1 : 1)));
+}
 
 /** Checks that each container belongs to a task, and that the task's status is true. */
 function checkContainers({ id, engine, filesOfTasks }: Host, view: StoreView): void {

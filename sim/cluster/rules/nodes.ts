@@ -52,7 +52,11 @@ export class NodeRules {
     const { hosts, network } = this.#cluster;
     for (const host of hosts) {
       const unreachable = hosts.filter(({ ip }) => network.isCut(host.ip, ip));
-      const isUnwell = !host.daemon || !host.engine.networks || (host.engine.latency.list ?? 0) > 1;
+      const isUnwell =
+        !host.daemon ||
+        !host.engine.networks ||
+        host.kernel.paused !== undefined ||
+        (host.engine.latency.list ?? 0) > 1;
       if (isUnwell || unreachable.some(({ isOn }) => isOn)) this.#troubled.set(host, this.#now);
       if (unreachable.some(({ addr }) => addr === host.daemon?.inbox.session?.addr)) this.#cutOff.set(host, this.#now);
     }

@@ -1,0 +1,30 @@
+/** Tests the rules of the simulated clusters: they must find each of the mistakes in mutations/cluster.ts. */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { clusterMutations } from '../mutations/cluster.js';
+import { plantInClusters } from '../mutations/plant.js';
+import { SECONDS } from '../report.js';
+import { simulateCluster } from './world.js';
+
+const SEEDS = 300;
+
+const dir = mkdtempSync(join(tmpdir(), 'swarm-mutation-'));
+after(() => rmSync(dir, { recursive: true, force: true }));
+const simulatorWith = await plantInClusters(dir);
+
+for (const mutation of clusterMutations) {
+  test(`sim: finds a daemon that ${mutation.title}`, async (t) => {
+    const simulate = simulatorWith(mutation);
+    for (let seed = mutation.seed; seed < mutation.seed + SEEDS; seed++) {
+      const { failure } = await simulate(seed, { seconds: SECONDS });
+      if (!failure) continue;
+      t.diagnostic(`seed ${seed}: ${failure.rule}: ${failure.message}`);
+      const sound = await simulateCluster(seed, { seconds: SECONDS });
+      return assert.equal(sound.failure, undefined, `seed ${seed} also fails without the mistake`);
+    }
+    assert.fail(`none of ${SEEDS} seeds finds it`);
+  });
+}
