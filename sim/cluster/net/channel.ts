@@ -8,8 +8,8 @@ import type { Socket } from './socket.js';
 import { Stream, type ToClient, type ToServer } from './stream.js';
 import type { Party } from './transport.js';
 
-/** How long a cut lasts until a client notices it: with pings, and by the kernel alone. */
-const PATIENCE = { keepalive: 7_000, plain: 120_000 };
+/** How long a cut lasts until a client notices it, by how often it sends pings. */
+const PATIENCE = { often: 7_000, seldom: 11_000, never: 120_000 };
 
 type Callback = (error: ServiceError | null, response?: object) => void;
 
@@ -117,8 +117,8 @@ export class Channel {
     this.#socket ??= this.#connect();
   }
   #connect(): Socket {
-    const { nodeId, keepalive } = this.#options;
-    const socket = dial(this.#party, this.#addr, keepalive ? PATIENCE.keepalive : PATIENCE.plain, (connection) => {
+    const { nodeId, keepalive = 'never' } = this.#options;
+    const socket = dial(this.#party, this.#addr, PATIENCE[keepalive], (connection) => {
       const { identity } = connection;
       if (identity.role !== 'manager' || identity.nodeId !== (nodeId ?? identity.nodeId)) return socket.close();
       this.#connection = connection;

@@ -48,7 +48,7 @@ export const managerTransport = (party: Party, ownAddr: string): ClusterTranspor
 });
 
 export const agentTransport = (party: Party, start: DaemonStart): Transport => ({
-  open: (addr) => new GrpcLink(addr, connect(party, Dispatcher, addr, { keepalive: true }), start),
+  open: (addr) => new GrpcLink(addr, connect(party, Dispatcher, addr, { keepalive: 'seldom' }), start),
   knock: (addr, signal) =>
     new Promise((resolve) => {
       signal.addEventListener('abort', () => resolve(false), { once: true });
