@@ -31,7 +31,7 @@ test('relays: a follower that lags sends no full set until it has what the leade
   await store().update(() => [newTask('a', 'n1', 'running')]);
   const agent = await join('n1', 'm2');
   assert.deepEqual(agent.got, []);
-  catchUp('m2');
+  catchUp('m2', Infinity);
   assert.deepEqual(agent.assignments, ['full 1 +a:running']);
 });
 
@@ -75,6 +75,18 @@ for (const fault of ['cut', 'lags'] as const)
     await pass(8_000);
     assert.deepEqual(down(), ['n2']);
   });
+
+test('relays: a follower that is only slow keeps its agents', async () => {
+  const { faults, pass, store, catchUp, join } = await sessionGroup(['n1']);
+  const agent = await join('n1', 'm2');
+  faults.lags.add('m2');
+  for (const id of names(20)) await store().update(() => [newTask(id, 'n1', 'assigned')]);
+  for (let second = 0; second < 10; second++) {
+    catchUp('m2', 1);
+    await pass(1_000);
+  }
+  assert.deepEqual([agent.ended, agent.assignments.length], [undefined, 11]);
+});
 
 test('relays: under a leader of an earlier version, followers send all agents there at once', async () => {
   const { faults, lead, member, join } = await sessionGroup(['n1']);
@@ -190,7 +202,8 @@ test('relays: a stop order waits for the nodes of a manager that lags, also thro
   one.acknowledge();
   await pass(1_000);
   await lead('m2');
-  catchUp('m3');
+  faults.lags.clear();
+  catchUp('m3', Infinity);
   await pass(1_000);
   assert.deepEqual([two.serving(), mayStop()], [['b'], false]);
   two.acknowledge();

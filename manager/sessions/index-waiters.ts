@@ -5,6 +5,9 @@ export class IndexWaiters {
   readonly #waiting = new Set<{ index: number; then: () => void }>();
   #index = 0;
 
+  get index(): number {
+    return this.#index;
+  }
   /** Calls `then` at once if the index is reached already. */
   when(index: number, then: () => void): Cancel {
     const waiter = { index, then };

@@ -157,11 +157,15 @@ export class Uplink {
     this.#answerArrivals();
   }
 
-  /** An answer counts once this manager has what the leader had. Otherwise its agents would get nothing new. */
+  /**
+   * An answer counts once this manager has what the leader had, or gets closer to it. Otherwise its agents would get
+   * nothing new. It keeps them while it is only slow, since their new connections would slow down the others too.
+   */
   #answered(current: Current, index: number): void {
     if (current.stopWaiting) return;
     const waiting = { isOver: false };
-    const cancel = this.#options.applied.when(index, () => {
+    const { applied } = this.#options;
+    const cancel = applied.when(Math.min(index, applied.index + 1), () => {
       waiting.isOver = true;
       current.stopWaiting = undefined;
       this.#unanswered = 0;

@@ -30,8 +30,8 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
   const member = (id: string): Member => must(members.get(id), id);
   let leader: string | undefined = 'm1';
 
-  const catchUp = (each: Member): void => {
-    for (const data of log.slice(each.applied)) each.store.apply(++each.applied, data);
+  const catchUp = (each: Member, entries = Infinity): void => {
+    for (const data of log.slice(each.applied, each.applied + entries)) each.store.apply(++each.applied, data);
   };
   const dial = (from: string, to: string): Dial =>
     dialHere((link) => {
@@ -104,10 +104,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
     /** Agents in this set send heartbeats while time passes. */
     agents,
     store: (): MemoryStore => member(must(leader, 'a leader')).store,
-    catchUp: (id: string): void => {
-      faults.lags.delete(id);
-      catchUp(member(id));
-    },
+    catchUp: (id: string, entries: number): void => catchUp(member(id), entries),
     /** The workers that are down. */
     down: (): string[] =>
       workers.filter((id) => member(must(leader, 'a leader')).store.view.nodes.get(id)?.status.state === 'down'),
