@@ -15,10 +15,12 @@ export type Steps<Result = void> = Generator<undefined, Result, undefined>;
 /** Tells when work that runs step by step must wait for `nextTurn`. */
 export class Slicer {
   readonly #clock: Pick<Clock, 'monotonic'>;
+  readonly #slice: Millis;
   #spent: Millis = 0;
 
-  constructor(clock: Pick<Clock, 'monotonic'>) {
+  constructor(clock: Pick<Clock, 'monotonic'>, slice = SLICE_MS) {
     this.#clock = clock;
+    this.#slice = slice;
   }
   /** Of an asynchronous step, only the part before its first `await` counts. */
   step<Result>(run: () => Result): Result {
@@ -28,7 +30,7 @@ export class Slicer {
     return result;
   }
   get isFull(): boolean {
-    return this.#spent >= SLICE_MS;
+    return this.#spent >= this.#slice;
   }
   /** Resolves when other events have had their turn. */
   pause(): Promise<void> {

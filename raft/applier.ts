@@ -1,6 +1,9 @@
-import type { Clock } from '../lib/clock.js';
+import type { Clock, Millis } from '../lib/clock.js';
 import { Slicer } from '../lib/slices.js';
 import type { Entry } from './messages.js';
+
+/** Longer than the slices of other work, all of which waits for commits. Otherwise a busy member would fall behind. */
+export const SLICE: Millis = 25;
 
 /**
  * Applies committed entries in order and each once, in slices. A slice is measured in time, since an entry costs what
@@ -14,7 +17,7 @@ export class Applier {
   #pause: Promise<void> | undefined;
 
   constructor(clock: Clock, last: Applier['last'], apply: (entry: Entry) => void) {
-    this.#slicer = new Slicer(clock);
+    this.#slicer = new Slicer(clock, SLICE);
     this.last = last;
     this.#apply = apply;
   }

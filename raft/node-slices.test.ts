@@ -4,7 +4,7 @@ import { atEndOfTurn, nextTurn, SimClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
 import { CODING_BYTES } from '../lib/pieces.js';
 import { SeededRandom } from '../lib/random.js';
-import { SLICE_MS } from '../lib/slices.js';
+import { SLICE } from './applier.js';
 import type { RaftNodeOptions } from './node-options.js';
 import { RaftNode } from './node.js';
 import type { StorageWrite } from './storage.js';
@@ -21,7 +21,7 @@ const lines = Array.from({ length: 20 }, (_, i) => `line ${i}`);
 
 /** Each command takes 0.4 slices by its clock. Counts the commands of each turn. */
 class SlowJournal extends Journal {
-  readonly clock = Object.assign(new SimClock(), { monotonic: () => 0.4 * SLICE_MS * this.lines.length });
+  readonly clock = Object.assign(new SimClock(), { monotonic: () => 0.4 * SLICE * this.lines.length });
   mostInTurn = 0;
   #inTurn = 0;
 
