@@ -13,7 +13,7 @@ import { Sessions } from './session.js';
 import { assignedTask, makeAssignments } from './testing/agent.js';
 import type { Link, SessionEvents, Transport } from './transport.js';
 
-type Manager = 'leads' | 'dead' | 'black hole' | 'silent' | { leader?: string };
+type Manager = 'leads' | 'dead' | 'black hole' | 'busy' | 'silent' | { leader?: string };
 
 /** Several managers. Each answers a hello as the test has set it. */
 class Managers implements Transport {
@@ -59,7 +59,7 @@ class Managers implements Transport {
   }
   #answer(addr: string, events: SessionEvents): void {
     const manager = this.now.get(addr) ?? 'dead';
-    if (manager === 'black hole') return;
+    if (manager === 'black hole' || manager === 'busy') return;
     const answer = (): void => {
       if (manager === 'dead') return events.onEnd(swarmError('UNREACHABLE', { addr, detail: 'refused' }));
       events.onConnected();
@@ -174,6 +174,14 @@ test('fail-over: hosts that drop all packets cost a second each', async () => {
   await clock.advance(2_000);
   assert.equal(path(since), 'b@0 c@1000 d@2000');
   assert.deepEqual(transport.sessions, ['d']);
+  await end();
+});
+
+test('fail-over: a manager whose host answers gets more time for the handshake, but not forever', async () => {
+  const { clock, end, path } = setUp({ a: 'busy', b: 'leads' });
+  const since = clock.monotonic();
+  await clock.advance(5_000);
+  assert.equal(path(since), 'a@0 b@4500');
   await end();
 });
 

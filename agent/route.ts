@@ -31,6 +31,12 @@ const OF_LAST_CONNECT = 3;
 /** A multiple of each possible number of other managers. */
 const STARTS = 60;
 
+/**
+ * The time for a connection to a manager whose host answers. It is busy, probably with the handshakes of other agents.
+ * If they all gave up and tried again, it would finish none.
+ */
+export const busyTimeout = (usual: Millis): Millis => Math.min(CONNECT_TIMEOUT_MAX, 4 * usual);
+
 /** `isDead`: no manager could be reached in the round before the pause. */
 export type Step = { addr: string; connectTimeout: Millis } | { pause: Millis; isDead: boolean };
 

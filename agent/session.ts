@@ -26,10 +26,10 @@ import { joinedNetworkChanges } from '../proto/network-changes.js';
 import type { FarewellInput } from '../proto/gen/swarm/v1/Farewell.js';
 import type { NodeDescription } from '../proto/types.js';
 import { Answers } from './answers.js';
-import { untilBack } from './reconnect-probe.js';
+import { isBusy, untilBack, type Knock } from './reconnect-probe.js';
 import { pause } from './pause.js';
 import type { Reporter } from './reporter.js';
-import { Route, type Ended } from './route.js';
+import { busyTimeout, Route, type Ended } from './route.js';
 import type { Link, SessionStream, Transport } from './transport.js';
 
 export type Reply = (message: AgentMessageInput) => void;
@@ -99,6 +99,7 @@ export class Sessions {
   #probe: AbortController | undefined;
   /** Called when a manager that was silent answers. */
   #isBack: () => void = () => undefined;
+  readonly #knock: Knock = (addr, signal) => this.#options.transport.knock(addr, signal);
 
   constructor(options: SessionsOptions) {
     this.#options = options;
@@ -218,15 +219,16 @@ export class Sessions {
   /** Watches silent managers until one is connected. If one of them answers, this ends the present pause or attempt. */
   #lookOut(signal: AbortSignal): void {
     if (this.#probe) return;
-    const { transport, clock, managers } = this.#options;
+    const { clock, managers } = this.#options;
     const probe = new AbortController();
     this.#probe = probe;
-    const knock = (addr: string, over: AbortSignal): Promise<boolean> => transport.knock(addr, over);
-    void untilBack(managers(), { clock, knock, signal: AbortSignal.any([probe.signal, signal]) }).then(() => {
-      if (this.#probe !== probe) return;
-      this.#probe = undefined;
-      if (!probe.signal.aborted) this.#isBack();
-    });
+    void untilBack(managers(), { clock, knock: this.#knock, signal: AbortSignal.any([probe.signal, signal]) }).then(
+      () => {
+        if (this.#probe !== probe) return;
+        this.#probe = undefined;
+        if (!probe.signal.aborted) this.#isBack();
+      },
+    );
   }
   #found(): void {
     this.#probe?.abort();
@@ -261,6 +263,7 @@ export class Sessions {
     const openedAt = clock.monotonic();
     let connectedAfter: Millis | undefined;
     let welcomedAt: Millis | undefined;
+    const connecting = new AbortController();
     let timer: Cancel = () => undefined;
     let onAbort = (): void => undefined;
     const reason = await new Promise<Error>((end) => {
@@ -273,6 +276,7 @@ export class Sessions {
       };
       const onConnected = (): void => {
         connectedAfter = clock.monotonic() - openedAt;
+        connecting.abort();
         this.#found();
         if (welcomedAt === undefined) giveUpAfter(WELCOME_TIMEOUT, 'welcome');
       };
@@ -297,6 +301,11 @@ export class Sessions {
         end(swarmError('UNREACHABLE', { addr, detail: 'a manager answers again' }));
       };
       giveUpAfter(connectTimeout, 'connection');
+      void isBusy(addr, { clock, knock: this.#knock, after: connectTimeout / 2, signal: connecting.signal }).then(
+        (busy) => {
+          if (busy) giveUpAfter(busyTimeout(connectTimeout), 'connection');
+        },
+      );
       const reply: Reply = (message) => {
         if (this.#current?.stream === stream) stream.send(message);
       };
@@ -309,6 +318,7 @@ export class Sessions {
     });
     signal.removeEventListener('abort', onAbort);
     timer();
+    connecting.abort();
     this.#current = undefined;
     reporter.disconnected();
     handlers.onEnded();
