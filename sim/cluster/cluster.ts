@@ -8,7 +8,8 @@ import { roleOf } from '../../manager/members/role.js';
 import type { Commit, StoreView } from '../../manager/store/types.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import type { NodeRole } from '../../proto/types.js';
-import { CLUSTER_ID, Host, type HostWorld } from './host/host.js';
+import { Host } from './host/host.js';
+import { CLUSTER_ID, type HostWorld, type Machine } from './host/machine.js';
 import { Network } from './net/network.js';
 import type { Surroundings } from './surroundings.js';
 
@@ -32,6 +33,7 @@ export class Cluster {
       ...observer,
       around,
       network: this.network,
+      listeners: new Map(),
       certify: (host) => this.#certify(host),
       onManager: ({ id }, { probe: { store, raft } }) => {
         this.#latest ??= { view: store.view, index: store.view.index };
@@ -87,7 +89,7 @@ export class Cluster {
     }
   }
 
-  #certify({ id, ip }: Host): NodeRole {
+  #certify({ id, ip }: Machine): NodeRole {
     const signs = (host: Host): boolean => host.manager?.standing.quorum === true && !this.network.isCut(ip, host.ip);
     if (!this.hosts.some(signs)) throw swarmError('UNREACHABLE', { addr: 'any manager', detail: 'none can sign' });
     const node = this.view.nodes.get(id);

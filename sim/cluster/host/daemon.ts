@@ -12,10 +12,11 @@ import type { NetworkRecords } from '../../../model/network/facts.js';
 import { FakeProbes } from '../../../agent/testing/probes.js';
 import { RoleReconciler, type RoleActs } from '../../../node/membership/role-reconciler.js';
 import { testCipher } from '../../../raft/testing/cipher.js';
-import { agentTransport, managerTransport, type Party } from '../net/transport.js';
-import { PORT, type Host } from './host.js';
+import type { Party } from '../net/connection.js';
+import { agentTransport, managerTransport } from '../net/transport.js';
 import { Inbox } from './inbox.js';
 import { daemonLog } from './log.js';
+import { PORT, type Machine } from './machine.js';
 import { steadyMeter } from './meter.js';
 import { Process } from './process.js';
 import { RaftFolder, taskFiles } from './storage.js';
@@ -28,7 +29,7 @@ export class Daemon {
   /** The agent's network records, as it has given them to its name server. */
   records: NetworkRecords | undefined;
   manager: Manager | undefined;
-  readonly #host: Host;
+  readonly #host: Machine;
   readonly #process: Process;
   readonly #party: Party;
   readonly #shared: { clock: Process['clock']; random: Random; log: Log };
@@ -36,13 +37,13 @@ export class Daemon {
   readonly #agent: Agent;
   readonly #stopping = new AbortController();
 
-  constructor(host: Host) {
-    const { around, network } = host.world;
+  constructor(host: Machine) {
+    const { around, network, listeners } = host.world;
     const process = new Process(around.clock);
     const log = daemonLog(host.id, process, around);
     this.#host = host;
     this.#process = process;
-    this.#party = { network, process, host: host.ip, identity: host.identity, log };
+    this.#party = { network, listeners, process, host: host.ip, identity: host.identity, log };
     this.#shared = { clock: process.clock, random: new SeededRandom(around.dice.int(2 ** 31)), log };
     this.inbox = new Inbox(around.clock, (assignments) => host.world.onAssignments(host, assignments));
     this.#roles = new RoleReconciler({ ...this.#shared, acts: this.#roleActs() });
@@ -73,7 +74,6 @@ export class Daemon {
     const host = this.#host;
     const process = this.#process;
     const start = { name: newId(this.#shared.random), isCopy: false };
-    const nothing = (): undefined => undefined;
     return new Agent({
       ...this.#shared,
       nodeId: host.id,
@@ -101,7 +101,7 @@ export class Daemon {
           if (managers.length > 0) host.managers = managers;
           this.#roles.told(role);
         },
-        onSessionEnded: nothing,
+        onSessionEnded: () => undefined,
         onCopied: (reason) => this.#fail(reason),
       },
     });

@@ -1,84 +1,21 @@
-/** A machine: its engine, its kernel and its disk, and the daemon while it runs. */
-import { FakeEngine } from '../../../agent/testing/fake-engine.js';
-import { FakeHost } from '../../../agent/testing/network.js';
+/** A machine, and the daemon while it runs there. */
 import type { Manager } from '../../../manager/manager.js';
-import type { LeaderLoop, StoreChange } from '../../../manager/store/types.js';
-import type { VolumeLoopOptions } from '../../../manager/volumes/loops.js';
-import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
-import { LiveIdentity } from '../../../proto/rpc/identity.js';
-import type { NodeRole } from '../../../proto/types.js';
-import type { Network } from '../net/network.js';
-import type { Surroundings } from '../surroundings.js';
-import { IMAGES } from '../users/specs.js';
+import type { StoreChange } from '../../../manager/store/types.js';
 import { Daemon } from './daemon.js';
-import { agentDatabases, type RaftFolder } from './storage.js';
+import { Machine } from './machine.js';
 
-export const PORT = 2377;
-export const CLUSTER_ID = 'cluster';
-/** The kernel's lists of the addresses to which it sends new connections. */
-const BACKENDS = ['backends', 'port_backends'];
-
-/** What a host gets from the world, and what it tells it. */
-export interface HostWorld {
-  around: Surroundings;
-  network: Network;
-  /** Stands in for the CA: returns the role of the host's next certificate. Throws if no manager could sign one. */
-  certify(host: Host): NodeRole;
-  volumeLoops(host: Host, options: VolumeLoopOptions): LeaderLoop[];
-  onManager(host: Host, manager: Manager): void;
-  onAssignments(host: Host, assignments: Assignments): void;
-}
-
-export class Host {
-  readonly id: string;
-  readonly ip: string;
-  /** host:port of its manager. */
-  readonly addr: string;
-  readonly world: HostWorld;
-  readonly engine: FakeEngine;
-  kernel: FakeHost;
-  /** Ids of the tasks whose secrets are in its tmpfs. */
-  readonly filesOfTasks = new Set<string>();
+export class Host extends Machine {
   daemon: Daemon | undefined;
-
-  // On its disk:
-  readonly identity: LiveIdentity;
-  readonly databases = agentDatabases();
-  recordedRole: NodeRole;
-  managers: readonly string[] = [];
-  raftFolder: RaftFolder | undefined;
-
   /** A daemon that is stopping. */
   #leaving: { daemon: Daemon; ended: Promise<void> } | undefined;
-  #isOn = true;
 
-  constructor(number: number, role: NodeRole, world: HostWorld) {
-    this.id = `n${number}`;
-    this.ip = `192.0.2.${number}`;
-    this.addr = `${this.ip}:${PORT}`;
-    this.world = world;
-    this.recordedRole = role;
-    const pems = { certificatePem: '', keyPem: '', rootPem: '' };
-    this.identity = new LiveIdentity({ nodeId: this.id, clusterId: CLUSTER_ID, role, ...pems });
-    this.engine = new FakeEngine({ clock: world.around.clock, images: IMAGES });
-    this.engine.facts.hostname = this.id;
-    Object.assign(this.engine.latency, { create: 20, start: 50, stop: 10 });
-    this.kernel = this.#boot();
-  }
   get manager(): Manager | undefined {
     return this.daemon?.manager;
-  }
-  get isOn(): boolean {
-    return this.#isOn;
-  }
-  /** The addresses of containers to which this host sends new connections. */
-  backends(): string[] {
-    return BACKENDS.flatMap((name) => [...(this.kernel.table.sets.get(name)?.values() ?? [])]);
   }
 
   /** Starts the daemon, after the last one has ended. With a seed, it founds the cluster. */
   start(seed?: readonly StoreChange[]): void {
-    if (this.daemon || !this.#isOn) return;
+    if (this.daemon || !this.isOn) return;
     if (this.#leaving) return void this.#leaving.ended.then(() => this.start());
     this.daemon = new Daemon(this);
     this.daemon.start(seed).catch((error: unknown) => this.world.around.onFatal(this.id, error));
@@ -98,24 +35,12 @@ export class Host {
     (this.daemon ?? this.#leaving?.daemon)?.kill();
     this.daemon = this.#leaving = undefined;
   }
-  /** The caller cuts its cables first. */
-  powerOff(): void {
-    this.#isOn = false;
+  override powerOff(): void {
     this.kill();
-    this.engine.restarted();
-    this.engine.disconnect();
-    this.filesOfTasks.clear();
-    this.kernel = this.#boot();
+    super.powerOff();
   }
-  powerOn(): void {
-    this.#isOn = true;
-    this.engine.connect();
+  override powerOn(): void {
+    super.powerOn();
     this.start();
-  }
-
-  #boot(): FakeHost {
-    const kernel = new FakeHost(this.engine);
-    for (const device of kernel.devices.values()) device.addresses = [`${this.ip}/24`];
-    return kernel;
   }
 }

@@ -11,7 +11,7 @@ import { withFilledCopy } from '../../../model/volume/copies.js';
 import type { Cluster } from '../cluster.js';
 import type { Disks } from '../rules/volumes.js';
 import type { Surroundings } from '../surroundings.js';
-import type { Host } from './host.js';
+import type { Machine } from './machine.js';
 
 const HOLD_MS = 15_000;
 
@@ -21,7 +21,7 @@ export class VolumeWork {
   readonly #around: Surroundings;
   /** The content of each volume's last backup. */
   readonly #backups = new Map<string, number>();
-  readonly #stores = new Map<Host, Store>();
+  readonly #stores = new Map<Machine, Store>();
   #operations = 0;
 
   constructor(disks: Disks, cluster: Cluster, around: Surroundings) {
@@ -30,7 +30,7 @@ export class VolumeWork {
     this.#around = around;
   }
 
-  loops(host: Host, options: LoopOptions): LeaderLoop[] {
+  loops(host: Machine, options: LoopOptions): LeaderLoop[] {
     this.#stores.set(host, options.store);
     const procedures = {
       move: { run: (run: Run) => this.#move(run) },

@@ -2,11 +2,9 @@
 import { connectivityState, Metadata, status, type ServiceError, type StatusObject } from '@grpc/grpc-js';
 import type { TimedCall } from '../../../proto/rpc/client.js';
 import type { DialOptions } from '../../../proto/rpc/transport.js';
-import { dial, type Connection } from './connection.js';
-import { ending, type Method } from './server.js';
+import { dial, type Accepted, type Party } from './connection.js';
 import type { Socket } from './socket.js';
-import { Stream, type ToClient, type ToServer } from './stream.js';
-import type { Party } from './transport.js';
+import { ending, Stream, type Method, type ToClient, type ToServer } from './stream.js';
 
 /** How long a cut lasts until a client notices it, by how often it sends pings. */
 const PATIENCE = { often: 7_000, seldom: 11_000, never: 120_000 };
@@ -20,7 +18,8 @@ export class Channel {
   /** Functions that end the open calls. */
   readonly #calls = new Set<(status: StatusObject) => void>();
   #socket: Socket | undefined;
-  #connection: Connection | undefined;
+  /** Set by the handshake. */
+  #far: Accepted | undefined;
   /** Packets that wait for the handshake. */
   #early: (() => void)[] = [];
   #watchers: (() => void)[] = [];
@@ -47,7 +46,7 @@ export class Channel {
   }
   getConnectivityState(): connectivityState {
     if (this.#isClosed) return connectivityState.SHUTDOWN;
-    return this.#connection ? connectivityState.READY : connectivityState.CONNECTING;
+    return this.#far ? connectivityState.READY : connectivityState.CONNECTING;
   }
   watchConnectivityState(_state: connectivityState, _deadline: number, watcher: () => void): void {
     this.#watchers.push(watcher);
@@ -105,29 +104,29 @@ export class Channel {
     };
     this.#calls.add(finish);
     send(() => {
-      if (isOpen()) server = this.#connection?.far.begin(method, metadata, client);
+      if (isOpen()) server = this.#far?.begin(method, metadata, client);
     });
     if (request) call.write(request);
     return Object.assign(call, { cancel: () => giveUp(status.CANCELLED, 'Cancelled on client') });
   }
 
   #send(packet: () => void): void {
-    if (this.#connection) return this.#connection.socket.send(packet);
+    if (this.#far) return this.#socket?.send(packet);
     this.#early.push(packet);
     this.#socket ??= this.#connect();
   }
   #connect(): Socket {
     const { nodeId, keepalive = 'never' } = this.#options;
-    const socket = dial(this.#party, this.#addr, PATIENCE[keepalive], (connection) => {
-      const { identity } = connection;
+    const socket = dial(this.#party, this.#addr, PATIENCE[keepalive], (far) => {
+      const { identity } = far;
       if (identity.role !== 'manager' || identity.nodeId !== (nodeId ?? identity.nodeId)) return socket.close();
-      this.#connection = connection;
+      this.#far = far;
       for (const packet of this.#early.splice(0)) socket.send(packet);
       for (const watcher of this.#watchers.splice(0)) watcher();
     });
     socket.onClose = () => {
-      const detail = this.#connection ? 'Connection dropped' : 'No connection established';
-      this.#socket = this.#connection = undefined;
+      const detail = this.#far ? 'Connection dropped' : 'No connection established';
+      this.#socket = this.#far = undefined;
       this.#early = [];
       for (const finish of [...this.#calls]) finish(ending(status.UNAVAILABLE, detail));
     };
@@ -136,6 +135,6 @@ export class Channel {
   /** Calls that have begun continue. */
   #close(): void {
     this.#isClosed = true;
-    if (!this.#connection || this.#calls.size === 0) this.#socket?.close();
+    if (!this.#far || this.#calls.size === 0) this.#socket?.close();
   }
 }

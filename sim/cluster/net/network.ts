@@ -1,12 +1,9 @@
-/** The cables between hosts, and who listens where. A host is its IP address. */
+/** The cables between hosts. A host is its IP address. */
 import type { Cancel } from '../../../lib/clock.js';
 import type { Surroundings } from '../surroundings.js';
-import type { Server } from './server.js';
 
 export class Network {
   readonly around: Surroundings;
-  /** By host:port. */
-  readonly servers = new Map<string, Server>();
   readonly #cuts = new Set<readonly [one: string, others: readonly string[]]>();
   readonly #watchers = new Set<() => void>();
 

@@ -1,8 +1,7 @@
 /** A cluster port. It serves any gRPC service, after the real checks of who may call what. */
 import {
-  Metadata,
+  type Metadata,
   status,
-  type MethodDefinition,
   type ServiceDefinition,
   type StatusObject,
   type UntypedServiceImplementation,
@@ -14,29 +13,20 @@ import type { Identity } from '../../../proto/rpc/identity.js';
 import type { Standings } from '../../../proto/rpc/server.js';
 import { toStatus } from '../../../proto/rpc/to-status.js';
 import type { ClusterServer } from '../../../proto/rpc/transport.js';
+import type { Accepted, Listener, Party } from './connection.js';
 import { Socket } from './socket.js';
-import { Stream, type ToClient, type ToServer } from './stream.js';
-import type { Party } from './transport.js';
+import { ending, Stream, type Method, type ToClient, type ToServer } from './stream.js';
 
 /** As long as the real server's pings take to find a client that has vanished. */
 const PATIENCE = 30_000;
 const FIRST_PORT = 32_768;
 
-export type Method = MethodDefinition<object, object>;
 type Answer = (error: StatusObject | null, response?: object) => void;
 type Handler = (call: Stream, answer: Answer) => void;
 
-/** The server's side of a connection. */
-export interface Accepted {
-  socket: Socket;
-  begin(method: Method, metadata: Metadata, client: ToClient): ToServer;
-}
-
-export const ending = (code: status, details: string): StatusObject => ({ code, details, metadata: new Metadata() });
-
-export class Server implements ClusterServer {
+export class Server implements ClusterServer, Listener {
   onTunnel: ClusterServer['onTunnel'] = () => undefined;
-  readonly party: Party;
+  readonly #party: Party;
   readonly #addr: string;
   readonly #standings: Standings;
   /** By the method's path. */
@@ -46,7 +36,7 @@ export class Server implements ClusterServer {
   #accepted = 0;
 
   constructor(party: Party, addr: string, standings: Standings) {
-    this.party = party;
+    this.#party = party;
     this.#addr = addr;
     this.#standings = standings;
   }
@@ -56,10 +46,10 @@ export class Server implements ClusterServer {
       if (name in handlers) this.#handlers.set(path, handlers[name] as unknown as Handler);
   }
   listen(): Promise<void> {
-    const { network, process } = this.party;
-    if (network.servers.has(this.#addr))
+    const { listeners, process } = this.#party;
+    if (listeners.has(this.#addr))
       return Promise.reject(swarmError('ADDRESS_IN_USE', { addr: this.#addr, detail: '' }));
-    if (process.isAlive) network.servers.set(this.#addr, this);
+    if (process.isAlive) listeners.set(this.#addr, this);
     process.holds(() => this.#stopListening());
     return Promise.resolve();
   }
@@ -69,9 +59,8 @@ export class Server implements ClusterServer {
     return Promise.resolve();
   }
 
-  /** `identity`: what the client's certificate says. */
   accept(host: string, { nodeId, clusterId, role }: Identity): Accepted {
-    const { network, process: owner, log } = this.party;
+    const { network, process: owner, log } = this.#party;
     const peer = `${host}:${FIRST_PORT + this.#accepted++}`;
     const socket = new Socket({ network, owner, from: parseAddr(this.#addr).host, to: host, patience: PATIENCE });
     const { isRemoved, isReader } = this.#standings;
@@ -86,6 +75,7 @@ export class Server implements ClusterServer {
     };
     return {
       socket,
+      identity: this.#party.identity.current,
       begin: (method, metadata, client) => this.#serve({ method, metadata, client, socket, gate, calls }),
     };
   }
@@ -149,7 +139,7 @@ export class Server implements ClusterServer {
   }
 
   #stopListening(): void {
-    const { servers } = this.party.network;
-    if (servers.get(this.#addr) === this) servers.delete(this.#addr);
+    const { listeners } = this.#party;
+    if (listeners.get(this.#addr) === this) listeners.delete(this.#addr);
   }
 }

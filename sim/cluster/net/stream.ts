@@ -1,9 +1,13 @@
 /** One end of a gRPC call, with as much of grpc-js's streams as handlers and clients use. */
 import { EventEmitter } from 'node:events';
-import type { Metadata, StatusObject } from '@grpc/grpc-js';
+import { Metadata, type MethodDefinition, type status, type StatusObject } from '@grpc/grpc-js';
 
 /** Like a stream of objects in Node.js, it asks its writer to wait when so many are on their way. */
 const HIGH_WATER = 16;
+
+export type Method = MethodDefinition<object, object>;
+
+export const ending = (code: status, details: string): StatusObject => ({ code, details, metadata: new Metadata() });
 
 /** What one end of a call hears from the other. Messages cross as bytes. */
 export interface ToServer {

@@ -3,27 +3,14 @@ import type { Client } from '@grpc/grpc-js';
 import { GrpcLink } from '../../../agent/transport-grpc.js';
 import type { Transport } from '../../../agent/transport.js';
 import { swarmError } from '../../../lib/errors.js';
-import type { Log } from '../../../lib/log.js';
 import { Dispatcher } from '../../../proto/load.js';
 import type { ClientConstructor } from '../../../proto/rpc/client.js';
 import type { DaemonStart } from '../../../proto/rpc/daemon-start.js';
-import type { LiveIdentity } from '../../../proto/rpc/identity.js';
 import type { ClusterTransport, DialOptions } from '../../../proto/rpc/transport.js';
-import type { Process } from '../host/process.js';
 import { Channel } from './channel.js';
-import { handshake } from './connection.js';
-import type { Network } from './network.js';
-import { Server, type Method } from './server.js';
-
-/** A daemon, as the network sees it. */
-export interface Party {
-  network: Network;
-  process: Process;
-  host: string;
-  /** Stands for its certificate. */
-  identity: LiveIdentity;
-  log: Log;
-}
+import { handshake, type Party } from './connection.js';
+import { Server } from './server.js';
+import type { Method } from './stream.js';
 
 const HANDSHAKE_MS = 3_000;
 

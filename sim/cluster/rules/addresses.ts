@@ -46,7 +46,7 @@ export function checkAddresses({ events }: Commit, view: StoreView): void {
 function mayGive(event: StoreEvent): boolean {
   if (event.action === 'remove') return false;
   if (event.kind !== 'task') return ['network', 'node', 'service'].includes(event.kind);
-  const held = (task: Task): string => (holdsAddresses(task) ? addressesOf(task).join() : '');
-  const now = held(event.object);
-  return now !== '' && (event.action === 'create' || now !== held(event.old));
+  const assigned = (task: Task): string => (holdsAddresses(task) ? addressesOf(task).join() : '');
+  const now = assigned(event.object);
+  return now !== '' && (event.action === 'create' || now !== assigned(event.old));
 }

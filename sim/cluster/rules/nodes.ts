@@ -77,7 +77,7 @@ export class NodeRules {
     }
   }
 
-  noteAssignments(host: Host, { update_secrets, update_tasks }: Assignments): void {
+  noteAssignments(host: Pick<Host, 'id'>, { update_secrets, update_tasks }: Assignments): void {
     for (const { id, spec } of update_secrets) {
       this.counts.secrets++;
       const isEntitled = this.#entitled.has(`${host.id} ${id}`);
@@ -144,7 +144,8 @@ export class NodeRules {
     if (this.#now - since >= LAG) return;
     const addresses = addressesOf(task);
     for (const host of members) {
-      if (this.#connectedSince(host) > since) continue;
+      // The leader does not wait for a node that is down. It may still have a manager that is cut off itself.
+      if (this.#connectedSince(host) > since || view.nodes.get(host.id)?.status.state === 'down') continue;
       const address = host.backends().find((each) => addresses.includes(each));
       rule(
         !address,

@@ -120,7 +120,7 @@ export class Specs {
       autoscale: null,
     };
   }
-  /** Chooses its networks anew, and whether it publishes a port through the mesh. */
+  /** Chooses its networks again, and whether it publishes a port through the mesh. */
   #withNetworks(spec: ServiceSpecInput, view: StoreView): ServiceSpecInput {
     const dice = this.#dice;
     // In an attachable network, the agent would look for files of the engine on the real disk.

@@ -19,6 +19,8 @@ export class Workload {
   readonly #work: VolumeWork;
   readonly #around: Surroundings;
   readonly #specs: Specs;
+  /** Each volume is given up once at most, so that some node remains without an old copy. */
+  readonly #givenUp = new Set<string>();
 
   constructor(specs: Specs, work: VolumeWork, around: Surroundings) {
     this.#work = work;
@@ -77,8 +79,10 @@ export class Workload {
     const { dice } = this.#around;
     const others = [...manager.probe.store.view.nodes.values()].map((node) => node.id).filter((node) => node !== home);
     const hasFreeNode = others.some((node) => copies.every(({ node_id }) => node_id !== node));
-    if (hasFreeNode && dice.chance(200))
+    if (hasFreeNode && dice.chance(200) && !this.#givenUp.has(id)) {
+      this.#givenUp.add(id);
       return ask(this.#around, `give up ${id}`, (call) => manager.api.useVolume({ ref: id, node: '' }, call));
+    }
     const kind = others.length === 0 ? 'backup' : dice.pick(['move', 'move', 'backup', 'restore'] as const);
     const nodeId = kind === 'backup' ? '' : dice.pick(others);
     ask(this.#around, `${kind} ${id} ${nodeId}`, () => this.#work.request(id, kind, nodeId));
