@@ -117,7 +117,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: PLAN,
     find: 'first === self && staying.length > 0',
     replace: 'false',
-    seed: 20,
+    seed: 28,
   },
   {
     title: 'keeps its loops running when it no longer leads',
@@ -131,6 +131,6 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/sessions/uplink.ts',
     find: 'RELAY_PATIENCE + 2 * delay()',
     replace: 'Infinity',
-    seed: 20,
+    seed: 42,
   },
 ];
