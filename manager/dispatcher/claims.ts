@@ -10,17 +10,17 @@ import type { StoreView } from '../store/types.js';
 export interface Speaker {
   node: Node;
   /**
-   * The node is on this leader's host. That may be the cluster's only host, so a loopback address may be enough to
+   * Whether the node is on this leader's host. That may be the cluster's only host, so a loopback address may be enough to
    * reach the node.
    */
-  isHere: boolean;
+  isHere: () => boolean;
   view: StoreView;
 }
 
 /** Returns the first field that cannot be true, or undefined. */
 export function claimFault(said: AgentMessage, speaker: Speaker): Fault | undefined {
   const { data_path_addr: dataPath = '', wireguard_key: key = '' } = said.description ?? {};
-  if (dataPath !== '' && !(isOfHost(dataPath) && (speaker.isHere || !isLoopback(dataPath))))
+  if (dataPath !== '' && !(isOfHost(dataPath) && (!isLoopback(dataPath) || speaker.isHere())))
     return { field: 'data_path_addr', value: dataPath, expected: 'an address at which other nodes reach this one' };
   if (key !== '' && key !== speaker.node.description?.wireguard_key && isOfAnother(key, dataPath, speaker))
     return { field: 'wireguard_key', value: key, expected: 'a key of its own' };

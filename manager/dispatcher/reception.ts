@@ -138,7 +138,7 @@ export class Reception {
   #isCredible({ nodeId, addr }: Seat, message: AgentMessage): boolean {
     const { store, self } = this.#options;
     const node = must(store.view.nodes.get(nodeId), 'a node with a seat');
-    const isHere = isLoopback(addr) || addr === parseAddr(self.addr).host;
+    const isHere = (): boolean => isLoopback(addr) || addr === parseAddr(self.addr).host;
     const fault = claimFault(message, { node, isHere, view: store.view });
     if (fault) this.#refuse(nodeId, refusalFor(fault));
     return !fault;

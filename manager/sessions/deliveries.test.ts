@@ -17,6 +17,19 @@ test('deliveries: a few sessions get each change at once, and many get several c
   assert.equal(served.length, 300);
 });
 
+test('deliveries: rests grow while changes keep coming, and begin again after a quiet one', async () => {
+  const clock = new SimClock(0);
+  const rounds = new Set<number>();
+  const deliveries = new Deliveries<number>(clock, () => rounds.add(clock.monotonic()), 4);
+  for (const at of [0, 50, 150, 350, 750, 2_000, 2_050]) {
+    await clock.advance(at - clock.monotonic());
+    for (let session = 0; session < 100; session++) deliveries.mark(session);
+    deliveries.begin();
+  }
+  await clock.advance(1_000);
+  assert.deepEqual([...rounds], [0, 100, 300, 700, 1_100, 2_000, 2_100]);
+});
+
 test('deliveries: a long round lets other work run', async () => {
   let now = 0;
   const clock = { now: () => now, monotonic: () => now, after: () => () => undefined };

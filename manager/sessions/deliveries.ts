@@ -8,9 +8,9 @@ import { atEndOfTurn, type Cancel, type Clock, type Millis } from '../../lib/clo
 const SLICE: Millis = 10;
 /** So many messages cost less than a commit. */
 const FEW = 16;
-/** A message and its confirmation take about a fifth of this time. */
+/** A message and its confirmation take about a third of this time. */
 const REST_PER_SESSION: Millis = 1;
-const REST_MAX: Millis = 1_000;
+const REST_MAX: Millis = 2_500;
 
 export class Deliveries<Session> {
   readonly #clock: Clock;
@@ -20,9 +20,13 @@ export class Deliveries<Session> {
   #next = new Set<Session>();
   /** Set during a round and the rest after it. */
   #interrupt: Cancel | undefined;
+  readonly #stretchMax: number;
+  #stretch = 1;
 
-  constructor(clock: Clock, deliver: (session: Session) => void) {
+  /** While changes keep coming, each rest is twice as long as the last, up to `stretchMax` times the first. */
+  constructor(clock: Clock, deliver: (session: Session) => void, stretchMax = 1) {
     this.#clock = clock;
+    this.#stretchMax = stretchMax;
     this.#deliver = deliver;
   }
 
@@ -55,9 +59,10 @@ export class Deliveries<Session> {
     }
     const again = (): void => {
       this.#interrupt = undefined;
+      this.#stretch = this.#next.size > FEW ? Math.min(2 * this.#stretch, this.#stretchMax) : 1;
       this.begin();
     };
-    if (round.size <= FEW) again();
-    else this.#interrupt = this.#clock.after(Math.min(round.size * REST_PER_SESSION, REST_MAX), again);
+    if (round.size <= FEW) return again();
+    this.#interrupt = this.#clock.after(Math.min(this.#stretch * round.size * REST_PER_SESSION, REST_MAX), again);
   }
 }

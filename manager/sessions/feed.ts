@@ -13,6 +13,9 @@ import type { SessionNetworks } from './networks/session-networks.js';
 import type { Session } from './session.js';
 import { heartbeatPeriod } from './timing.js';
 
+/** During a large deploy, rounds of network records would otherwise take most of a manager's time. */
+const SHARED_STRETCH = 8;
+
 export interface FeedOptions {
   view: StoreView;
   clock: Clock;
@@ -27,7 +30,9 @@ export class Feed {
   readonly #options: FeedOptions;
   /** By the id of the node. */
   readonly #sessions = new Map<string, Session>();
-  readonly #deliveries: Deliveries<Session>;
+  /** For sessions with news of their own node, and for those with only network records, which all others get too. */
+  readonly #own: Deliveries<Session>;
+  readonly #shared: Deliveries<Session>;
   /** Sessions that get a `welcome`, or the list of managers, with their next delivery. */
   readonly #toWelcome = new Set<Session>();
   readonly #toList = new Set<Session>();
@@ -37,7 +42,8 @@ export class Feed {
   constructor(options: FeedOptions) {
     this.#options = options;
     this.#period = heartbeatPeriod(options.view);
-    this.#deliveries = new Deliveries(options.clock, (session) => this.#deliver(session));
+    this.#own = new Deliveries(options.clock, (session) => this.#deliver(session));
+    this.#shared = new Deliveries(options.clock, (session) => session.flush(), SHARED_STRETCH);
   }
 
   sessionOf(nodeId: string): Session | undefined {
@@ -53,7 +59,7 @@ export class Feed {
     this.#sessions.set(nodeId, session);
     if (!session.isStarted) this.#toList.add(session);
     this.#mark(session, this.#toWelcome);
-    this.#deliveries.begin();
+    this.#own.begin();
   }
   forget(session: Session): void {
     if (this.#sessions.get(session.nodeId) === session) this.#sessions.delete(session.nodeId);
@@ -62,15 +68,16 @@ export class Feed {
   }
   /** Sends what the session has noted, soon. */
   send(session: Session): void {
-    this.#deliveries.mark(session);
-    this.#deliveries.begin();
+    this.#own.mark(session);
+    this.#own.begin();
   }
   stop(): void {
-    this.#deliveries.clear();
+    this.#own.clear();
+    this.#shared.clear();
   }
 
   note(commit: Commit): void {
-    for (const session of this.#options.networks.note(commit)) this.#mark(session);
+    for (const session of this.#options.networks.note(commit)) this.#shared.mark(session);
     for (const event of commit.events) {
       for (const change of assignmentChanges(event)) {
         const session = this.#sessions.get(change.nodeId);
@@ -89,7 +96,8 @@ export class Feed {
     const period = heartbeatPeriod(this.#options.view);
     if (period !== this.#period) this.#markAll(this.#toWelcome);
     this.#period = period;
-    this.#deliveries.begin();
+    this.#own.begin();
+    this.#shared.begin();
   }
 
   #noteNode(event: StoreEvent & { kind: 'node' }): void {
@@ -114,7 +122,7 @@ export class Feed {
   }
   #mark(session: Session, due?: Set<Session>): void {
     due?.add(session);
-    this.#deliveries.mark(session);
+    this.#own.mark(session);
   }
   #markAll(due: Set<Session>): void {
     for (const session of this.#sessions.values()) this.#mark(session, due);

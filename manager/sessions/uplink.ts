@@ -174,6 +174,7 @@ export class Uplink {
     if (!waiting.isOver) current.stopWaiting = cancel;
   }
   #linked(current: Current): void {
+    this.#options.log.info({ leader: current.leader }, 'linked to the leader');
     current.works = true;
     this.#isRefused = false;
     this.#backoff.reset();
