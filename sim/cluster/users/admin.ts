@@ -71,12 +71,17 @@ export class Admin {
     }
   }
 
-  /** Makes all nodes active, and turns off the hosts that were removed. */
+  /**
+   * Makes all nodes active, and turns off the hosts that were removed. A node that was away while all managers that it
+   * knew were demoted cannot find the others by itself, so it is given their addresses.
+   */
   repair(manager: Manager): void {
     const { hosts, members } = this.#cluster;
     for (const node of manager.probe.store.view.nodes.values())
       if (node.spec.availability !== 'active') this.#change(manager, node, { availability: 'active' });
     for (const host of hosts) if (host.isOn && !members.includes(host)) host.powerOff();
+    const addrs = members.flatMap((host) => (host.manager ? host.addr : []));
+    for (const host of members) if (!host.managers.some((addr) => addrs.includes(addr))) host.managers = addrs;
   }
 
   #change({ api }: Manager, { id, version, spec }: Node, change: Partial<Node['spec']>): void {
