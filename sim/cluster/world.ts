@@ -78,7 +78,7 @@ class World {
       showsLogs: trace !== undefined,
       onFatal: (where, error) => void (this.#broken ??= violationOf(where, error)),
     };
-    const cluster = new Cluster(around, {
+    const cluster: Cluster = new Cluster(around, {
       volumeLoops: (host, options) => work.loops(host, options),
       onCommit: (commit, view) => this.#judge(() => this.#checkCommit(commit, view)),
       onAssignments: (host, assignments) => this.#judge(() => this.#nodes.noteAssignments(host, assignments)),
@@ -89,7 +89,7 @@ class World {
     this.#disks = new Disks(cluster);
     this.#releases = new ReleaseRules(around.trace);
     this.#nodes = new NodeRules(cluster, around);
-    const work = new VolumeWork(this.#disks, cluster, around);
+    const work: VolumeWork = new VolumeWork(this.#disks, cluster, around);
     // Data on a removed node needs decisions that these users cannot make.
     const hasVolumes = around.dice.chance(667);
     this.#admin = new Admin(cluster, around, { removesNodes: !hasVolumes });
