@@ -46,6 +46,7 @@ const LONG = [
   'firewalls',
   'five-managers',
   'flushed',
+  'followers',
   'full-disk',
   'graceful',
   'history',
