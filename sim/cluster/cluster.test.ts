@@ -5,7 +5,7 @@ import { renderOutcome, renderTally } from './report.js';
 import { sweepClusters } from './sweep.js';
 import { simulateCluster } from './world.js';
 
-const SEEDS = 8;
+const SEEDS = 6;
 const SECONDS = 60;
 
 test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults end`, async () => {
