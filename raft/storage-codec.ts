@@ -7,8 +7,13 @@ import { bytesBetween, inTurns, piecesBetween, sizeOf, type Pieces } from '../li
 import type { Stored } from './core.js';
 import type { Entry, HardState, Snapshot } from './messages.js';
 
-/** The current format: values are sealed, and one record contains several entries (a run). */
+/** The usual format: values are sealed, and one record contains several entries (a run). */
 export const FORMAT = '3';
+/**
+ * The same, but the snapshot is stored in parts, and its record only names them. A log has this format only while its
+ * snapshot is large, so that earlier versions can read all others.
+ */
+export const FORMAT_PARTS = '4';
 /**
  * Older formats: values are not sealed, and each record contains one entry. Format 1 has neither `members` entries nor
  * an owner, and all members of its groups vote.
@@ -33,10 +38,24 @@ export function indexOfKey(key: string): number {
   return Number(key.slice(ENTRY_PREFIX.length));
 }
 
-/** Whether this record is sealed. Entries, hard state and snapshot are; `format` and `seals` are not. */
+/** Whether this record is sealed. Entries, hard state, snapshot and parts are; `format` and `seals` are not. */
 export const isSealed = (key: string): boolean =>
-  key === 'hard-state' || key === 'snapshot' || key.startsWith(ENTRY_PREFIX);
+  key === 'hard-state' || key === 'snapshot' || key.startsWith(ENTRY_PREFIX) || isPart(key);
 export const entryRange = { gte: ENTRY_PREFIX, lt: `${ENTRY_PREFIX}:` }; // ':' follows '9'
+
+const PART_PREFIX = 'part/';
+export const isPart = (key: string): boolean => key.startsWith(PART_PREFIX);
+export const partRange = { gte: PART_PREFIX, lt: `${PART_PREFIX}:` };
+
+/** The parts of a snapshot. Each snapshot has a new generation, so the last one stays whole until it is replaced. */
+export interface Parts {
+  generation: number;
+  count: number;
+}
+export const partKeys = ({ generation, count }: Parts): string[] =>
+  Array.from({ length: count }, (_, place) => `${PART_PREFIX}${generation}/${place}`);
+export const encodeParts = (parts: Parts): Uint8Array => encodeJson(parts);
+export const decodeParts = (value: Uint8Array): Parts => decodeJson('the list of parts', value) as Parts;
 
 /** A stored value that is damaged. The message gives the details. */
 export class DamagedValue extends Error {

@@ -27,6 +27,11 @@ storageSuite('level', async () => {
   return () => new LevelStorage(dir, { cipher: testCipher() });
 });
 
+storageSuite('level with snapshots in parts', async () => {
+  const dir = await newDir();
+  return () => new LevelStorage(dir, { cipher: testCipher(), partBytes: 1_000_000 });
+});
+
 const entry = (index: number, term: number) => ({
   index,
   term,
@@ -133,8 +138,8 @@ const damages: { what: string; code?: ErrorCode; message: RegExp; damage: (db: D
   {
     what: 'the format is of another version',
     code: 'RAFT_STORAGE_FORMAT',
-    message: /has format 4, but this version reads 3/,
-    damage: (db) => db.put('format', Buffer.from('4')),
+    message: /has format 5, but this version reads 4/,
+    damage: (db) => db.put('format', Buffer.from('5')),
   },
 ];
 for (const { what, code = 'RAFT_STORAGE_CORRUPT', message, damage } of damages) {
@@ -268,4 +273,48 @@ test('raft storage: level: after a write to a full disk, nothing more is written
   const stored = await again.load();
   await again.close();
   assert.equal(stored?.entries.at(-1)?.index, 6);
+});
+
+test('raft storage: a large snapshot has parts, which replace those before only once all are written', async () => {
+  const dir = await written();
+  const snapshot = (index: number, bytes: number) => ({
+    index,
+    term: 2,
+    members: ['a'],
+    data: [Buffer.alloc(bytes, index)],
+  });
+  const inStorage = async <T>(use: (storage: LevelStorage) => Promise<T>, cipher = testCipher()) => {
+    const storage = new LevelStorage(dir, { cipher, partBytes: 1_000 });
+    const stored = must(await storage.load(), 'a log');
+    await use(storage).finally(() => storage.close());
+    return Buffer.concat(stored.snapshot.data);
+  };
+  const loaded = () => inStorage(() => Promise.resolve());
+  const onDisk = async (removed?: string) => {
+    const db = new Level(dir);
+    if (removed) await db.del(removed);
+    const found = [await db.get('format'), ...(await db.keys().all()).filter((key) => key.startsWith('part/'))];
+    await db.close();
+    return found.join(' ');
+  };
+  await inStorage((storage) => storage.compact(snapshot(2, 2_500)));
+  assert.equal(await onDisk(), '4 part/1/0 part/1/1 part/1/2');
+
+  const failing = testCipher();
+  const sealPieces = failing.sealPieces.bind(failing);
+  failing.sealPieces = (place, plain) => (place === 'snapshot' ? assert.fail('a crash') : sealPieces(place, plain));
+  await assert.rejects(
+    inStorage((storage) => storage.compact(snapshot(3, 3_500)), failing),
+    /a crash/,
+  );
+  assert.deepEqual(await loaded(), Buffer.alloc(2_500, 2));
+
+  await inStorage((storage) => storage.compact(snapshot(3, 1_500)));
+  assert.equal(await onDisk(), '4 part/2/0 part/2/1');
+  assert.deepEqual(await inStorage((storage) => storage.compact(snapshot(4, 10))), Buffer.alloc(1_500, 3));
+  assert.equal(await onDisk(), '3', 'earlier versions can read it again');
+
+  await inStorage((storage) => storage.compact(snapshot(4, 1_500)));
+  await onDisk('part/1/1');
+  await refuses(dir, 'RAFT_STORAGE_CORRUPT', /part\/1\/1 of the snapshot is missing/);
 });

@@ -1,7 +1,7 @@
 /**
  * The raft log in a `level` database (LevelDB). The records `hard-state`, `snapshot` and `entry/<first index>` are
  * sealed by the cipher; `format` and `seals` are not. Each write is one atomic batch, synced to the disk before its
- * promise resolves. Writes run one at a time, including those of `reseal`. After a failed write, all further writes
+ * promise resolves. Only the parts of a large snapshot are written ahead of it. Writes run one at a time, including those of `reseal`. After a failed write, all further writes
  * fail until the log is opened again.
  */
 import { Level } from 'level';
@@ -10,7 +10,7 @@ import { nextTurn } from '../lib/clock.js';
 import { isDiskFull } from '../lib/disk.js';
 import { messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { joined, type Pieces } from '../lib/pieces.js';
+import { joined, piecesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
 import { SealBroken, SealedElse, type Cipher } from './cipher.js';
 import type { Stored } from './core.js';
 import { codeOf, compactFiles, findFlaw, isCorruption } from './level-files.js';
@@ -21,19 +21,25 @@ import {
   DamagedValue,
   decodePlainEntry,
   decodeHardState,
+  decodeParts,
   decodeRun,
   decodeSeals,
   decodeSnapshot,
   encodeHardState,
+  encodeParts,
   encodeRun,
   encodeSeals,
   encodeSnapshot,
   entryKey,
   entryRange,
   FORMAT,
+  FORMAT_PARTS,
   FORMATS_PLAIN,
   indexOfKey,
+  isPart,
   isSealed,
+  partKeys,
+  partRange,
 } from './storage-codec.js';
 
 type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string };
@@ -67,18 +73,23 @@ export interface LevelStorageOptions {
   readonly cipher: Cipher;
   /** Number of records that one key may seal. Default: limits.seals_per_key_max. */
   readonly sealsPerKey?: number;
+  /** A larger snapshot is stored in parts of this size. Default: limits.raft_snapshot_part_bytes. */
+  readonly partBytes?: number;
 }
 
 export class LevelStorage implements RaftStorage {
   readonly dir: string;
   readonly #cipher: Cipher;
   readonly #sealsPerKey: number;
+  readonly #partBytes: number;
+  /** Of the parts that were stored last. */
+  #generation = 0;
   /** Created by `load`, because LevelDB opens and changes a directory as soon as the object exists. */
   #opened: Level<string, Uint8Array> | undefined;
   /** Index of the first entry of each stored run. `#last` is the index of the last entry. */
   #runs: number[] = [];
   #last = 0;
-  /** Whether the format on disk is FORMAT. */
+  /** Whether the disk has a format with sealed values. */
   #marked = false;
   /** How many records the current key has sealed. */
   #seals = { keyId: '', count: 0 };
@@ -90,7 +101,9 @@ export class LevelStorage implements RaftStorage {
   /** The error of a failed write. All later writes fail with it. */
   #failure: Error | undefined;
 
-  constructor(dir: string, { cipher, sealsPerKey = limits.seals_per_key_max }: LevelStorageOptions) {
+  constructor(dir: string, options: LevelStorageOptions) {
+    const { cipher, sealsPerKey = limits.seals_per_key_max, partBytes = limits.raft_snapshot_part_bytes } = options;
+    this.#partBytes = partBytes;
     this.dir = dir;
     this.#cipher = cipher;
     this.#sealsPerKey = sealsPerKey;
@@ -124,7 +137,7 @@ export class LevelStorage implements RaftStorage {
         if (place > 0) await nextTurn();
         operations.push(this.#sealed(entryKey(firstOf(run)), encodeRun(run)));
       }
-      if (snapshot) operations.push(await this.#sealedPieces('snapshot', await encodeSnapshot(snapshot)));
+      if (snapshot) operations.push(...(await this.#prepare(snapshot)));
       await this.#write(operations);
       this.#marked = true;
       kept.push(...added.map(firstOf));
@@ -148,10 +161,39 @@ export class LevelStorage implements RaftStorage {
       const ends = [...this.#runs.slice(1).map((first) => first - 1), this.#last];
       const isCovered = (_: number, place: number): boolean => must(ends[place], 'the end of a run') <= snapshot.index;
       const covered = this.#runs.filter(isCovered);
-      const record = await this.#sealedPieces('snapshot', await encodeSnapshot(snapshot));
-      await this.#write([...covered.map(del), record]);
+      await this.#write([...covered.map(del), ...(await this.#prepare(snapshot))]);
       this.#runs = this.#runs.slice(covered.length);
     });
+  }
+  /**
+   * Returns the operations that replace the stored snapshot. LevelDB copies a batch in one piece, so the parts of a large
+   * one are written before. After a crash in between, they stay unused until the next snapshot.
+   */
+  async #prepare(snapshot: Snapshot): Promise<Operation[]> {
+    const record = await encodeSnapshot(snapshot);
+    const bytes = this.#partBytes;
+    const parts = { generation: ++this.#generation, count: Math.ceil(sizeOf(record) / bytes) };
+    const keys = parts.count > 1 ? partKeys(parts) : [];
+    for (const [place, key] of keys.entries())
+      await this.#write([await this.#sealedPieces(key, piecesBetween(record, place * bytes, (place + 1) * bytes))]);
+    const unused = (await this.#db.keys(partRange).all()).filter((key) => !keys.includes(key));
+    return [
+      ...unused.map((key): Operation => ({ type: 'del', key })),
+      put('format', Buffer.from(keys.length > 0 ? FORMAT_PARTS : FORMAT)),
+      await this.#sealedPieces('snapshot', keys.length > 0 ? [encodeParts(parts)] : record),
+    ];
+  }
+  /** Returns the record of a snapshot. `list`: the sealed list of its parts. */
+  async #readParts(list: Uint8Array): Promise<Pieces> {
+    const parts = decodeParts(this.#cipher.open('snapshot', list));
+    const record: Uint8Array[] = [];
+    for (const key of partKeys(parts)) {
+      const [value] = await this.#db.getMany([key]);
+      if (!value) throw new DamagedValue(`${key} of the snapshot is missing`);
+      record.push(...(await this.#cipher.openPieces(key, value)));
+    }
+    this.#generation = parts.generation;
+    return record;
   }
   /**
    * Removes the use of old keys. It seals all records of old keys with the current one, in parts between other writes.
@@ -199,18 +241,22 @@ export class LevelStorage implements RaftStorage {
   async #read(): Promise<Stored | undefined> {
     const format = await this.#db.get('format');
     if (!format) {
-      for await (const key of this.#db.keys({ limit: 1 }))
-        throw new DamagedValue(`there is a key ${key} but no format`);
+      // A first write that did not end may have left parts, and their count of seals.
+      for await (const key of this.#db.keys())
+        if (!isPart(key) && key !== 'seals') throw new DamagedValue(`there is a key ${key} but no format`);
       return undefined;
     }
     const found = Buffer.from(format).toString();
     const plain = FORMATS_PLAIN.includes(found);
-    if (!plain && found !== FORMAT) throw swarmError('RAFT_STORAGE_FORMAT', { dir: this.dir, found, known: FORMAT });
+    if (!plain && found !== FORMAT && found !== FORMAT_PARTS)
+      throw swarmError('RAFT_STORAGE_FORMAT', { dir: this.dir, found, known: FORMAT_PARTS });
     const opened = (key: string, value: Uint8Array): Uint8Array => (plain ? value : this.#cipher.open(key, value));
     const [hard, snap, seals] = await this.#db.getMany(['hard-state', 'snapshot', 'seals']);
     if (!hard || !snap) throw new DamagedValue(`the ${hard ? 'snapshot' : 'hard state'} is missing`);
     const hardState = decodeHardState(opened('hard-state', hard));
-    const snapshot = await decodeSnapshot(plain ? [snap] : await this.#cipher.openPieces('snapshot', snap));
+    const openRecord = () =>
+      found === FORMAT_PARTS ? this.#readParts(snap) : this.#cipher.openPieces('snapshot', snap);
+    const snapshot = await decodeSnapshot(plain ? [snap] : await openRecord());
     const stored = { hardState, snapshot, entries: [] as Entry[] };
     const runs: number[] = [];
     for await (const [key, value] of this.#db.iterator(entryRange)) {

@@ -64,6 +64,8 @@ export const raft = {
   raft_inflight_bytes_max: 16 * 1024 * 1024,
   /** A chunk of a snapshot. Heartbeats wait behind all chunks on their way, which take some milliseconds of a link. */
   raft_snapshot_chunk_bytes: 256 * 1024,
+  /** A larger snapshot is stored in parts of this size, each of which the database copies in one turn. */
+  raft_snapshot_part_bytes: 8 * 1024 * 1024,
   /** Unanswered chunks to one follower. Enough to use a link of 20 MB/s with a delay of 50 ms. */
   raft_snapshot_chunks_max: 4,
   /**
