@@ -360,7 +360,7 @@ test('dispatcher: stopping ends every session and refuses new ones', async () =>
   const agent = await join('n1');
   await dispatcher.stop();
   sessions.stop();
-  assert.ok(hasCode(agent.ended, 'RAFT_NOT_LEADER'));
+  assert.ok(hasCode(agent.ended, 'RAFT_STOPPED'));
   assert.throws(() => new Agent(sessions, 'n1'), { code: 'RAFT_NOT_LEADER' });
   await clock.advance(0);
   assert.equal(clock.next(), undefined, 'nothing is watched any more');

@@ -107,7 +107,7 @@ export class Sessions {
       lateSessions: () => this.#liveness.late,
       onLinked: () => this.#announceAll(),
       onMessage: (message) => this.#obey(message),
-      onLost: () => this.#endAll(notLeader(options.leaderAddr())),
+      onLost: () => this.#endAll(noLink(options.leaderAddr())),
     });
     this.#networks = new SessionNetworks({
       ...shared,
@@ -142,7 +142,7 @@ export class Sessions {
   stop(): void {
     this.#unwatch?.();
     this.#uplink.stop();
-    this.#endAll(notLeader(this.#options.leaderAddr()));
+    this.#endAll(swarmError('RAFT_STOPPED', {}));
     this.#feed.stop();
     this.#networks.stop();
   }
@@ -161,7 +161,7 @@ export class Sessions {
   /** Takes an agent's stream. Throws LIMIT_REACHED, and RAFT_NOT_LEADER without a link to the leader. */
   open(node: Arrival, wire: Wire): AgentSession {
     const { store, random, delay, leaderAddr } = this.#options;
-    if (!this.#uplink.works) throw notLeader(leaderAddr());
+    if (!this.#uplink.works) throw noLink(leaderAddr());
     if (this.#guests.size >= limits.sessions_max)
       throw swarmError('LIMIT_REACHED', { what: 'the number of sessions', limit: limits.sessions_max });
     const close = (error?: Error): void => {
@@ -287,6 +287,12 @@ export class Sessions {
     this.#tell(guest, { departure });
     this.#networks.ended(session);
   }
+}
+
+/** Agents of every version understand this code, and try the leader next. */
+function noLink(leader: string | undefined): SwarmError {
+  if (leader === undefined) return notLeader(leader);
+  return swarmError('RAFT_NOT_LEADER', { hint: `, and has no link to the leader at ${leader}` }, { leader });
 }
 
 /** A leader of a later version may name a code that this one lacks. */
