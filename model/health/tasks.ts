@@ -195,7 +195,11 @@ export function failureOf({ status }: Task): string {
 
 export const seeWhy = ({ spec: { name } }: Service): string =>
   `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
-const seeWhyNowhere = (task: Task): string => `Use "swarm task why ${taskName(task)}" to see what each node lacks`;
+/** A task that is still `new` lacks an address, not a node. */
+const seeWhyNowhere = (task: Task): string =>
+  task.status.state === 'new'
+    ? `Use "swarm service ps --no-trunc ${task.service_name}" to see how to make room in its network`
+    : `Use "swarm task why ${taskName(task)}" to see what each node lacks`;
 const runs = ({ service, up, wanted }: ServiceState): string =>
   `${service.spec.name} runs ${up} of ${counted(wanted, 'task')}`;
 

@@ -5,6 +5,8 @@ import { confirm, forEach, getNetwork, type AddCommand } from '../shared.js';
 
 const INGRESS_WARNING =
   'WARNING! Without the routing-mesh network, ports published on all nodes do not work until you create another one.\nAre you sure you want to continue?';
+const EXTENSION_NOTE =
+  'The network stays as long as tasks have addresses in it. To move them, run "swarm service update --force SERVICE".\n';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<network...>', 'names, ids or beginnings of ids');
@@ -15,6 +17,7 @@ export const addCommand: AddCommand = (command, app) => {
           const { id, spec } = await getNetwork(app, ref);
           if (spec.ingress && !spec.extension && !(await confirm(app, INGRESS_WARNING))) return;
           await unary(app.control, 'RemoveNetwork', { ref: id });
+          if (spec.extension) app.io.err(EXTENSION_NOTE);
         } catch (error) {
           if (force && hasCode(error, 'NOT_FOUND')) return;
           throw error;

@@ -101,7 +101,7 @@ function checkIpam({ subnet, ip_range: range, gateway }: IpamConfig, ipv6: boole
   }
   const { least, most } = PREFIX[block.family];
   if (block.prefix < least || block.prefix > most)
-    throw problem(`ipam configuration: invalid subnet ${subnet}: a prefix from /${least} to /${most}`);
+    throw problem(`ipam configuration: invalid subnet ${subnet}: expected a prefix from /${least} to /${most}`);
   if (SPECIAL.some((special) => overlaps(special, block)))
     throw problem(`ipam configuration: invalid subnet ${subnet}: its addresses are reserved`);
   if (block.family === 6 && !ipv6) throw problem(`ipam configuration: subnet ${subnet} needs IPv6 to be enabled`);
