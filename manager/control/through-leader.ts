@@ -11,7 +11,7 @@ import type { Node } from '../../proto/types.js';
 import { notLeader } from '../not-leader.js';
 import type { LeaderLink } from './leader-link.js';
 
-/** Requests to all nodes. Only the leader can make them, since it has the nodes' sessions. */
+/** Requests to all nodes. Only the leader can make them, since it knows where their sessions are. */
 export interface NodeQuestions {
   verifyNetworks: () => Promise<VerifyNetworksResponse>;
   findListeners: (request: FindListenersRequest) => Promise<FindListenersResponse>;

@@ -8,7 +8,7 @@ import { atEndOfTurn, type Cancel, type Clock, type Millis } from '../../lib/clo
 const SLICE: Millis = 10;
 /** So many messages cost less than a commit. */
 const FEW = 16;
-/** A message and its confirmation take about a third of this time. */
+/** Longer than a message and its confirmation take, so that rounds leave time for other work. */
 const REST_PER_SESSION: Millis = 1;
 const REST_MAX: Millis = 2_500;
 

@@ -5,7 +5,7 @@ import type { StoreView } from '../store/types.js';
 const PERIOD_DEFAULT: Millis = 1_000;
 /**
  * From twice this number of nodes on, the period has a second for each such number, up to a limit. So the managers
- * together get at most 800 heartbeats a second from 4,000 nodes. Each takes a fifth of a millisecond with its answer.
+ * together get at most 800 heartbeats a second from up to 4,000 nodes.
  */
 const NODES_PER_PERIOD = 200;
 const SCALED_PERIOD_MAX: Millis = 10_000;
