@@ -1,12 +1,12 @@
 /** The same as in package.json. A test compares them. */
-export const VERSION = '0.6.0';
+export const VERSION = '0.7.0';
 
 /** In the bundle, this is the commit that it was built from: see scripts/bundle.ts. */
 declare const COMMIT: string | undefined;
 const commit = typeof COMMIT === 'string' ? COMMIT : '';
 
 /**
- * Version reported by `swarm` and `swarmd`: "0.6.0+1a2b3c4d". It differs between nodes that were installed from
+ * Version reported by `swarm` and `swarmd`: "0.7.0+1a2b3c4d". It differs between nodes that were installed from
  * different commits.
  */
 export const BUILD = commit === '' ? VERSION : `${VERSION}+${commit}`;
@@ -15,4 +15,4 @@ export const BUILD = commit === '' ? VERSION : `${VERSION}+${commit}`;
  * The highest level in model/features/table.ts that this version can use. Nodes and callers report it. Versions that
  * report none have level 0.
  */
-export const FEATURE_LEVEL = 5;
+export const FEATURE_LEVEL = 6;
