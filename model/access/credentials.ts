@@ -1,0 +1,43 @@
+/** All that a client needs to reach a swarm over the network, as one line that fits into a secret of a pipeline. */
+import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
+import { swarmError } from '../../lib/errors.js';
+
+export interface Credentials {
+  /** The root that the managers' certificates come from, PEM. */
+  ca: string;
+  cert: string;
+  key: string;
+  /** "tcp://10.0.0.1:2376": where managers served the API when the certificate was issued. */
+  hosts: string[];
+}
+
+const PREFIX = 'SWMCRT-1-';
+const BYTES_MAX = 64 * 1024;
+
+/** Has only characters that GitLab can mask in the log of a job. */
+export const encodeCredentials = ({ ca, cert, key, hosts }: Credentials): string =>
+  PREFIX + brotliCompressSync(JSON.stringify({ ca, cert, key, hosts })).toString('base64url');
+
+/** Ignores spaces and line breaks, which copying adds. `source` is for the error. Throws CREDENTIALS_INVALID. */
+export function decodeCredentials(text: string, source: string): Credentials {
+  const line = text.replace(/\s+/g, '');
+  if (!line.startsWith(PREFIX))
+    throw swarmError('CREDENTIALS_INVALID', { source, why: `they do not begin with ${PREFIX}` });
+  const found = unpacked(line.slice(PREFIX.length));
+  if (!isCredentials(found)) throw swarmError('CREDENTIALS_INVALID', { source, why: 'they are cut short or changed' });
+  return found;
+}
+
+function unpacked(packed: string): unknown {
+  try {
+    const bytes = brotliDecompressSync(Buffer.from(packed, 'base64url'), { maxOutputLength: BYTES_MAX });
+    return JSON.parse(bytes.toString());
+  } catch {
+    return undefined;
+  }
+}
+
+function isCredentials(value: unknown): value is Credentials {
+  const { ca, cert, key, hosts } = (value ?? {}) as Partial<Record<keyof Credentials, unknown>>;
+  return Array.isArray(hosts) && [ca, cert, key, ...(hosts as unknown[])].every((each) => typeof each === 'string');
+}
