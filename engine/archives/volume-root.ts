@@ -5,16 +5,11 @@
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { BLOCK, field, FIELDS, isHeader, sumOf } from './tar-header.js';
 
 /** Magic number of gzip (RFC 1952). */
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
-/** The pax format (POSIX.1-2001): an entry is a header of one block, and its data in whole blocks. */
-const BLOCK = 512;
-const NAME = { at: 0, length: 100 };
-const SIZE = { at: 124, length: 12 };
-const SUM = { at: 148, length: 8 };
-const TYPE = { at: 156, length: 1 };
 /** Types of entries with more attributes of the next entry, such as a large user id, or of all entries. */
 const EXTENDED = ['x', 'g'];
 const FOLDER = '5';
@@ -51,10 +46,10 @@ export async function opened(archive: Readable, name: string): Promise<Opened> {
   if (!isHeader(head.subarray(0, BLOCK))) throw swarmError('ARCHIVE_UNREADABLE', { why: NO_TAR });
   const plain = Readable.from(untilEnd(checked), { objectMode: false });
   let at = 0;
-  while (EXTENDED.includes(field(head.subarray(at), TYPE)))
-    at += BLOCK + Math.ceil(parseInt(field(head.subarray(at), SIZE), 8) / BLOCK) * BLOCK;
+  while (EXTENDED.includes(field(head.subarray(at), FIELDS.type)))
+    at += BLOCK + Math.ceil(parseInt(field(head.subarray(at), FIELDS.size), 8) / BLOCK) * BLOCK;
   const header = head.subarray(at, at + BLOCK);
-  const first = field(header, TYPE) === FOLDER ? field(header, NAME) : '';
+  const first = field(header, FIELDS.type) === FOLDER ? field(header, FIELDS.name) : '';
   if (!['.', './'].includes(first)) return { plain, root: undefined, folder: first };
   const end = Buffer.alloc(2 * BLOCK);
   return { plain, root: Buffer.concat([head.subarray(0, at), renamed(header, `${name}/`), end]), folder: '' };
@@ -62,23 +57,10 @@ export async function opened(archive: Readable, name: string): Promise<Opened> {
 
 function renamed(header: Buffer, name: string): Buffer {
   const made = Buffer.from(header);
-  made.fill(0, NAME.at, NAME.at + NAME.length).write(name, NAME.at);
-  made.write(`${sumOf(made).toString(8).padStart(6, '0')}\0 `, SUM.at);
+  made.fill(0, FIELDS.name.at, FIELDS.name.at + FIELDS.name.length).write(name, FIELDS.name.at);
+  made.write(`${sumOf(made).toString(8).padStart(6, '0')}\0 `, FIELDS.sum.at);
   return made;
 }
-
-/** Also accepts headers from before POSIX, which have no magic number. */
-const isHeader = (block: Buffer): boolean =>
-  block.length === BLOCK && block[0] !== 0 && parseInt(field(block, SUM), 8) === sumOf(block);
-
-/** Adds up the header's bytes, with blanks in place of the checksum. */
-function sumOf(header: Buffer): number {
-  const summed = Buffer.from(header).fill(' ', SUM.at, SUM.at + SUM.length);
-  return summed.reduce((total, byte) => total + byte, 0);
-}
-
-const field = (header: Buffer, { at, length }: { at: number; length: number }): string =>
-  header.toString('latin1', at, at + length).replace(/\0.*$/s, '');
 
 /** Returns the first bytes, at least `length` if there are so many, and a stream of the whole. */
 async function peek(stream: Readable, length: number): Promise<[Buffer, Readable]> {

@@ -24,6 +24,12 @@ export const images = {
   image_inspect_ms: 10_000,
   /** Bytes of a node's answer about an image. Real ones have a few thousand. */
   image_answer_bytes_max: 4 * 1024 * 1024,
+  /** Files in the archive of an image. An image has at most 127 layers, and each has up to three files. */
+  image_archive_files_max: 4096,
+  /** Bytes of the manifest in such an archive. A real one has about a hundred for each layer. */
+  image_manifest_bytes_max: 1024 * 1024,
+  /** Bytes of the extended headers of one entry in a tar file. Engines allow as many. */
+  tar_header_bytes_max: 1024 * 1024,
   /** Images that the leader copies to nodes at once. They share its network with raft and the agents' sessions. */
   image_copies_max: 2,
   /** Milliseconds for one such copy: enough for 20 GB at 50 Mbit/s. */

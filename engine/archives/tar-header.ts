@@ -1,0 +1,35 @@
+/** The pax format (POSIX.1-2001): an entry is a header of one block, and its data in whole blocks. */
+export const BLOCK = 512;
+
+export interface Field {
+  at: number;
+  length: number;
+}
+
+export const FIELDS = {
+  name: { at: 0, length: 100 },
+  mode: { at: 100, length: 8 },
+  uid: { at: 108, length: 8 },
+  gid: { at: 116, length: 8 },
+  size: { at: 124, length: 12 },
+  sum: { at: 148, length: 8 },
+  type: { at: 156, length: 1 },
+  link: { at: 157, length: 100 },
+  magic: { at: 257, length: 6 },
+  major: { at: 329, length: 8 },
+  minor: { at: 337, length: 8 },
+  prefix: { at: 345, length: 155 },
+} as const satisfies Record<string, Field>;
+
+export const field = (header: Buffer, { at, length }: Field): string =>
+  header.toString('latin1', at, at + length).replace(/\0.*$/s, '');
+
+/** Also accepts headers from before POSIX, which have no magic number. */
+export const isHeader = (block: Buffer): boolean =>
+  block.length === BLOCK && block[0] !== 0 && parseInt(field(block, FIELDS.sum), 8) === sumOf(block);
+
+/** Adds up the header's bytes, with blanks in place of the checksum. */
+export function sumOf(header: Buffer): number {
+  const summed = Buffer.from(header).fill(' ', FIELDS.sum.at, FIELDS.sum.at + FIELDS.sum.length);
+  return summed.reduce((total, byte) => total + byte, 0);
+}

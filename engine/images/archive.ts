@@ -1,0 +1,80 @@
+/**
+ * Reads what `docker save` writes. Docker 20.10 has ID/layer.tar and ID.json, and a link for a layer that occurs twice.
+ * From Docker 25 on, and with containerd, both are in blobs/sha256/. All write manifest.json, often after the layers.
+ */
+import { posix } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { tarEntries, TYPES, type TarEntry } from '../archives/tar-entries.js';
+
+export const MANIFEST = 'manifest.json';
+const PART = /^(blobs\/sha256\/[0-9a-f]{64}|[0-9a-f]{64}(\.json|\.tar|\/layer\.tar))$/;
+
+/** An image of an archive. `Part` is what the reader has made of a file. */
+export interface SavedImage<Part> {
+  names: string[];
+  config: Part;
+  layers: Part[];
+}
+
+const unreadable = (why: string): SwarmError => swarmError('ARCHIVE_UNREADABLE', { why });
+
+/**
+ * Calls `read` for each regular file that may be a configuration or a layer, and ignores all other files. Returns the
+ * images of the manifest, with links resolved. Throws ARCHIVE_UNREADABLE.
+ */
+export async function readImageArchive<Part>(
+  archive: AsyncIterable<Buffer>,
+  read: (file: TarEntry) => Promise<Part>,
+): Promise<SavedImage<Part>[]> {
+  const parts = new Map<string, Part>();
+  const links = new Map<string, string>();
+  let manifest: string | undefined;
+  let count = 0;
+  for await (const entry of tarEntries(archive)) {
+    if (++count > limits.image_archive_files_max) throw unreadable('it has too many files');
+    const name = entry.name.replace(/^\.\//, '');
+    if (name === MANIFEST && entry.type === TYPES.file) {
+      if (entry.size > limits.image_manifest_bytes_max) throw unreadable(`its ${MANIFEST} is too long`);
+      manifest = await text(entry.content);
+    } else if (PART.test(name)) {
+      if (parts.has(name) || links.has(name)) throw unreadable(`it has ${name} twice`);
+      if (entry.type === TYPES.file) parts.set(name, await read({ ...entry, name }));
+      else links.set(name, targetOf(name, entry));
+    }
+  }
+  if (manifest === undefined) throw unreadable(`it has no ${MANIFEST}. Make it with "docker save"`);
+  return imagesOf(manifest, (name) => {
+    const part = parts.get(links.get(name) ?? name);
+    if (part === undefined) throw unreadable(`its ${MANIFEST} names a file that it lacks`);
+    return part;
+  });
+}
+
+function targetOf(name: string, { type, link }: TarEntry): string {
+  const target = posix.normalize(type === TYPES.symbolicLink ? `${posix.dirname(name)}/${link}` : link);
+  if (!PART.test(target)) throw unreadable(`${name} is neither a file nor a link to a layer`);
+  return target;
+}
+
+function imagesOf<Part>(manifest: string, partAt: (name: string) => Part): SavedImage<Part>[] {
+  const invalid = (): SwarmError => unreadable(`its ${MANIFEST} is no list of images`);
+  const texts = (value: unknown): string[] => {
+    const list = value ?? [];
+    if (Array.isArray(list) && list.every((item): item is string => typeof item === 'string')) return list;
+    throw invalid();
+  };
+  let images: unknown;
+  try {
+    images = JSON.parse(manifest);
+  } catch {
+    throw invalid();
+  }
+  if (!Array.isArray(images) || images.length === 0) throw invalid();
+  return (images as (Record<string, unknown> | null)[]).map((image) => {
+    const config = image?.['Config'];
+    if (typeof config !== 'string') throw invalid();
+    return { names: texts(image?.['RepoTags']), config: partAt(config), layers: texts(image?.['Layers']).map(partAt) };
+  });
+}

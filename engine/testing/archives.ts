@@ -1,0 +1,20 @@
+/** Tar files for tests, written by another implementation than ours. */
+import { PassThrough, type Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pack, type Headers } from 'tar-stream';
+
+export type Packed = Headers & { content?: string | Buffer; pax?: Record<string, string> };
+
+export function tarOf(entries: readonly Packed[]): Promise<Buffer> {
+  const packing = pack();
+  for (const { content = '', ...header } of entries) packing.entry({ mtime: new Date(0), ...header }, content);
+  packing.finalize();
+  return buffer(packing.pipe(new PassThrough()));
+}
+
+/** Returns a stream of the bytes, in pieces that do not end where blocks do. */
+export function inPieces(bytes: Buffer, length = 700): Readable {
+  const stream = new PassThrough();
+  for (let at = 0; at < bytes.length; at += length) stream.write(bytes.subarray(at, at + length));
+  return stream.end();
+}
