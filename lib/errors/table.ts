@@ -14,6 +14,7 @@ import { node } from './node.js';
 import { page } from './page.js';
 import { raft } from './raft.js';
 import { releases } from './releases.js';
+import { remote } from './remote.js';
 import { restic } from './restic.js';
 import type { Row } from './row.js';
 import { sessions } from './sessions.js';
@@ -40,4 +41,5 @@ export const errorTable = {
   ...moves,
   ...volumes,
   ...cli,
+  ...remote,
 } satisfies Record<string, Row>;

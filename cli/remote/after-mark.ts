@@ -1,0 +1,32 @@
+import { Transform, type TransformCallback } from 'node:stream';
+
+/** Enough for an error message. */
+const KEPT_BYTES = 4096;
+
+/** Passes on what follows a mark in a stream, and emits "mark" there. A login may print anything before it. */
+export class AfterMark extends Transform {
+  readonly #mark: string;
+  #before = Buffer.alloc(0);
+  #isFound = false;
+
+  constructor(mark: string) {
+    super();
+    this.#mark = mark;
+  }
+
+  /** The end of what came before the mark. */
+  get before(): string {
+    return this.#before.toString();
+  }
+
+  override _transform(chunk: Buffer, _: BufferEncoding, done: TransformCallback): void {
+    if (this.#isFound) return done(null, chunk);
+    const seen = Buffer.concat([this.#before, chunk]);
+    const at = seen.indexOf(this.#mark);
+    this.#before = (at < 0 ? seen : seen.subarray(0, at)).subarray(-KEPT_BYTES);
+    if (at < 0) return done();
+    this.#isFound = true;
+    this.emit('mark');
+    done(null, seen.subarray(at + Buffer.byteLength(this.#mark)));
+  }
+}

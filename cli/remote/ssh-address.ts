@@ -1,0 +1,47 @@
+/** Addresses of the form ssh://[user@]host[:port][/path of the control socket]. */
+import { swarmError } from '../../lib/errors.js';
+
+/** What is missing here comes from the user's configuration of ssh. */
+export interface SshAddress {
+  /** As the user wrote it. */
+  text: string;
+  /** A name, an IP address, or an alias from the configuration of ssh. */
+  host: string;
+  user?: string;
+  port?: number;
+  /** Path of swarmd's control socket on the host, if it is not the usual one. */
+  socket?: string;
+}
+
+const FORM = /^ssh:\/\/(?:([^/]*)@)?(?:\[([^\]]*)\]|([^/:]*))(?::([^/]*))?(\/.*)?$/;
+/** ssh would take a leading dash for an option, and may pass these words to a shell, as for a ProxyCommand. */
+const USER = /^[\p{L}\d_][\p{L}\d_.@+-]*$/u;
+const HOST = /^[\p{L}\d_:][\p{L}\d_.:%+-]*$/u;
+const PORT_MAX = 65_535;
+
+/** Throws INVALID_FIELD. */
+export function parseSshAddress(text: string): SshAddress {
+  const refused = (expected: string, value = text) => swarmError('INVALID_FIELD', { field: 'host', value, expected });
+  const parts = FORM.exec(text);
+  if (!parts) throw refused('expected ssh://[USER@]HOST[:PORT]');
+  const [, user, ipv6, name = '', port, socket = '/'] = parts;
+  const host = ipv6 ?? name;
+  if (user?.includes(':')) throw refused('leave out the password, and use a key or let ssh ask', `ssh://…@${host}`);
+  if (user !== undefined && !USER.test(user))
+    throw refused('a user has letters, digits and "_.@+-", and begins with a letter or digit');
+  if (!HOST.test(host)) throw refused('a host is a name or an IP address, and does not begin with "-"');
+  if (port !== undefined && !(/^[1-9]\d*$/.test(port) && Number(port) <= PORT_MAX))
+    throw refused(`a port is a number from 1 to ${PORT_MAX}. Put an IPv6 address in brackets`);
+  return {
+    text,
+    host,
+    ...(user !== undefined && { user }),
+    ...(port !== undefined && { port: Number(port) }),
+    ...(socket !== '/' && { socket }),
+  };
+}
+
+/** Returns the arguments of ssh that name the host. */
+export function destinationOf({ host, user, port }: SshAddress): string[] {
+  return [...(port === undefined ? [] : ['-p', String(port)]), user === undefined ? host : `${user}@${host}`];
+}

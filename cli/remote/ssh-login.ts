@@ -1,0 +1,118 @@
+/**
+ * One login to a host, which all sessions of a command share (ControlMaster in ssh_config(5)). So ssh asks for a
+ * password or a key only once. The user's own ssh and its configuration decide which host keys are trusted.
+ */
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Env } from '../author.js';
+import { destinationOf, type SshAddress } from './ssh-address.js';
+
+/** The exit code of a shell for a program that does not exist. */
+export const NO_SUCH_PROGRAM = 127;
+
+const FOLDER = 'swarm-ssh-';
+const SOCKET = 'login';
+/** macOS has 104 bytes for the path of a socket, with a final zero. ssh first binds a name that is 17 bytes longer. */
+const SOCKET_PATH_MAX = 104 - 1 - 17;
+
+const asOptions = (settings: readonly string[]): string[] => settings.flatMap((setting) => ['-o', setting]);
+
+/** A host that does not answer is given up after 5 s, and one that falls silent after about 10 s. */
+const COMMON = asOptions([
+  'ConnectTimeout=5',
+  'ServerAliveInterval=2',
+  'ServerAliveCountMax=4',
+  // The user's settings for work at a terminal would be in the way.
+  'RemoteCommand=none',
+  'RequestTTY=no',
+  'ClearAllForwardings=yes',
+  'ControlPersist=no',
+]);
+/** ssh runs the local command once it has logged in and accepts sessions. */
+const OF_LOGIN = ['-N', ...asOptions(['ControlMaster=yes', 'PermitLocalCommand=yes', 'LocalCommand=echo'])];
+/** If the server allows no more sessions for one login, ssh logs in again. It cannot ask the user then. */
+const OF_SESSION = asOptions(['ControlMaster=no', 'PermitLocalCommand=no', 'BatchMode=yes']);
+
+/**
+ * Runs ssh until stdin ends, so that nothing is left even if this process is killed. ssh keeps the terminal for its
+ * questions, but ignores Ctrl-C, because commands may need the connection to clean up.
+ */
+const KEEPER = `folder=$1; shift
+exec 3<&0
+trap '' INT HUP
+trap : TERM
+ssh "$@" & ssh=$!
+{ read -r _ <&3; kill $ssh; } >/dev/null 2>&1 &
+wait $ssh; code=$?
+kill $! 2>/dev/null
+rm -rf "$folder"
+exit $code`;
+
+/** Returns the folder for temporary files, unless a socket in it would have too long a path, or one that ssh expands. */
+export function folderForSockets({ TMPDIR: folder = '' }: Env): string {
+  const longest = join(folder, `${FOLDER}XXXXXX`, SOCKET);
+  return /^\/[\w./+-]*$/.test(folder) && longest.length <= SOCKET_PATH_MAX ? folder : '/tmp';
+}
+
+export class SshLogin {
+  /** Resolves when sessions can start. Rejects with SSH_MISSING or SSH_FAILED. */
+  readonly ready: Promise<void>;
+  readonly #address: SshAddress;
+  readonly #env: Env;
+  readonly #socket: string;
+  readonly #keeper: ChildProcessWithoutNullStreams;
+  #said = '';
+
+  constructor(address: SshAddress, env: Env) {
+    const folder = mkdtempSync(join(folderForSockets(env), FOLDER));
+    this.#address = address;
+    this.#env = env;
+    this.#socket = join(folder, SOCKET);
+    const keeper = spawn('/bin/sh', ['-c', KEEPER, 'sh', folder, ...this.#arguments(OF_LOGIN)], { env });
+    this.#keeper = keeper;
+    keeper.stdin.on('error', () => undefined); // the exit code tells more
+    keeper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
+    this.ready = new Promise((resolve, reject) => {
+      keeper.stdout.once('data', () => {
+        this.#said = ''; // a banner explains no later error
+        resolve();
+      });
+      keeper.once('error', reject).once('close', (code) => reject(this.#failure(code)));
+    });
+  }
+
+  get isOver(): boolean {
+    return this.#keeper.exitCode !== null || this.#keeper.signalCode !== null;
+  }
+  /** What ssh has printed since the login, such as why the connection broke. */
+  get said(): string {
+    return plainLines(this.#said);
+  }
+
+  /** Starts a command line in the user's shell on the host. Signals of the terminal do not reach it. */
+  session(command: string): ChildProcessWithoutNullStreams {
+    return spawn('ssh', [...this.#arguments(OF_SESSION), command], { env: this.#env, detached: true });
+  }
+
+  close(): void {
+    // A program that ssh has started, such as a proxy, may keep the pipes open.
+    for (const pipe of [this.#keeper.stdin, this.#keeper.stdout, this.#keeper.stderr]) pipe.destroy();
+  }
+
+  #arguments(options: readonly string[]): string[] {
+    return ['-S', this.#socket, ...COMMON, ...options, ...destinationOf(this.#address)];
+  }
+
+  #failure(code: number | null): SwarmError {
+    const host = this.#address.text;
+    if (code === NO_SUCH_PROGRAM) return swarmError('SSH_MISSING', { host });
+    const command = ['ssh', ...destinationOf(this.#address)].map(shellQuote).join(' ');
+    return swarmError('SSH_FAILED', { host, said: this.said || 'ssh has ended', command });
+  }
+}
+
+/** ssh ends its lines with a carriage return too. */
+export const plainLines = (text: string): string => text.replaceAll('\r', '').trim();

@@ -1,0 +1,140 @@
+/** Runs scripts on another host and opens its local sockets, through the user's own ssh. */
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { Readable, type Duplex, type Writable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { swarmError } from '../../lib/errors.js';
+import type { Env } from '../author.js';
+import { AfterMark } from './after-mark.js';
+import type { SshAddress } from './ssh-address.js';
+import { plainLines, SshLogin } from './ssh-login.js';
+import { RELAY, socketOf } from './ssh-socket.js';
+
+export { parseSshAddress, type SshAddress } from './ssh-address.js';
+
+/** A script that runs on a host. Its output must be read, and has nothing that the login printed. */
+export interface Script {
+  stdin: Writable;
+  stdout: Readable;
+  stderr: Readable;
+  /** Resolves to the exit code. Rejects with SSH_BROKEN. */
+  ended: Promise<number>;
+  /** Closes the script's input and output. As usual with ssh, it gets no signal. */
+  abandon(): void;
+}
+
+export interface RunOptions {
+  /** The script's "$1", "$2" and so on. They may contain any text. */
+  args?: readonly string[];
+  input?: string | Uint8Array | Readable;
+}
+
+export interface ScriptResult {
+  code: number;
+  stdout: string;
+  stderr: string;
+}
+
+/** The exit code of ssh for its own errors. Scripts must not use it. */
+const SSH_ERROR = 255;
+const MARK = 'swarm-ts: the script begins';
+/**
+ * Reads a script from the first line of stdin, and runs it. So the user's shell, which may be fish or csh, has nothing
+ * to interpret, and no list of processes shows the script or its arguments.
+ */
+const READER = `exec sh -c 'IFS= read -r script && eval "$(printf %b "$script")"'`;
+
+function lineFor(script: string, args: readonly string[]): string {
+  // `shellQuote` writes control characters in a form that not every sh knows.
+  const words = args.map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
+  const whole = `set -- ${words.join(' ')}; echo '${MARK}'; echo '${MARK}' >&2\n${script}`;
+  return `${whole.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
+}
+
+/**
+ * A host that ssh reaches. The first use logs in, and so does the first use after the connection broke. All methods
+ * throw SSH_MISSING, SSH_FAILED, SSH_NO_SHELL and SSH_BROKEN. Callers must `close()` it.
+ */
+export class SshHost {
+  readonly address: SshAddress;
+  readonly #env: Env;
+  readonly #sessions = new Set<ChildProcessWithoutNullStreams>();
+  #login: SshLogin | undefined;
+  #isClosed = false;
+
+  /** `env`: the environment of ssh, with the PATH in which to find it. */
+  constructor(address: SshAddress, env: Env) {
+    this.address = address;
+    this.#env = env;
+  }
+
+  /** Runs a script for sh to its end, and collects its output. The caller judges the exit code. */
+  async run(script: string, { args, input = '' }: RunOptions = {}): Promise<ScriptResult> {
+    const running = await this.start(script, args);
+    const unreadable = new Promise<never>((_, reject) => {
+      if (input instanceof Readable) input.once('error', reject).pipe(running.stdin);
+      else running.stdin.end(input);
+    });
+    try {
+      const outcome = Promise.all([running.ended, text(running.stdout), text(running.stderr)]);
+      const [code, stdout, stderr] = await Promise.race([outcome, unreadable]);
+      return { code, stdout, stderr };
+    } finally {
+      running.abandon();
+    }
+  }
+
+  /** Starts a script for sh. Resolves when it runs. */
+  async start(script: string, args: readonly string[] = []): Promise<Script> {
+    const login = await this.#loggedIn();
+    const host = this.address.text;
+    const session = login.session(READER);
+    this.#sessions.add(session);
+    session.stdin.on('error', () => undefined); // a script may end without reading; its exit code counts
+    session.stdin.write(lineFor(script, args));
+    const stdout = session.stdout.pipe(new AfterMark(`${MARK}\n`));
+    const stderr = session.stderr.pipe(new AfterMark(`${MARK}\n`));
+    const ended = new Promise<number>((resolve, reject) => {
+      session.once('error', reject).once('close', (code) => {
+        this.#sessions.delete(session);
+        if (code !== null && code !== SSH_ERROR) resolve(code);
+        else reject(swarmError('SSH_BROKEN', { host, said: login.said || 'ssh has ended' }));
+      });
+    });
+    await new Promise((resolve, reject) => {
+      stdout.once('mark', resolve);
+      ended.then((code) => {
+        const said = plainLines(stdout.before + stderr.before) || `its shell ends with exit code ${code}`;
+        reject(swarmError('SSH_NO_SHELL', { host, said }));
+      }, reject);
+    });
+    return { stdin: session.stdin, stdout, stderr, ended, abandon: () => abandon(session) };
+  }
+
+  /**
+   * Connects to a local socket of the host. Also throws SSH_NO_NODE, or the error of the connection as Node.js reports
+   * it, with a `code` such as ENOENT or EACCES.
+   */
+  async open(path: string): Promise<Duplex> {
+    return socketOf(await this.start(RELAY, [path]), this.address.text, path);
+  }
+
+  /** Ends all sessions and the login. */
+  close(): void {
+    this.#isClosed = true;
+    this.#sessions.forEach(abandon);
+    this.#login?.close();
+  }
+
+  async #loggedIn(): Promise<SshLogin> {
+    if (this.#isClosed) throw swarmError('SSH_BROKEN', { host: this.address.text, said: 'it was closed' });
+    if (!this.#login || this.#login.isOver) this.#login = new SshLogin(this.address, this.#env);
+    const login = this.#login;
+    await login.ready;
+    return login;
+  }
+}
+
+function abandon(session: ChildProcessWithoutNullStreams): void {
+  session.kill();
+  for (const pipe of [session.stdin, session.stdout, session.stderr]) pipe.destroy();
+}
