@@ -43,7 +43,9 @@ export async function* tarEntries(archive: AsyncIterable<Buffer>): AsyncGenerato
   try {
     for (let entry = await nextEntry(input); entry; entry = await nextEntry(input)) {
       const end = input.position + entry.size;
-      yield { ...entry, content: input.upTo(end) };
+      const content = input.upTo(end);
+      yield { ...entry, content };
+      await content.return(undefined); // a stream may still be reading ahead
       await input.skipTo(wholeBlocks(end));
     }
     while (!(await pieces.next()).done);

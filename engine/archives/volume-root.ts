@@ -5,10 +5,8 @@
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { GZIP, peek } from './peek.js';
 import { BLOCK, field, FIELDS, isHeader, sumOf } from './tar-header.js';
-
-/** Magic number of gzip (RFC 1952). */
-const GZIP = Buffer.from([0x1f, 0x8b]);
 
 /** Types of entries with more attributes of the next entry, such as a large user id, or of all entries. */
 const EXTENDED = ['x', 'g'];
@@ -60,22 +58,6 @@ function renamed(header: Buffer, name: string): Buffer {
   made.fill(0, FIELDS.name.at, FIELDS.name.at + FIELDS.name.length).write(name, FIELDS.name.at);
   made.write(`${sumOf(made).toString(8).padStart(6, '0')}\0 `, FIELDS.sum.at);
   return made;
-}
-
-/** Returns the first bytes, at least `length` if there are so many, and a stream of the whole. */
-async function peek(stream: Readable, length: number): Promise<[Buffer, Readable]> {
-  const rest = stream[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-  let head = Buffer.alloc(0);
-  while (head.length < length) {
-    const next = await rest.next();
-    if (next.done) break;
-    head = Buffer.concat([head, next.value]);
-  }
-  const whole = async function* (): AsyncGenerator<Buffer> {
-    yield head;
-    yield* { [Symbol.asyncIterator]: () => rest };
-  };
-  return [head, Readable.from(whole(), { objectMode: false })];
 }
 
 const REASON = 'incomplete: ';

@@ -15,7 +15,7 @@ export interface InspectedImage {
 }
 
 /** In the words of images: "linux", "arm", "v7". */
-interface ImagePlatform {
+export interface ImagePlatform {
   os: string;
   architecture: string;
   variant: string;
@@ -120,11 +120,21 @@ function nativeBuild(builds: readonly Build[], host: Host): Build | undefined {
  */
 export const mayBeBroken = ({ build, runs }: Choice): boolean => build.isPacked && runs === 'natively';
 
+/** Returns the platform for which an image for this host is built. */
+export function nativePlatform(host: Host): ImagePlatform {
+  const [architecture = ''] = architecturesOf(host);
+  // Images for 32 bits end with version 7.
+  const version = Math.min(Number(/^armv(\d+)/.exec(host.architecture)?.[1] ?? 0), 7);
+  return { os: host.os, architecture, variant: version > 0 ? `v${version}` : '' };
+}
+
+/** "linux/arm/v7" */
+export const platformText = ({ os, architecture, variant }: ImagePlatform): string =>
+  [os, architecture, variant].filter(Boolean).join('/');
+
 /** Says why none of the builds is native. */
 export function otherPlatform(builds: readonly Build[], host: Host): string {
-  const names = builds.map(({ platform: { os, architecture, variant } }) =>
-    [os, architecture, variant].filter(Boolean).join('/'),
-  );
+  const names = builds.map(({ platform }) => platformText(platform));
   return `the image is for ${[...new Set(names)].join(', ')}, but the node is ${host.os}/${host.architecture}`;
 }
 

@@ -15,22 +15,36 @@ import { MANIFEST, readImageArchive } from './archive.js';
  * ARCHIVE_UNREADABLE. `archive` is then no longer read, but stays open, so that its sender can still get an answer.
  */
 export function confineArchive(archive: Readable, checkName: (name: string) => void): Readable {
-  const packing = pack();
-  const confined = packing.pipe(new PassThrough()); // it breaks on an error, while `packing` only closes
-  confined.once('close', () => packing.destroy());
-  rewrite(archive, packing, checkName).catch((error: Error) => confined.destroy(error));
-  return confined;
-}
-
-async function rewrite(archive: Readable, packing: Pack, checkName: (name: string) => void): Promise<void> {
-  const pieces = archive.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
-  const images = await readImageArchive(pieces, (file) => copy(file, packing));
-  for (const { names } of images) {
+  return rewritten(archive, (names) => {
     if (names.length === 0)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'an image in it has no name. Save it by its name, not its id' });
     for (const name of names) checkName(name);
-  }
-  const manifest = images.map(({ names, config, layers }) => ({ Config: config, RepoTags: names, Layers: layers }));
+    return names;
+  });
+}
+
+/** The same for the archive of one image, which gets this name instead of its own. */
+export const renameArchive = (archive: Readable, name: string): Readable => rewritten(archive, () => [name]);
+
+/** Returns the names of an image in the new archive, from those in the old one. */
+type Naming = (names: string[]) => string[];
+
+function rewritten(archive: Readable, naming: Naming): Readable {
+  const packing = pack();
+  const result = packing.pipe(new PassThrough()); // it breaks on an error, while `packing` only closes
+  result.once('close', () => packing.destroy());
+  rewrite(archive, packing, naming).catch((error: Error) => result.destroy(error));
+  return result;
+}
+
+async function rewrite(archive: Readable, packing: Pack, naming: Naming): Promise<void> {
+  const pieces = archive.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+  const images = await readImageArchive(pieces, (file) => copy(file, packing));
+  const manifest = images.map(({ names, config, layers }) => ({
+    Config: config,
+    RepoTags: naming(names),
+    Layers: layers,
+  }));
   packing.entry({ name: MANIFEST, mtime: NO_TIME }, JSON.stringify(manifest));
   packing.finalize();
 }

@@ -1,0 +1,20 @@
+import { Readable } from 'node:stream';
+
+/** Magic number of gzip (RFC 1952). */
+export const GZIP = Buffer.from([0x1f, 0x8b]);
+
+/** Returns the first bytes, at least `length` if there are so many, and a stream of the whole. */
+export async function peek(stream: AsyncIterable<Buffer>, length: number): Promise<[Buffer, Readable]> {
+  const rest = stream[Symbol.asyncIterator]();
+  let head = Buffer.alloc(0);
+  while (head.length < length) {
+    const next = await rest.next();
+    if (next.done) break;
+    head = Buffer.concat([head, next.value]);
+  }
+  const whole = async function* (): AsyncGenerator<Buffer> {
+    yield head;
+    yield* { [Symbol.asyncIterator]: () => rest };
+  };
+  return [head, Readable.from(whole(), { objectMode: false })];
+}
