@@ -214,7 +214,7 @@ test('habits: a service without an image is printed, but cannot be deployed', ()
   assert.deepEqual(service(files)?.build, { context: '.' });
   assert.equal(
     refusal(() => loadFiles(files, { toDeploy: true })),
-    'a.yml:3:5: services.web: a stack builds no images: build and push it ("docker build", "docker push"), and write "image: NAME"',
+    'a.yml:3:5: services.web: its image must be built: use "swarm stack deploy --build", or write "image: NAME"',
   );
 });
 
@@ -230,7 +230,7 @@ secrets: {key: {file: gone.txt}}
   assert.deepEqual(refusal(() => loadFiles({ 'a.yml': text }, { toDeploy: true })).split('\n'), [
     'a.yml:2:19: services.web: unknown key "hostnam": did you mean "hostname"?',
     'a.yml:2:98: services.web.env_file: cannot read gone.env: no such file',
-    'a.yml:3:9: services.old: a stack builds no images: build and push it ("docker build", "docker push"), and write "image: NAME"',
+    'a.yml:3:9: services.old: its image must be built: use "swarm stack deploy --build", or write "image: NAME"',
     'a.yml:4:16: services.bad.image must be text, not the number 5 (to mean text, quote it)',
     'a.yml:4:26: services.bad.user: required variable MUST is missing a value: be given',
     'a.yml:5:22: networks.default.driver: "ipvlan" is unsupported: networks of a stack span its nodes: only "overlay"',

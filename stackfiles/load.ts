@@ -1,4 +1,5 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { readBuilds, type ServiceBuild } from './builds.js';
 import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
 import { settle } from './combine/merge.js';
@@ -46,12 +47,16 @@ export interface LoadInput {
   name?: string;
   /** Also requires what a deploy needs and `stack config` does not: images, and the content of secrets and configs. */
   toDeploy?: boolean;
+  /** The deploy builds the services that have `build`, so these need no `image`. */
+  toBuild?: boolean;
   /** The files are in no folder that a node could have, so a mount cannot name a path relative to them. */
   isUploaded?: boolean;
 }
 
 export interface LoadedStack {
   project: Project;
+  /** Empty without `toBuild`. */
+  builds: ServiceBuild[];
   /** The stack's name from the input, the environment or the files, in this order. */
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
@@ -70,10 +75,10 @@ const defaultVersion = '3.13';
 
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
 export function loadStack(input: LoadInput): LoadedStack {
-  const { project, name, problems, unset, warnings: others } = examineStack(input);
+  const { project, builds, name, problems, unset, warnings: others } = examineStack(input);
   const warnings = [...[...unset.keys()].sort().map(unsetWarning), ...others];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
-  return { project, ...(name !== undefined && { name }), warnings };
+  return { project, builds, ...(name !== undefined && { name }), warnings };
 }
 
 /** Reads the files of a stack as far as their problems allow. */
@@ -142,14 +147,16 @@ export function examineStack(input: LoadInput): ExaminedStack {
   // A project that still contains variables cannot be checked. It is only printed, never deployed.
   const stack = variable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
   if (isWhole && !context.skipInterpolation) {
-    checkProject(project, { ...context, toDeploy: input.toDeploy === true, stack });
+    checkProject(project, { ...context, toDeploy: input.toDeploy === true, toBuild: input.toBuild === true, stack });
   }
+  const builds = input.toBuild && tree && isWhole ? readBuilds(tree, project, context) : [];
   if (input.toDeploy) checkContents(project, problems);
   const found = problems.inOrder(reader.files);
   return {
     project,
+    builds,
     ...(stack !== undefined && { name: stack }),
-    warnings: [...context.warnings, ...(found.length > 0 ? [] : keyWarnings(tree, project))],
+    warnings: [...context.warnings, ...(found.length > 0 ? [] : keyWarnings(tree, project, input))],
     problems: found,
     unset: reader.unset,
     warningPlaces: context.warningPlaces,
@@ -222,15 +229,19 @@ export const unsetWarning = (name: string): string =>
   `The "${name}" variable is not set. Defaulting to a blank string.`;
 
 /** Warns about keys without effect. Each is named once, even if several services have it. */
-function keyWarnings(tree: MapNode | undefined, project: Project): string[] {
+function keyWarnings(tree: MapNode | undefined, project: Project, { toDeploy, toBuild }: LoadInput): string[] {
   const used = new Set(tree ? serviceKeysOf(tree) : []);
   const ignored = ignoredKeys.filter((key) => used.has(key)) as string[];
+  const ignoresBuild = used.has('build') && !toBuild;
+  if (ignoresBuild) ignored.push('build');
   const once = servicesThatRunOnce(project);
   if (Object.entries(project.services).some(([key, service]) => !once.has(key) && ignoresRestart(service)))
     ignored.push('restart');
   const deprecated = [...deprecatedKeys].filter(([key]) => used.has(key)).map(([key, why]) => `${key}: ${why}`);
   const warnings: string[] = [];
   if (ignored.length > 0) warnings.push(`Ignoring unsupported options: ${ignored.sort().join(', ')}`);
+  if (ignoresBuild && toDeploy)
+    warnings.push('To build the images and send them to the nodes, use "swarm stack deploy --build"');
   if (deprecated.length > 0) warnings.push(`Ignoring deprecated options:\n\n${deprecated.join('\n\n')}`);
   return warnings;
 }

@@ -2,6 +2,7 @@
 import { hostOf, type Host } from '../../engine/images/answers.js';
 import { hasCode } from '../../lib/errors.js';
 import { storedNode } from '../../proto/objects.js';
+import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { unary } from '../call.js';
 import { findNode } from '../commands/node/self.js';
@@ -18,20 +19,26 @@ export interface NodeSpot {
   host: Host;
 }
 
+export const spotOf = (node: Node): NodeSpot => ({
+  nodeId: node.id,
+  id: '',
+  name: nodeName(node),
+  host: hostOf(node.description),
+});
+
+const byName = (a: Node, b: Node): number => naturalOrder(nodeName(a), nodeName(b));
+
+export const listNodes = async ({ control }: App): Promise<Node[]> =>
+  (await unary(control, 'ListNodes', {})).nodes.map(storedNode).sort(byName);
+
 /** Returns all nodes that are ready, or those in `refs` that are ready. Warns about the others. Throws NOT_FOUND. */
 export async function findNodes(app: App, refs: readonly string[] = []): Promise<NodeSpot[]> {
-  const nodes =
-    refs.length > 0
-      ? await Promise.all(refs.map((ref) => findNode(app, ref)))
-      : (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode);
-  return nodes
-    .sort((a, b) => naturalOrder(nodeName(a), nodeName(b)))
-    .flatMap((node): NodeSpot[] => {
-      const name = nodeName(node);
-      if (node.status.state === 'ready') return [{ nodeId: node.id, id: '', name, host: hostOf(node.description) }];
-      app.io.err(`Warning: node ${name} does not answer, and is left out\n`);
-      return [];
-    });
+  const nodes = refs.length > 0 ? await Promise.all(refs.map((ref) => findNode(app, ref))) : await listNodes(app);
+  return nodes.sort(byName).flatMap((node): NodeSpot[] => {
+    if (node.status.state === 'ready') return [spotOf(node)];
+    app.io.err(`Warning: node ${nodeName(node)} does not answer, and is left out\n`);
+    return [];
+  });
 }
 
 /** Calls `act` for each node. Reports errors, and continues with the next node. */

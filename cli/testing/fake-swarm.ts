@@ -189,7 +189,7 @@ export class FakeSwarm {
       out: () => undefined,
       drained: () => Promise.resolve(),
       err: () => undefined,
-      env: { SWARM_HOST: this.host },
+      env: { SWARM_HOST: this.host, PATH: this.dir },
       cwd: this.dir,
       clock: new EagerClock(),
       random: new SeededRandom(1),

@@ -38,11 +38,63 @@ test('images: a node gets an image that is never pulled by itself, and no task t
   assert.match(missing.stdout + missing.stderr, /swarm image push/);
 });
 
+const BUILT_STACK = `
+services:
+  web:
+    build:
+      args: [VERSION]
+      no_cache: true
+      network: none
+      dockerfile_inline: |
+        FROM busybox
+        ARG VERSION
+        RUN echo $$VERSION >/version
+    command: sleep 1d
+    stop_grace_period: 0s
+    deploy: {mode: global, update_config: {parallelism: 0, monitor: 1ms}}`;
+const CONTAINERD = { features: { 'containerd-snapshotter': true, 'time-namespaces': false } };
+
+test('images: those that a deploy builds reach later nodes, and stay as long as a rollback may need them', async (t) => {
+  // With a newer engine, they also go from containerd's store to the classic one and back.
+  const engines = usualSoftware().engine === INSTALLED ? {} : { h2: CONTAINERD };
+  const cluster = await Cluster.up(t, 3, 2, 2, engines);
+  const { lab } = cluster;
+  const build = async (host: string, version: number, command = 'deploy shop'): Promise<void> => {
+    const script = `cd "$(mktemp -d -p /run)" && VERSION=${version} swarm stack ${command} --build -c -`;
+    await lab.must(host, ['sh', '-c', script], { input: BUILT_STACK });
+    await cluster.caughtUp();
+  };
+  const builtOn = async (host: string): Promise<string[]> => {
+    const format = ['--format', '{{.Repository}}'];
+    return (await lab.must(host, ['docker', 'images', ...format, 'swarm.internal/*/*'])).split('\n').filter(Boolean);
+  };
+  for (const host of ['h1', 'h2']) {
+    await build(host, 1);
+    const tasks = cluster.tasks('shop_web').length;
+    await build(host, 1);
+    assert.equal(cluster.tasks('shop_web').length, tasks, `a second build on ${host} restarts nothing`);
+  }
+  await build('h2', 2);
+  await build('h1', 3);
+  await lab.startSwarmd('h3');
+  await cluster.join('h3', await cluster.token());
+  await cluster.until('it runs on the new node too', () => cluster.running('shop_web').length === 3);
+
+  await build('h1', 4, 'plan unused');
+  assert.ok((await builtOn('h1')).includes('swarm.internal/unused/web'));
+  await lab.must('h1', ['sh', '-c', BUILD]);
+  await cluster.swarm('image', 'prune', '--force');
+  assert.deepEqual([...new Set(await builtOn('h1'))], ['swarm.internal/shop/web']);
+  await lab.must('h1', ['docker', 'image', 'inspect', 'shop/web:7']);
+  await cluster.swarm('stack', 'rollback', 'shop', '1');
+  const [task] = await cluster.containers('h3', 'shop_web').then((all) => all.filter(({ running }) => running));
+  assert.equal(await lab.must('h3', ['docker', 'exec', task?.id ?? '', 'cat', '/version']), '1\n');
+});
+
 const skip = usualSoftware().engine === INSTALLED && 'needs Engine 28 or later: use --engine sid';
 
 test('images: an image that containerd cannot unpack does not count as copied', { skip }, async (t) => {
-  const containerd = { features: { 'containerd-snapshotter': true, 'time-namespaces': false } };
-  const cluster = await Cluster.up(t, 2, 2, 1, { h1: containerd, h2: containerd });
+  const cluster = await Cluster.up(t, 2, 2, 1, { h1: CONTAINERD, h2: CONTAINERD });
   const linkToNothing = 'touch a; ln a b; tar -cf layer.tar a b; tar --delete -f layer.tar a';
   await cluster.lab.must('h1', ['sh', '-c', load('broken:1', process.arch.replace('x64', 'amd64'), linkToNothing)]);
   for (const time of ['first', 'second']) {

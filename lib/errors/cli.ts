@@ -32,6 +32,17 @@ export const cli = {
   // cli
   NO_CONTAINER: row('{ref} has no running task: "swarm service ps {ref}" shows why', 'FAILED_PRECONDITION'),
   TAR_FAILED: row('tar failed: {detail}', 'FAILED_PRECONDITION'),
+  DOCKER_MISSING: row(
+    'cannot run the docker command on this machine: {detail}. Install Docker, or Docker Desktop',
+    'FAILED_PRECONDITION',
+  ),
+  DOCKER_UNREACHABLE: row('the docker command cannot reach its engine: {said}', 'FAILED_PRECONDITION'),
+  BUILD_FAILED: row('the build of {service} for {platform} has failed, so nothing was deployed', 'FAILED_PRECONDITION'),
+  BUILD_WRONG_PLATFORM: row(
+    'the build of {service} has made an image for {made}, but the nodes need {wanted}. Install the plugin buildx of the docker command, and use base images for that platform',
+    'FAILED_PRECONDITION',
+  ),
+  IMAGE_NOT_SENT: row('no node has got the image {image}, so nothing was deployed: {why}', 'FAILED_PRECONDITION'),
   NO_TIMELINE: row(
     'swarmd on this host is too old to have a timeline: upgrade swarm-ts on all managers, and run "swarm restart-daemon" on each. Until then, "swarm events" shows the last changes',
     'UNIMPLEMENTED',

@@ -112,7 +112,7 @@ const INCOMPLETE: readonly ProblemCode[] = ['MISSING', 'REFERENCE', 'FILE', 'ENV
 
 function isRead(text: string): boolean {
   try {
-    loadFiles({ 'a.yml': text });
+    loadFiles({ 'a.yml': text }, { toBuild: true });
     return true;
   } catch (error) {
     if (!(error instanceof StackFileError)) throw error;

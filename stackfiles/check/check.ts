@@ -15,6 +15,7 @@ import { parseCpus } from '../../lib/units.js';
 interface CheckContext extends ReadContext {
   /** Services must have images that nodes can pull, and nothing that managers refuse. */
   toDeploy: boolean;
+  toBuild: boolean;
   /** The name of the stack, if it has one. */
   stack: string | undefined;
 }
@@ -32,7 +33,7 @@ export function checkProject(project: Project, context: CheckContext): void {
         [section, `${section}.${key}`].some((tried) => context.refused.has(tried)),
     };
     const isTried = ['image', 'build'].some((key) => context.refused.has(`${path}.${key}`));
-    if (service.image !== undefined || !isTried) checkImage(project, service, check, context.toDeploy);
+    if (service.image !== undefined || !isTried) checkImage(project, service, check, context);
     checkMode(service, check);
     checkResources(service, check);
     checkMounts(project, service, check);
@@ -94,11 +95,11 @@ function checkImage(
   { services }: Project,
   { image, build }: ServiceConfig,
   { path, at, problem }: Check,
-  toDeploy: boolean,
+  { toDeploy, toBuild }: CheckContext,
 ): void {
   if (image === undefined && build !== undefined) {
-    const instead = 'build and push it ("docker build", "docker push"), and write "image: NAME"';
-    if (toDeploy) problem('MISSING', at('build'), `${path}: a stack builds no images: ${instead}`);
+    const instead = 'use "swarm stack deploy --build", or write "image: NAME"';
+    if (toDeploy && !toBuild) problem('MISSING', at('build'), `${path}: its image must be built: ${instead}`);
   } else if (image === undefined) {
     // A later file may misspell the name of a service that it should change.
     const others = Object.keys(services).filter((other) => services[other]?.image ?? services[other]?.build);

@@ -164,7 +164,7 @@ const mergeHealthcheck: Rule = (base, override, path) => {
 /** A path and a command replace each other. The short form is a path, and keeps the other settings. */
 const mergeReady: Rule = (base, override, path) => {
   if (isEmptyScalar(override)) return base;
-  const [earlier, later] = [base, override].map(withPathKey);
+  const [earlier, later] = [base, override].map((node) => inLongForm(node, 'path'));
   if (earlier?.kind !== 'map' || later?.kind !== 'map') return override;
   const entries = new Map(earlier.entries);
   if (later.entries.has('command')) for (const key of ['command', 'path', 'port']) entries.delete(key);
@@ -172,10 +172,22 @@ const mergeReady: Rule = (base, override, path) => {
   return mergeMaps({ ...earlier, entries }, later, path);
 };
 
-function withPathKey(node: StackNode): StackNode {
+/** The short form is the context, and keeps the other settings. A Dockerfile replaces one of the other kind. */
+const mergeBuild: Rule = (base, override, path) => {
+  if (isEmptyScalar(override)) return base;
+  const [earlier, later] = [base, override].map((node) => inLongForm(node, 'context'));
+  if (earlier?.kind !== 'map' || later?.kind !== 'map') return override;
+  const entries = new Map(earlier.entries);
+  if (later.entries.has('dockerfile')) entries.delete('dockerfile_inline');
+  if (later.entries.has('dockerfile_inline')) entries.delete('dockerfile');
+  return mergeMaps({ ...earlier, entries }, later, path);
+};
+
+/** Converts a single value to a mapping that has it under `key`. */
+function inLongForm(node: StackNode, key: string): StackNode {
   if (node.kind !== 'scalar' || !node.value) return node;
   const { at, origin, path } = node;
-  return { kind: 'map', at, origin, path, entries: new Map([['path', { key: 'path', keyAt: at, value: node }]]) };
+  return { kind: 'map', at, origin, path, entries: new Map([[key, { key, keyAt: at, value: node }]]) };
 }
 
 /** Another method has no use for the commands of a dump. */
@@ -335,6 +347,13 @@ const rules: ReadonlyMap<string, Rule> = new Map([
   ['configs.*.labels', keyed(equals)],
   ...Object.entries<Rule>({
     annotations: keyed(equals),
+    build: mergeBuild,
+    'build.additional_contexts': keyed(equals),
+    'build.args': keyed(equals),
+    'build.extra_hosts': keyed(/[=:]/, alone, replace, together),
+    'build.labels': keyed(equals),
+    'build.secrets': matched(grantTarget),
+    'build.ssh': keyed(equals),
     cap_add: matched(textOf),
     cap_drop: matched(textOf),
     command: replace,

@@ -102,7 +102,7 @@ const withValue = (variables: Readonly<Record<string, string | null>>): Environm
  * Returns the value of a variable that the file names without a value. It comes from the environment of the user who
  * deploys, where an empty value counts too.
  */
-function inherited(name: string, node: StackNode, context: ReadContext): string | null {
+export function inherited(name: string, node: StackNode, context: ReadContext): string | null {
   const value = lookupIn(node.origin, context.warnings)(name);
   if (typeof value !== 'object') return value === undefined ? null : literal(value, context);
   context.problems.add('VARIABLE', node.at, `${node.path}: ${value.error}`);

@@ -3,6 +3,7 @@
  * order in which `stack config` prints them: first Docker's own (Compose file version 3.13), then those that only the
  * Compose Specification has.
  */
+import { build } from './build.js';
 import {
   command,
   deviceRule,
@@ -66,7 +67,7 @@ import { extendsField } from './reuse.js';
  * those of the Specification that are only for `docker compose`. Docker's list also has `restart`, but both Docker and
  * we follow it. stackfiles/load.ts warns when it is really ignored.
  */
-export const ignoredKeys = ['attach', 'build', 'develop', 'external_links', 'mac_address'] as const;
+export const ignoredKeys = ['attach', 'develop', 'external_links', 'mac_address'] as const;
 
 /** Keys from before version 3 of the format that have no effect (docker/cli DeprecatedProperties). */
 export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
@@ -81,9 +82,6 @@ export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
 const asWritten: Reader<unknown> = accepting(anything, (node) => plainValue(node));
 const expose: Reader<unknown> = accepting(anything, (node, context) =>
   node.kind === 'list' ? list(textOrNumber)(node, context) : plainValue(node),
-);
-const build: Reader<unknown> = accepting(anything, (node) =>
-  node.kind === 'scalar' && typeof node.value === 'string' ? { context: node.value } : plainValue(node),
 );
 
 function forbidden(instead: string): Field<never> {
@@ -153,7 +151,7 @@ const logging = record({
 });
 
 const serviceFields = {
-  build: ignored(build, 'Nodes do not build images: build and push the image, and name it in `image`.'),
+  build: field(withZero(build), 'How `swarm stack deploy --build` builds the image. Without that flag, it is ignored.'),
   cap_add: field(texts, 'Linux capabilities to add, or `ALL`.'),
   cap_drop: field(texts, 'Linux capabilities to remove, or `ALL`.'),
   cgroupns_mode: field(oneOf('host', 'private'), 'Another name for `cgroup`.'),
@@ -182,7 +180,7 @@ const serviceFields = {
   extra_hosts: field(extraHosts, 'More lines for `/etc/hosts`.'),
   hostname: field(text, 'The host name of the container, which may be a template.'),
   healthcheck: field(withZero(healthcheck), 'How to tell whether a task works. An unhealthy task is replaced.'),
-  image: field(text, 'The image that the tasks run. A service needs one to be deployed.'),
+  image: field(text, 'The image that the tasks run. A service needs one, unless the deploy builds it.'),
   init: field(withZero(flag), 'Runs an init process that passes on signals and collects ended processes.'),
   ipc: field(namespace('none', 'private', 'shareable'), 'The IPC namespace of the container.'),
   isolation: unsupported('it is for Windows containers'),

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import type { Server } from 'node:http';
+import { createServer, type Server } from 'node:http';
+import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
 import { makeNode, makeService } from '../../../proto/objects.js';
+import { installDocker } from '../../testing/fake-docker.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -44,6 +46,20 @@ test('image push: an engine that has an older image of that name answers with se
 test('image push: an image that this host does not have is named once', async () => {
   const { code, err } = await fake.swarm(['image', 'push', 'none']);
   assert.deepEqual([code, err], [1, 'Error: image none not found on this host: build or pull it first\n']);
+});
+
+test('image push: the engine of the docker command comes before that of swarmd', async (t) => {
+  const socket = join(fake.dir, 'desktop.sock');
+  const desktop = createServer(({ url = '' }, response) => {
+    if (!url.startsWith('/images/web')) response.statusCode = 404;
+    response.end(url.endsWith('/get') ? 'from the desktop' : '{"Id":"sha256:new","RepoTags":["web:7"]}');
+  }).listen(socket);
+  t.after(() => desktop.close());
+  installDocker(fake.dir, socket);
+  let sent = '';
+  docker.on('request', (request) => request.on('data', (piece: Buffer) => (sent += piece.toString())));
+  assert.equal((await fake.swarm(['image', 'push', 'web:7', 'db'])).code, 0);
+  assert.equal(sent, 'from the desktop' + 'the archive');
 });
 
 test('image push: a name without a tag means "latest", not all tags', async () => {
@@ -102,7 +118,7 @@ test('image prune: images that no node can pull again stay', async () => {
   const kept: string[][] = [];
   docker.on('request', ({ url }) => kept.push(new URL(url ?? '', 'http://x').searchParams.getAll('keep')));
   for (const all of [['--all'], []]) await fake.swarm(['image', 'prune', '--force', ...all]);
-  assert.deepEqual(kept, [['web:7', 'web:6'], []]);
+  assert.deepEqual(kept, [['web:7', 'web:6'], [], ['web:7', 'web:6']]);
 });
 
 test('image prune: images of kept revisions stay, unless --revisions is given', async () => {
@@ -115,7 +131,7 @@ test('image prune: images of kept revisions stay, unless --revisions is given', 
   });
   for (const flags of [[], ['--all'], ['--all', '--revisions']])
     await fake.swarm(['image', 'prune', '--force', ...flags]);
-  assert.deepEqual(kept, [['0123456789ab'], ['0123456789ab'], []]);
+  assert.deepEqual(kept, [['0123456789ab'], ['0123456789ab'], ['0123456789ab'], []]);
 });
 
 test('image push: a node with another processor gets no copy, unless the image has a build for it', async () => {

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import type { Spot } from '../../../engine/places.js';
 import { swarmError } from '../../../lib/errors.js';
+import { BUILT_LABEL } from '../../../model/image/built.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
@@ -38,37 +39,59 @@ it needs it. Images of kept revisions stay, unless --revisions is given. Those o
 all nodes, in their present and their previous version.
 
 Without --all, each engine removes what "docker image prune" does there. An engine that keeps images in containerd, the
-default since Docker Engine 29, then keeps the earlier versions of services.
+default since Docker Engine 29, then keeps the earlier versions of services. Unused images that
+"swarm stack deploy --build" has made are removed with or without --all.
 
 Example: remove images without a container that were created more than a week ago
   swarm image prune --all --force --filter until=168h`,
   );
   command.action(
     app.action<Options>(async (_, { all = false, force = false, revisions = false, filter = [], node: names }) => {
-      const what = all ? 'images without at least one container associated to them' : 'dangling images';
+      const what = all
+        ? 'images without at least one container associated to them'
+        : 'dangling images and unused images of "stack deploy --build"';
       if (!force && !(await confirm(app, warning(what))))
         throw swarmError('USAGE', { why: 'image prune has been cancelled' });
       const engine = new NodeEngine(app);
-      const filters: Record<string, string[]> = { dangling: [String(!all)] };
-      for (const [key, { values }] of Object.entries(parseFilters(filter))) filters[key] = values;
-      const query = new URLSearchParams({ filters: JSON.stringify(filters) });
-      if (all) for (const image of await unpulled(app)) query.append('keep', image);
+      const given = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
+      const passes = passesOf(all, Object.fromEntries(given), await unpulled(app));
       const { images } = revisions ? { images: [] } : await readRevisionNeeds(contextOf(app));
       let reclaimed = 0;
       const code = await onEach(app, await findNodes(app, names), async (node) => {
-        const keep = (await idsOn(engine, node, images)).map((id) => `&keep=${id}`).join('');
-        const answer = await engine.post<{ ImagesDeleted: object[] | null; SpaceReclaimed: number }>(
-          node,
-          `/images/prune?${query.toString()}${keep}`,
-        );
-        reclaimed += answer.SpaceReclaimed;
-        app.io.out(`${node.name}: reclaimed ${bytesSize(answer.SpaceReclaimed)}\n`);
+        const ofRevisions = await idsOn(engine, node, images);
+        const before = reclaimed;
+        for (const { filters, keep } of passes) {
+          const query = new URLSearchParams({ filters: JSON.stringify(filters) });
+          for (const image of [...keep, ...ofRevisions]) query.append('keep', image);
+          const answer = await engine.post<{ SpaceReclaimed: number }>(node, `/images/prune?${query.toString()}`);
+          reclaimed += answer.SpaceReclaimed;
+        }
+        app.io.out(`${node.name}: reclaimed ${bytesSize(reclaimed - before)}\n`);
       });
       app.io.out(`Total reclaimed space: ${bytesSize(reclaimed)}\n`);
       return code;
     }),
   );
 };
+
+type Filters = Readonly<Record<string, string[]>>;
+
+/**
+ * Returns the requests for each node. Earlier versions of a built image keep their tags, so engines do not count them
+ * as dangling.
+ */
+function passesOf(
+  all: boolean,
+  given: Filters,
+  needed: Iterable<string>,
+): { filters: Filters; keep: Iterable<string> }[] {
+  if (all) return [{ filters: { dangling: ['false'], ...given }, keep: needed }];
+  const label = [...(given['label'] ?? []), BUILT_LABEL];
+  return [
+    { filters: { dangling: ['true'], ...given }, keep: [] },
+    { filters: { dangling: ['false'], ...given, label }, keep: needed },
+  ];
+}
 
 /** Returns the short ids of those images that the node has. The names of a few hundred would not fit into a request. */
 async function idsOn(engine: NodeEngine, node: Spot, images: readonly string[]): Promise<string[]> {

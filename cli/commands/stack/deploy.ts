@@ -11,6 +11,7 @@ import { readRequest } from './request.js';
 export const addCommand: AddCommand = (command, app) => {
   command.argument('[stack]', 'name of the stack (default: the "name" given in the stack files)');
   addPlanOptions(command, {
+    build: 'Build the images of services with "build" on this machine, and send them to the nodes',
     prune: 'Prune services that are no longer referenced (secrets and configs too)',
     registryAuth: 'Send registry authentication details to the nodes',
   });
@@ -26,7 +27,11 @@ Deploying the same files again changes nothing, unless an image tag has a new di
 The managers finish a deploy even if this command is killed. With --rollback-on-failure, they
 also undo it: when a service fails, after --timeout, or else after 10 minutes without progress.
 
+With --build, no registry is needed. Each image is named by its files and settings, so a build
+with the same result restarts no task.
+
 Examples:
+  swarm stack deploy --build shop
   swarm stack deploy -c shop.yml shop
   swarm stack deploy -c shop.yml -c shop.prod.yml --prune shop
   swarm stack deploy -c shop.yml --rollback-on-failure --timeout 5m shop
@@ -34,7 +39,7 @@ Examples:
   );
   command.action(
     app.action<PlanOptions & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
-      const request = await readRequest(app.io, operand, options);
+      const request = await readRequest(app, operand, options);
       const planned = await makePlan(contextOf(app), request, printProgress(app.io));
       return options.dryRun ? printPlan(app, planned, options) : carryOut(app, planned, options);
     }),

@@ -6,11 +6,9 @@ import { suggestion } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import type { Service } from '../../../proto/types.js';
-import { convert } from '../../../stackfiles/convert/convert.js';
 import { loadStack, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
 import { variable } from '../../../stackfiles/origin.js';
 import { StackFileError, type StackFile } from '../../../stackfiles/problems.js';
-import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import type { App, Io } from '../../app.js';
 import { collect } from '../../flags/define.js';
 import { countStacks } from '../../render/stack.js';
@@ -116,22 +114,20 @@ function fileExists(io: Io, path: string): boolean {
   }
 }
 
-/**
- * Returns what the stack files request from the cluster, and the name of the stack: `operand`, or the name in the
- * files.
- */
-export async function loadSpecs(
+/** Reads the stack files for a plan or a deploy. The name of the stack is `operand`, or the name in the files. */
+export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
-  options: FileOptions,
-): Promise<{ stack: string; wanted: StackSpecs }> {
+  options: FileOptions & { build?: boolean },
+): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string }> {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {
       why: `"${operand}" is in the place of the stack's name: write "-c ${operand} NAME"`,
     });
   if (operand !== undefined) checkStackName(operand);
-  const { project, name } = await readStack(io, options, {
+  const { project, builds, name } = await readStack(io, options, {
     toDeploy: true,
+    toBuild: options.build === true,
     ...(operand !== undefined && { name: operand }),
   });
   if (name === undefined) {
@@ -139,8 +135,7 @@ export async function loadSpecs(
       why: 'the stack has no name: give one after the options, or "name: NAME" in its file',
     });
   }
-  const stack = checkStackName(name);
-  return { stack, wanted: convert(project, stack) };
+  return { stack: checkStackName(name), project, builds };
 }
 
 /** Returns a suggestion of a stack with a similar name, for the end of a message that a stack is empty. */

@@ -7,6 +7,7 @@ const FORMATS = ['text', 'json'] as const;
 
 /** The options that decide what a plan contains. */
 export interface PlanOptions extends FileOptions, PlanFormat {
+  build?: boolean;
   prune?: boolean;
   resolveImage?: (typeof RESOLVE)[number];
   withRegistryAuth?: boolean;
@@ -20,6 +21,7 @@ export interface PlanFormat {
 
 /** Help texts of the options whose effect depends on the command. */
 interface Says {
+  build: string;
   prune: string;
   registryAuth: string;
 }
@@ -31,6 +33,7 @@ export function addPlanOptions(command: Command, says: Says): Command {
       'Query the registry to resolve image digest and supported platforms ("always", "changed", "never") (default "always")',
     ).argParser(oneOf('--resolve-image', RESOLVE)),
   );
+  command.addOption(new Option('--build', says.build));
   command.addOption(new Option('--prune', says.prune));
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }

@@ -12,6 +12,7 @@ import { readRequest } from './request.js';
 export const addCommand: AddCommand = (command, app) => {
   command.argument('[stack]', 'name of the stack (default: the "name" given in the stack files)');
   addPlanOptions(command, {
+    build: 'Build the images of services with "build" on this machine, but do not send them',
     prune: 'Also show what a deploy with --prune would remove',
     registryAuth: 'Look up images with your login to their registry',
   });
@@ -21,7 +22,7 @@ export const addCommand: AddCommand = (command, app) => {
   );
   command.action(
     app.action<PlanOptions>(async ([operand], options) => {
-      const request = await readRequest(app.io, operand, options);
+      const request = await readRequest(app, operand, { ...options, dryRun: true });
       await printPlan(app, await makePlan(contextOf(app), request, printProgress(app.io)), options);
     }),
   );

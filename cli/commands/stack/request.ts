@@ -1,13 +1,27 @@
+import { withBuiltImages } from '../../../stackfiles/builds.js';
+import { convert } from '../../../stackfiles/convert/convert.js';
 import type { Credentials, DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
-import type { Io } from '../../app.js';
+import type { App, Io } from '../../app.js';
 import { registryAuth } from '../../registry-auth.js';
-import { loadSpecs } from './load.js';
+import { loadToDeploy } from './load.js';
 import type { PlanOptions } from './options.js';
 
-/** Reads the stack files, and returns what the command line requests. `operand`: the name of the stack. */
-export async function readRequest(io: Io, operand: string | undefined, options: PlanOptions): Promise<DeployRequest> {
+/**
+ * Reads the stack files, and returns what the command line requests. `operand`: the name of the stack. With --build, it
+ * builds the images, and sends them to the nodes unless `dryRun` is set. That may take long, so it comes before the plan.
+ */
+export async function readRequest(
+  app: App,
+  operand: string | undefined,
+  options: PlanOptions & { dryRun?: boolean; quiet?: boolean },
+): Promise<DeployRequest> {
+  const { io } = app;
+  const { stack, project, builds } = await loadToDeploy(io, operand, options);
+  const images =
+    builds.length > 0 ? await (await import('../../build/build-stack.js')).buildStack(app, stack, builds, options) : [];
   return {
-    ...(await loadSpecs(io, operand, options)),
+    stack,
+    wanted: convert(withBuiltImages(project, images), stack),
     prune: options.prune === true,
     resolveImage: options.resolveImage ?? 'always',
     credentials: credentialsOf(io, options),

@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import type { IncomingMessage } from 'node:http';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import test, { afterEach, beforeEach } from 'node:test';
+import { readImageArchive } from '../../engine/images/archive.js';
+import { imageArchive } from '../../engine/testing/archives.js';
+import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
+import { makeNode } from '../../proto/objects.js';
+import { installDocker } from '../testing/fake-docker.js';
+import { FakeSwarm } from '../testing/fake-swarm.js';
+import { runStack } from '../testing/stack-files.js';
+
+let fake: FakeSwarm;
+/** The architectures of the next builds. */
+let results: string[];
+/** Architectures by the names in the local engine. */
+let local: Map<string, string>;
+/** "NODE NAME ARCHITECTURE" for each image that a node has got. */
+let loaded: string[];
+
+async function answer(request: IncomingMessage): Promise<object | undefined> {
+  const { pathname, searchParams: query } = new URL(request.url ?? '', 'http://engine');
+  const [, node, path = '', verb] = /^(?:\/node\/(\w+))?\/images\/([^/]+)(?:\/(\w+))?$/.exec(pathname) ?? [];
+  const name = decodeURIComponent(path);
+  if (node !== undefined && name === 'load') {
+    const [image] = await readImageArchive(request, ({ content }) => text(content));
+    if (node === 'full') return { error: 'no space left' };
+    loaded.push(`${node} ${image?.names.join()} ${/a..64/.exec(image?.config ?? '')?.[0]}`);
+    return {};
+  }
+  if (node !== undefined) return loaded.some((one) => one.startsWith(`${node} ${name} `)) ? {} : undefined;
+  if (!local.has(name)) local.set(name, results.shift() ?? '');
+  const architecture = local.get(name) ?? '';
+  if (verb === 'get') return imageArchive(name, { architecture }, []);
+  if (verb === 'tag') local.set(`${query.get('repo')}:${query.get('tag')}`, architecture);
+  if (request.method === 'DELETE') local.delete(name);
+  return { Architecture: architecture, RepoTags: [...local.keys()].filter((each) => local.get(each) === architecture) };
+}
+
+function addNode(id: string, architecture: string, more: NodeInput = {}): void {
+  const description = { hostname: id, platform: { os: 'linux', architecture }, emulation: {} };
+  fake.nodes.set(id, makeNode({ id, status: { state: 'ready' }, description, ...more }));
+}
+
+beforeEach(async () => {
+  fake = await FakeSwarm.start();
+  [results, local, loaded] = [['amd64'], new Map<string, string>(), []];
+  addNode('n1', 'x86_64', { spec: { role: 'manager' } });
+  installDocker(fake.dir, join(fake.dir, 'docker.sock'));
+  await fake.serveDocker((request, response) => {
+    void answer(request).then((body) => {
+      response.writeHead(body ? 200 : 404).end(Buffer.isBuffer(body) ? body : JSON.stringify(body ?? {}));
+    });
+  });
+});
+afterEach(() => fake.stop());
+
+const stack = (verb: string[], keys = 'build: .') =>
+  runStack(fake, { 'a.yml': `services: {web: {${keys}}}` }, [...verb, '--build', '-c', 'a.yml', 'shop']);
+const deployedImage = (): string | undefined => [...fake.services.values()][0]?.spec.task_template.container_spec.image;
+
+test('--build: a plan sends nothing, and a deploy sends each node that needs it the image for its processor', async () => {
+  assert.match((await stack(['plan'])).out, /swarm\.internal\/shop\/web:[0-9a-f]{20}/);
+  assert.equal(loaded.length, 0);
+  addNode('pi', 'aarch64');
+  addNode('down', 'x86_64', { status: { state: 'down' } });
+  addNode('other', 'riscv64');
+  addNode('full', 'x86_64');
+  results = ['amd64', 'arm64'];
+  const keys = 'build: ., deploy: {placement: {constraints: [node.hostname!=other]}}';
+  const { code, err } = await stack(['deploy', '-d'], keys);
+  assert.equal(code, 0, err);
+  assert.match(deployedImage() ?? '', /^swarm\.internal\/shop\/web:multi-[0-9a-f]{20}$/);
+  assert.deepEqual(loaded, [`n1 ${deployedImage()} amd64`, `pi ${deployedImage()} arm64`]);
+  assert.match(err, /--platform=linux\/amd64.*\n.*--platform=linux\/arm64/);
+  assert.match(err, /Warning: cannot copy \S+ to node full: .*no space left/);
+  assert.doesNotMatch([...local.keys()].join(), /draft/);
+});
+
+test('--build: nothing is deployed after a build that fails or is for another processor, or if no node gets it', async () => {
+  const refusal = async (keys?: string): Promise<string> => (await stack(['deploy', '-d'], keys)).err;
+  assert.match(await refusal('build: {target: broken, ssh: [default]}'), /build of web .* failed.* For ssh, .* buildx/);
+  results = ['arm64', 'amd64'];
+  assert.match(await refusal(), /an image for arm64, but the nodes need linux\/amd64/);
+  assert.equal(local.size, 0);
+  fake.nodes.clear();
+  addNode('full', 'x86_64');
+  assert.match(await refusal(), /no node has got the image .* node full: .*no space left/);
+  assert.equal(fake.services.size, 0);
+});
+
+test('--build: without a docker command, the error says so', async () => {
+  const io = { readFile: () => 'services: {web: {build: .}}', env: { SWARM_HOST: fake.host, PATH: '/nowhere' } };
+  const { err } = await fake.swarm(['stack', 'deploy', '--build', '-c', 'a.yml', 'shop'], io);
+  assert.match(err, /^Error: cannot run the docker command on this machine: it is not in \$PATH/);
+});

@@ -1,0 +1,51 @@
+/** The part of `stack deploy --build` and `stack plan --build` that comes before the plan. */
+import type { Node } from '../../proto/types.js';
+import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
+import type { App } from '../app.js';
+import { listNodes } from '../containers/node-engines.js';
+import { NodeImages } from '../containers/node-images.js';
+import { buildImage, type BuiltImage } from './build-image.js';
+import { Builder } from './builder.js';
+import { localEngine } from './local-engine.js';
+import { meetsConstraints, platformsFor } from './platforms.js';
+import { sendImage } from './send-image.js';
+
+interface Options {
+  /** Sends nothing. */
+  dryRun?: boolean;
+  quiet?: boolean;
+}
+
+/** Builds all images before it sends the first, so that a build that fails leaves the cluster as it is. */
+export async function buildStack(
+  app: App,
+  stack: string,
+  builds: readonly ServiceBuild[],
+  { dryRun = false, quiet = false }: Options,
+): Promise<NamedBuild[]> {
+  const { io } = app;
+  const nodes = await listNodes(app);
+  const tools = { builder: await Builder.find(io, { quiet }), engine: localEngine(io), random: io.random };
+  const images: BuiltImage[] = [];
+  for (const build of builds) {
+    const platforms = platformsFor(build, nodes);
+    if (!quiet) io.err(`Building ${build.service} for ${platforms.join(', ')}\n`);
+    images.push(await buildImage(tools, { stack, build, platforms }));
+  }
+  if (dryRun) return images;
+  const sending = { engine: tools.engine, nodeImages: new NodeImages(app, { quiet }), io };
+  const now = await listNodes(app);
+  for (const image of images)
+    await sendImage(
+      sending,
+      image,
+      now.filter((node) => needs(node, image.build)),
+    );
+  return images;
+}
+
+/** Managers get every image, because they supply the nodes that need it later. */
+function needs(node: Node, build: ServiceBuild): boolean {
+  const mayRunIt = node.spec.availability !== 'drain' && meetsConstraints(build, node);
+  return node.status.state === 'ready' && (node.spec.role === 'manager' || mayRunIt);
+}

@@ -1,0 +1,53 @@
+/** Runs builds with the user's docker command. */
+import { spawn, type StdioOptions } from 'node:child_process';
+import { swarmError } from '../../lib/errors.js';
+import type { ServiceBuild } from '../../stackfiles/builds.js';
+import type { Io } from '../app.js';
+import { buildCommand, keysOfBuildKit, type BuildCommand } from './build-command.js';
+import { dockerMissing } from './local-engine.js';
+
+const STDERR = 2;
+
+export class Builder {
+  readonly #io: Io;
+  readonly #isQuiet: boolean;
+  readonly #hasBuildx: boolean;
+
+  private constructor(io: Io, isQuiet: boolean, hasBuildx: boolean) {
+    this.#io = io;
+    this.#isQuiet = isQuiet;
+    this.#hasBuildx = hasBuildx;
+  }
+
+  /** As Compose does, it takes the present builder of buildx if there is one. Throws DOCKER_MISSING. */
+  static async find(io: Io, { quiet }: { quiet: boolean }): Promise<Builder> {
+    const isOff = /^(0|f|false)$/i.test(io.env['DOCKER_BUILDKIT'] ?? '');
+    const hasBuildx = !isOff && (await runDocker(io, { args: ['buildx', 'version'], env: {}, input: '' }, 'ignore'));
+    return new Builder(io, quiet, hasBuildx);
+  }
+
+  /** Leaves the image in the local engine. All output goes to stderr. Throws BUILD_FAILED. */
+  async build(build: ServiceBuild, wanted: { tag: string; platform: string }): Promise<void> {
+    const { args, ...rest } = buildCommand(build, wanted);
+    const command = this.#hasBuildx ? ['buildx', 'build', '--load'] : ['build'];
+    const quiet = this.#isQuiet ? ['--quiet'] : [];
+    // On a terminal, the builder draws its own display.
+    const shown = this.#io.terminalSize ? STDERR : 'pipe';
+    const stdio: StdioOptions = ['pipe', this.#isQuiet ? 'ignore' : shown, shown];
+    if (await runDocker(this.#io, { args: [...command, ...quiet, ...args], ...rest }, stdio)) return;
+    const keys = this.#hasBuildx ? [] : keysOfBuildKit(build);
+    const suggestion = keys.length > 0 ? `. For ${keys.join(', ')}, the docker command needs its plugin buildx` : '';
+    throw swarmError('BUILD_FAILED', { service: build.service, platform: wanted.platform }, { suggestion });
+  }
+}
+
+/** Resolves to whether it has succeeded. */
+function runDocker(io: Io, { args, env, input }: BuildCommand, stdio: StdioOptions): Promise<boolean> {
+  const docker = spawn('docker', args, { cwd: io.cwd, env: { ...io.env, ...env }, stdio });
+  docker.stdin?.on('error', () => undefined).end(input); // it may end without reading
+  for (const output of [docker.stdout, docker.stderr]) output?.on('data', (piece: Buffer) => io.err(piece));
+  return new Promise((resolve, reject) => {
+    docker.once('error', (error) => reject(dockerMissing(error)));
+    docker.once('close', (code) => resolve(code === 0));
+  });
+}

@@ -1,0 +1,51 @@
+/**
+ * The engine of the machine on which the command runs. The docker command makes each connection, so $DOCKER_HOST, its
+ * contexts and their certificates all count, as for `docker build`.
+ */
+import { spawn } from 'node:child_process';
+import { Agent } from 'node:http';
+import { Duplex } from 'node:stream';
+import { EngineClient } from '../../engine/client.js';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import type { Io } from '../app.js';
+
+/** Its requests also throw DOCKER_MISSING and DOCKER_UNREACHABLE. */
+export const localEngine = ({ env }: Pick<Io, 'env'>): EngineClient =>
+  new EngineClient({ addr: 'this machine', target: { host: 'docker' }, agent: new ThroughDocker(env) });
+
+/** Explains why the docker command did not start. */
+export const dockerMissing = (cause: NodeJS.ErrnoException): SwarmError =>
+  swarmError('DOCKER_MISSING', { detail: cause.code === 'ENOENT' ? 'it is not in $PATH' : cause.message }, { cause });
+
+class ThroughDocker extends Agent {
+  readonly #env: Io['env'];
+
+  constructor(env: Io['env']) {
+    super();
+    this.#env = env;
+  }
+
+  override createConnection(): Duplex {
+    const docker = spawn('docker', ['system', 'dial-stdio'], { env: this.#env });
+    const connection = new Duplex({
+      read: () => void docker.stdout.resume(),
+      write: (piece: Buffer, _, done) => void docker.stdin.write(piece, () => done()),
+      final: (done) => void docker.stdin.end(() => done()),
+      destroy: (error, done) => {
+        for (const pipe of docker.stdio) pipe?.destroy();
+        docker.kill();
+        done(error);
+      },
+    });
+    let said = '';
+    docker.stdin.on('error', () => undefined); // the exit code tells more
+    docker.stdout.on('data', (piece: Buffer) => connection.push(piece) || docker.stdout.pause());
+    docker.stderr.setEncoding('utf8').on('data', (text: string) => (said += text));
+    docker.once('error', (error) => connection.destroy(dockerMissing(error)));
+    docker.once('close', (code) => {
+      if (code === 0) connection.push(null);
+      else connection.destroy(swarmError('DOCKER_UNREACHABLE', { said: said.trim() || 'it has ended' }));
+    });
+    return connection;
+  }
+}

@@ -1,0 +1,69 @@
+/** The images in the engines of nodes. */
+import { PassThrough, type Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import {
+  buildFor,
+  buildsOf,
+  checkLoaded,
+  mayBeBroken,
+  type Choice,
+  type InspectedImage,
+} from '../../engine/images/answers.js';
+import { bufferedPipe } from '../../lib/buffered-pipe.js';
+import type { Clock } from '../../lib/clock.js';
+import type { App } from '../app.js';
+import { Copied } from './copied.js';
+import { isAbsent, NodeEngine } from './engine.js';
+import type { NodeSpot } from './node-engines.js';
+import type { ImageContent } from './same-image.js';
+
+export interface Inspected extends ImageContent, InspectedImage {
+  /** Names with tags. The engine leaves out its default registry: "busybox:latest". */
+  RepoTags?: string[] | null;
+}
+
+export const imagePath = (image: string): string => `/images/${encodeURIComponent(image)}`;
+
+export class NodeImages {
+  readonly #engine: NodeEngine;
+  readonly #copied: Copied;
+  readonly #clock: Clock;
+
+  constructor(app: App, options: { quiet: boolean }) {
+    this.#engine = new NodeEngine(app);
+    this.#copied = new Copied(app.io, options);
+    this.#clock = app.io.clock;
+  }
+
+  /** Returns undefined if the node has no image of that name. */
+  async inspect(node: NodeSpot, image: string): Promise<Inspected | undefined> {
+    try {
+      return await this.#engine.get<Inspected>(node, `${imagePath(image)}/json`, { manifests: 1 });
+    } catch (error) {
+      if (isAbsent(error)) return undefined;
+      throw error;
+    }
+  }
+
+  /** Sends the archive of an image to the node, and shows the progress. */
+  async load(node: NodeSpot, archive: Readable): Promise<void> {
+    const upload = new PassThrough();
+    let bytes = 0;
+    archive.on('data', (piece: Buffer) => (bytes += piece.length));
+    this.#copied.follow(() => bytes);
+    const request = { upload, headers: { 'Content-Type': 'application/x-tar' } };
+    try {
+      const answer = this.#engine.stream('POST', node, '/images/load?quiet=1', request);
+      await Promise.all([bufferedPipe(archive, upload, this.#clock), answer.then(text).then(checkLoaded)]);
+    } finally {
+      upload.destroy(); // otherwise the command would wait until the whole archive is read
+      this.#copied.end();
+    }
+  }
+}
+
+/** Whether the node's image is as good as the build that it would get. An engine keeps one that it could not unpack. */
+export function isUsable(image: InspectedImage, { host }: NodeSpot, offered: Choice): boolean {
+  const own = buildFor(buildsOf(image), host);
+  return own !== undefined && !mayBeBroken(own) && (own.runs === 'natively' || offered.runs !== 'natively');
+}

@@ -1,0 +1,72 @@
+/** The images that a deploy builds: what the files say about them, and the project once they have names. */
+import { withTag } from '../model/image/reference.js';
+import type { Project } from './project.js';
+import { readBuild, type BuildConfig, type BuildGrant } from './schema/build.js';
+import { entry, type ReadContext } from './schema/read.js';
+import type { ServiceConfig } from './schema/service.js';
+import type { StackNode } from './yaml/parse.js';
+
+export type BuildSecret = { key: string; id: string } & ({ file: string } | { value: string });
+
+export interface ServiceBuild extends Omit<BuildConfig, 'secrets'> {
+  /** The key of the service. */
+  service: string;
+  secrets: BuildSecret[];
+  /** The service's constraints. Only nodes that meet them need the image. */
+  constraints: string[];
+}
+
+/** A build, and the name of its image in the cluster. */
+export interface NamedBuild {
+  build: ServiceBuild;
+  name: string;
+}
+
+/** Reads and checks the key `build` of all services of the project. `tree`: the files that it was made from. */
+export function readBuilds(tree: StackNode, project: Project, context: ReadContext): ServiceBuild[] {
+  return Object.entries(project.services).flatMap(([service, { build, platform, deploy }]) => {
+    const node = entry(entry(entry(tree, 'services'), service), 'build');
+    const config = node && build !== undefined ? readBuild(node, context) : undefined;
+    if (!node || !config) return [];
+    const problem = (at = node.at, message: string): undefined =>
+      context.problems.add('VALUE', at, `services.${service}.build: ${message}`);
+    if (platform !== undefined && config.platforms?.includes(platform) === false)
+      problem(entry(node, 'platforms')?.at, `"platforms" lacks ${platform}, which is the "platform" of the service`);
+    const secrets = (config.secrets ?? []).flatMap((grant) => {
+      const secret = secretOf(grant, project);
+      return typeof secret === 'string' ? (problem(context.itemPlaces.get(grant), secret) ?? []) : secret;
+    });
+    const constraints = deploy?.placement?.constraints ?? [];
+    return { ...config, ...(platform !== undefined && { platforms: [platform] }), service, secrets, constraints };
+  });
+}
+
+/** Returns the reason if a build cannot use the secret. */
+function secretOf({ source: key, target: id = key }: BuildGrant, project: Project): BuildSecret | string {
+  const definition = Object.hasOwn(project.secrets, key) ? project.secrets[key] : undefined;
+  if (!definition) return `there is no secret "${key}": define it under the top-level key "secrets"`;
+  if (definition.external) return `the secret "${key}" is external, but a build needs its "file" or "environment"`;
+  if (definition.file !== undefined) return { key, id, file: definition.file };
+  return { key, id, value: project.source.variables.get(`secrets.${key}.environment`) ?? '' };
+}
+
+/**
+ * Returns the project as it is deployed. As in Compose, a service without a build gets a built image too if both
+ * services have the same `image`. Secrets that only builds use do not go to the cluster.
+ */
+export function withBuiltImages(project: Project, built: readonly NamedBuild[]): Project {
+  const services = Object.entries(project.services);
+  const imageOf = (key: string): string | undefined => {
+    const { image } = project.services[key] ?? {};
+    return image && withTag(image);
+  };
+  const deployed = services.map(([key, service]): [string, ServiceConfig] => {
+    const own = built.find(({ build }) => build.service === key);
+    const image = (own ?? built.find(({ build }) => imageOf(build.service) === imageOf(key)))?.name;
+    return [key, image === undefined ? service : { ...service, image, pull_policy: 'never' }];
+  });
+  const ofBuilds = new Set(built.flatMap(({ build }) => build.secrets.map(({ key }) => key)));
+  const ofTasks = new Set(services.flatMap(([, { secrets = [] }]) => secrets.map(({ source }) => source)));
+  const secrets = Object.entries(project.secrets).filter(([key]) => ofTasks.has(key) || !ofBuilds.has(key));
+  return { ...project, services: Object.fromEntries(deployed), secrets: Object.fromEntries(secrets) };
+}
