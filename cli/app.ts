@@ -7,7 +7,9 @@ import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './clients.js';
 import type { Finding } from '../host/check.js';
-import { DEFAULT_HOST, type Patience } from './connect.js';
+import type { Patience } from './connect.js';
+import { Endpoint } from './endpoint/endpoint.js';
+import { targetOf, type Target, type TargetFlags } from './endpoint/target.js';
 import type { HelperResult } from '../host/run-program.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
 import type { Size, Terminal } from './terminal.js';
@@ -25,8 +27,8 @@ export interface Io {
   cwd: string;
   clock: Clock;
   random: Random;
-  /** How long to wait for the daemon. Default: `PATIENCE` in clients.ts. */
-  patience?: Patience;
+  /** How long to wait for the daemon. Default: `PATIENCE` in connect.ts. */
+  patience?: Partial<Patience>;
   /** Returns a file's text, decoded by text.ts. Throws FILE_UNREADABLE, also if the file is not text or is too long. */
   readFile(path: string): string;
   /** Returns at most `most` bytes from the beginning of a file. Throws FILE_UNREADABLE. */
@@ -71,7 +73,10 @@ export type Handler<Options> = (operands: string[], options: Options, command: C
 export class App {
   readonly io: Io;
   exitCode: ExitCode = exitCodes.done;
-  #host = DEFAULT_HOST;
+  #flags: TargetFlags = {};
+  #isUnattended = false;
+  #target: Target | undefined;
+  #endpoint: Endpoint | undefined;
   #clients: typeof Clients | undefined;
   #control: ControlClient | undefined;
   #local: LocalNodeClient | undefined;
@@ -79,20 +84,29 @@ export class App {
   constructor(io: Io) {
     this.io = io;
   }
-  get host(): string {
-    return this.#host;
+  /** Throws if the flags, the environment or the context are wrong. Commands that need no daemon work anyway. */
+  get target(): Target {
+    return (this.#target ??= targetOf(this.#flags, this.io));
   }
-  /**
-   * Sets the socket that a command line names while the user still types it. Only before the first use of `control`.
-   */
-  set host(addr: string) {
-    this.#host = addr;
+  get endpoint(): Endpoint {
+    return (this.#endpoint ??= new Endpoint(this.target, { ...this.io, isUnattended: this.#isUnattended }));
+  }
+  /** The daemon's address, for messages. */
+  get host(): string {
+    return this.endpoint.addr;
   }
   get control(): ControlClient {
-    return (this.#control ??= this.#connections.connectControl(this.#host, this.io));
+    return (this.#control ??= this.#connections.connectControl(this.endpoint, this.io));
   }
+  /** The node of the daemon, wherever that runs. */
   get local(): LocalNodeClient {
-    return (this.#local ??= this.#connections.connectNode(this.#host, this.io));
+    return (this.#local ??= this.#connections.connectNode(this.endpoint, this.io));
+  }
+
+  /** Takes the flags of a command line that the user is still typing. Only before the first use of `target`. */
+  completeFor(flags: TargetFlags): void {
+    this.#flags = flags;
+    this.#isUnattended = true;
   }
 
   get #connections(): typeof Clients {
@@ -112,7 +126,7 @@ export class App {
   direct<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
     return async (...args) => {
       const command = args.at(-1) as Command;
-      this.#host = hostOf(command) ?? this.io.env['SWARM_HOST'] ?? DEFAULT_HOST;
+      this.#flags = { host: flagOf(command, 'host'), context: flagOf(command, 'context') };
       this.exitCode = (await handler(command.args, command.opts() as Options, command)) ?? exitCodes.done;
     };
   }
@@ -120,17 +134,15 @@ export class App {
   close(): void {
     this.#control?.close();
     this.#local?.close();
+    this.#endpoint?.close();
   }
 }
 
-/**
- * Returns the control socket from `--host`, of the program or of a command. `service create --host` has another
- * meaning, and is a list.
- */
-function hostOf(command: Command): string | undefined {
+/** Returns a flag of the program or of a command. `service create --host` has another meaning, and is a list. */
+function flagOf(command: Command, name: keyof TargetFlags): string | undefined {
   for (let at: Command | null = command; at; at = at.parent) {
-    const { host } = at.opts<{ host?: string | string[] }>();
-    if (typeof host === 'string') return host;
+    const value: unknown = at.getOptionValue(name);
+    if (typeof value === 'string') return value;
   }
   return undefined;
 }

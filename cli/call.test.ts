@@ -5,6 +5,7 @@ import { swarmError } from '../lib/errors.js';
 import { makeServiceSpec } from '../proto/objects.js';
 import { unary } from './call.js';
 import { connectControl } from './clients.js';
+import { endpointAt } from './testing/endpoint.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -85,7 +86,7 @@ test('a daemon restarts during a command: the command finds out whether its chan
 });
 
 test('a command that has ended repeats no request', async () => {
-  const control = connectControl(fake.host, fake.io());
+  const control = connectControl(endpointAt(fake.host), fake.io());
   fake.onRequest = () => {
     control.close();
     return new Promise(() => undefined);

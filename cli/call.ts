@@ -1,5 +1,5 @@
 /**
- * Calls to the daemon on this host. Without an answer, it is unknown whether a change was made. If the changed object
+ * Calls to the daemon. Without an answer, it is unknown whether a change was made. If the changed object
  * shows it, this module looks it up, and repeats a change that was not made. Otherwise it throws an error that names
  * the command which shows the state.
  */
@@ -69,8 +69,13 @@ async function ask<C extends Client, M extends UnaryMethod<C>>(
   request: RequestOf<C, M>,
   { timeoutMs, notice = 'swarmd has not answered yet: waiting for it.' }: CallOptions<ResponseOf<C, M>> = {},
 ): Promise<ResponseOf<C, M>> {
-  const { err, patience } = lineOf(client);
-  const cancel = systemClock.after(patience.noticeMs, () => err(`${notice}\n`));
+  const { endpoint, err, patience } = lineOf(client);
+  const tell = (): void => {
+    // The notice would disturb a question of ssh.
+    if (endpoint.isOpening) cancel = systemClock.after(patience.noticeMs, tell);
+    else err(`${notice}\n`);
+  };
+  let cancel = systemClock.after(patience.noticeMs, tell);
   try {
     return await send(client, method, request, { timeoutMs: timeoutMs ?? patience.answerMs });
   } finally {
@@ -84,7 +89,7 @@ function whyUnknown(error: unknown): string | undefined {
   if (silence?.sent)
     return silence.late ? 'swarmd has not answered in time' : 'the connection to swarmd broke before its answer came';
   // A manager that stops does not wait until the other managers confirm its changes.
-  if (hasCode(error, 'RAFT_STOPPED')) return 'the manager on this host stopped before it was confirmed';
+  if (hasCode(error, 'RAFT_STOPPED')) return 'the manager stopped before it was confirmed';
   if (hasCode(error, 'RAFT_OUTCOME_UNKNOWN')) return 'the managers did not confirm it in time';
   return undefined;
 }

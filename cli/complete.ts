@@ -8,12 +8,14 @@ import { makeVolume, storedNode } from '../proto/objects.js';
 import { taskName } from '../model/task/name.js';
 import type { App } from './app.js';
 import { unary } from './call.js';
+import { Contexts, LOCAL_CONTEXT } from './endpoint/contexts.js';
+import type { TargetFlags } from './endpoint/target.js';
 import { nodeName } from '../model/node/name.js';
 import { STACK_LABEL } from '../model/labels.js';
 import { copiesOf, copyRef } from '../model/volume/refs.js';
 import type { Noun, Verb } from './verb.js';
 
-const KINDS = ['service', 'task', 'node', 'stack', 'network', 'secret', 'config', 'volume', 'copy'] as const;
+const KINDS = ['context', 'service', 'task', 'node', 'stack', 'network', 'secret', 'config', 'volume', 'copy'] as const;
 type Kind = (typeof KINDS)[number];
 
 /** Users do not wait longer for a suggestion. */
@@ -27,28 +29,33 @@ export interface Commands {
 /** Returns what the last word may become. `words`: everything typed after `swarm`. The last word may be empty. */
 export async function complete(app: App, commands: Commands, words: readonly string[]): Promise<string[]> {
   const typed = words.at(-1) ?? '';
-  const { host, rest } = withoutHost(rejoined(words.slice(0, -1)));
-  if (host !== undefined) app.host = host;
+  const { flags, rest } = withoutFlags(rejoined(words.slice(0, -1)));
+  app.completeFor(flags);
   const all = { verbs: commands.swarmVerbs, nouns: commands.nouns };
-  const possible = await possibleAfter(app, all, rest, typed.startsWith('-'));
+  const possible = await (words.at(-2) === '--context'
+    ? namesFor(app, 'context')
+    : possibleAfter(app, all, rest, typed.startsWith('-')));
   return [...new Set(possible)].filter((word) => word.startsWith(typed)).sort();
 }
 
-/** Joins words that bash has split at "=" and ":", such as the address of a socket. */
+/** Joins words that bash has split at "=", ":" and "@", such as an address. */
 function rejoined(words: readonly string[]): string[] {
   const whole: string[] = [];
   for (const [at, word] of words.entries()) {
-    if (word === ':' || words[at - 1] === ':') whole.push(`${whole.pop() ?? ''}${word}`);
+    if ([word, words[at - 1]].some((each) => each === ':' || each === '@')) whole.push(`${whole.pop() ?? ''}${word}`);
     else if (word !== '=') whole.push(word);
   }
   return whole;
 }
 
-function withoutHost(words: readonly string[]): { host?: string | undefined; rest: readonly string[] } {
+const FLAGS: Readonly<Record<string, keyof TargetFlags>> = { '-H': 'host', '--host': 'host', '--context': 'context' };
+
+function withoutFlags(words: readonly string[]): { flags: TargetFlags; rest: readonly string[] } {
   const [first = '', second] = words;
-  if (first === '-H' || first === '--host') return { host: second, rest: words.slice(2) };
-  const [, host] = /^--host=(.*)$/.exec(first) ?? [];
-  return { host, rest: words.slice(host === undefined ? 0 : 1) };
+  const [, flag = '', value] = /^(-[^=]*)(?:=(.*))?$/.exec(first) ?? [];
+  const name = FLAGS[flag];
+  if (name === undefined) return { flags: {}, rest: words };
+  return { flags: { [name]: value ?? second }, rest: words.slice(value === undefined ? 2 : 1) };
 }
 
 async function possibleAfter(
@@ -100,7 +107,9 @@ async function namesFor(app: App, asked: string): Promise<string[]> {
  */
 const isOffered = (name: string): boolean => !/^-|^$|\p{Cc}/u.test(name);
 
-async function namesOf({ control }: App, kind: Kind): Promise<string[]> {
+async function namesOf(app: App, kind: Kind): Promise<string[]> {
+  if (kind === 'context') return [LOCAL_CONTEXT, ...new Contexts(app.io.env).names()];
+  const { control } = app;
   const services = async (): Promise<ServiceSpec[]> =>
     (await unary(control, 'ListServices', {}, SOON)).services.flatMap(({ service }) => service?.spec ?? []);
   switch (kind) {

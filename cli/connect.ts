@@ -16,7 +16,10 @@ export interface Patience {
    * host takes longer, or a daemon that hangs.
    */
   answerMs: Millis;
+  /** Until another host counts as lost, if it does not even answer a handshake or a ping. */
+  silenceMs: Millis;
 }
+export const PATIENCE: Patience = { noticeMs: 5_000, answerMs: 60_000, silenceMs: 5_000 };
 
 /** Returns the path in the address of a local control socket, such as "unix:///run/swarm/swarm.sock". */
 export function socketPath(host: string): string {
@@ -31,17 +34,22 @@ export function socketPath(host: string): string {
   return path;
 }
 
+const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? '';
+/** Whether a connection has failed because the user may not use the socket. */
+export const isDenied = (error: unknown): boolean => ['EACCES', 'EPERM'].includes(codeOf(error));
+/** Whether a connection has failed because there is no socket, or an ended daemon left it behind. */
+export const isUnserved = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error));
+
 /** Returns the error for a connection that could not be made. */
 export function notRunning(host: string, cause: unknown): SwarmError {
-  const why = messageOf(cause);
-  if (/EACCES|EPERM/.test(why)) {
+  if (isDenied(cause)) {
     const closed = `This user may not use the socket ${host}. Run the command as root, or as a member of the group that owns the socket.`;
     return new SwarmError('UNREACHABLE', closed, { cause });
   }
   const hint = `Cannot connect to swarmd at ${host}. Is it running? "swarm init" and "swarm join" start it. On a host that is already in a swarm, run "swarm restart-daemon", or "swarmd" where there is no systemd.`;
-  if (/ENOENT|ECONNREFUSED/.test(why)) return new SwarmError('UNREACHABLE', hint, { cause });
-  const wasAccepted = !/\bconnect E[A-Z]+/.test(why);
-  return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${why}`, { cause });
+  if (isUnserved(cause)) return new SwarmError('UNREACHABLE', hint, { cause });
+  const wasAccepted = (cause as NodeJS.ErrnoException | undefined)?.syscall !== 'connect';
+  return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${messageOf(cause)}`, { cause });
 }
 
 /** Explains a socket that accepts connections, but serves the Docker API. */
@@ -64,10 +72,9 @@ export function answers(path: string): Promise<boolean> {
       socket.destroy();
       resolve(true);
     });
-    socket.once('error', (error: NodeJS.ErrnoException) => {
-      // There is no socket, or an ended daemon left it behind. Starting a daemon would not fix other errors, such as a
-      // missing permission.
-      if (error.code === 'ENOENT' || error.code === 'ECONNREFUSED') resolve(false);
+    socket.once('error', (error) => {
+      // Starting a daemon would not fix other errors, such as a missing permission.
+      if (isUnserved(error)) resolve(false);
       else reject(notRunning(`unix://${path}`, error));
     });
   });

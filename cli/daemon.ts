@@ -71,7 +71,7 @@ export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<void
 /**
  * Warns about options without effect. For example, the daemon keeps running with its old options after `swarm leave`.
  */
-function warnOfIgnored(io: Io, options: DaemonOptions): void {
+export function warnOfIgnored(io: Io, options: DaemonOptions): void {
   const { stateDir, engine, api, apiName, metrics, allow } = options;
   const given = {
     '--state-dir': stateDir !== DEFAULT_STATE_DIR,
@@ -118,6 +118,8 @@ const unitAt = ({ unitFolder }: Io, host: string): Unit | undefined =>
 
 /** Returns the sentence that tells the user how to give the daemon at `host` another flag. */
 export function howToAddFlag(io: Io, host: string, flag: string): string {
+  if (!host.startsWith('unix://'))
+    return `On a manager, add "${flag}" to the flags of swarmd, such as ExecStart in its unit, and run "swarm restart-daemon".`;
   const unit = unitAt(io, host);
   return unit
     ? `Add "${flag}" to ExecStart in ${unit.path}, and run "swarm restart-daemon".`
@@ -197,12 +199,13 @@ async function startInBackground(io: Io, options: Launch): Promise<void> {
 
 /** `backgroundDaemonAt` recognizes a daemon by the first two flags. */
 function daemonFlags(options: DaemonOptions): string[] {
-  const { host, stateDir, engine, allow, api, apiName, metrics } = options;
+  return ['--state-dir', resolve(options.stateDir), '--host', options.host, ...settingFlags(options)];
+}
+
+/** Returns the flags that swarmd and `swarm start-daemon` have in common, except for its places. */
+export function settingFlags(options: DaemonOptions): string[] {
+  const { engine, allow, api, apiName, metrics } = options;
   return [
-    '--state-dir',
-    resolve(stateDir),
-    '--host',
-    host,
     ...(engine === undefined ? [] : ['--engine', engine]),
     ...(allow.length === 0 ? [] : ['--allow', allow.join()]),
     ...(api === undefined ? [] : ['--api', api]),

@@ -46,7 +46,11 @@ function buildProgram(app: App): Command {
   let called: Command | undefined;
   const program = new Command('swarm')
     .description('Run containers on many machines as if they were one machine')
-    .option('-H, --host <addr>', `Control socket of this host's swarmd (default $SWARM_HOST, else ${DEFAULT_HOST})`)
+    .option(
+      '-H, --host <addr>',
+      `The swarm's managers, with commas between them: ssh://[USER@]HOST, tcp://HOST, or a socket (default $SWARM_HOST, else the context, else ${DEFAULT_HOST})`,
+    )
+    .option('--context <name>', 'The swarm, by its name in "swarm context ls" (default $SWARM_CONTEXT)')
     .version(app.io.version, '-v, --version')
     .enablePositionalOptions()
     .exitOverride()

@@ -28,6 +28,7 @@ export const swarmVerbs: readonly Verb[] = [
     'Restore a swarm from a backup, with this host as its only manager',
     () => import('./commands/swarm/restore.js'),
   ),
+  verb('start-daemon', 'Start swarmd on this host, if none runs', () => import('./commands/swarm/start-daemon.js')),
   verb(
     'restart-daemon',
     'Restart swarmd on this host, with the installed version',
@@ -312,6 +313,23 @@ function payloadVerbs(word: PayloadKind['word']): Verb[] {
   ];
 }
 
+const contextVerbs: readonly Verb[] = [
+  verb(
+    'create',
+    'Keep the managers and credentials of a swarm under a name',
+    () => import('./commands/context/create.js'),
+  ),
+  verb(
+    'inspect',
+    'Display detailed information on one or more contexts',
+    () => import('./commands/context/inspect.js'),
+  ),
+  verb('ls', 'List contexts', () => import('./commands/context/ls.js'), 'list'),
+  verb('rm', 'Remove one or more contexts', () => import('./commands/context/rm.js'), 'remove'),
+  verb('update', 'Change a context', () => import('./commands/context/update.js')),
+  verb('use', 'Choose the swarm for later commands', () => import('./commands/context/use.js')),
+];
+
 export const nouns: readonly Noun[] = [
   ui,
   { name: 'node', says: 'Manage Swarm nodes', verbs: nodeVerbs },
@@ -325,5 +343,6 @@ export const nouns: readonly Noun[] = [
   { name: 'volume', says: 'List and copy the volumes of all nodes', verbs: volumeVerbs, nouns: [volumeTarget] },
   { name: 'alert', says: 'Get a message when something breaks', verbs: alertVerbs },
   { name: 'api', says: 'Manage access to the Docker API over the network', verbs: apiVerbs },
+  { name: 'context', says: 'Reach swarms from this machine, by name', verbs: contextVerbs },
   { name: 'migrate', says: 'Move from a Docker Swarm', verbs: migrateVerbs },
 ];

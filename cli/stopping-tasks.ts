@@ -1,13 +1,12 @@
 /** Says for which tasks `swarm leave` waits. */
 import { json } from 'node:stream/consumers';
 import { millisToNanos, sleep, type Millis } from '../lib/clock.js';
-import { dockerSocketOf } from '../engine/address.js';
-import { EngineClient, type Query } from '../engine/client.js';
+import type { Query } from '../engine/client.js';
 import { swarmError } from '../lib/errors.js';
 import { formatDuration } from '../lib/units.js';
 import type { App } from './app.js';
 import { unary } from './call.js';
-import { socketPath } from './connect.js';
+import { dockerClient } from './containers/engine.js';
 import { someOf } from '../lib/some-of.js';
 
 const LOOK_MS: Millis = 5_000;
@@ -48,8 +47,8 @@ function lineAbout(tasks: readonly StoppingTask[]): string {
   return `Waiting for ${someOf(named)} to stop. "docker kill NAME" ends a task at once.\n`;
 }
 
-async function runningTasks({ host, local }: App, signal: AbortSignal): Promise<StoppingTask[]> {
-  const engine = new EngineClient(`unix://${dockerSocketOf(socketPath(host))}`, { timeout: LOOK_MS, keepAlive: false });
+async function runningTasks({ endpoint, local }: App, signal: AbortSignal): Promise<StoppingTask[]> {
+  const engine = dockerClient(endpoint, { timeout: LOOK_MS, keepAlive: false });
   const get = async <Answer>(path: string, query: Query = {}): Promise<Answer> =>
     (await json(await engine.stream('GET', path, { query, signal }))) as Answer;
   const { node_id: id } = await unary(local, 'GetStatus', {});

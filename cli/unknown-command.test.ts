@@ -37,6 +37,6 @@ test('a misspelled command suggests one of its own group, or of docker, and neve
   );
   assert.equal(
     await advice('inspect', 'web'),
-    `Did you mean ${['node', 'service', 'network', 'secret', 'config', 'task', 'volume'].map((noun) => `"swarm ${noun} inspect"`).join(' or ')}?`,
+    `Did you mean ${['node', 'service', 'network', 'secret', 'config', 'task', 'volume', 'context'].map((noun) => `"swarm ${noun} inspect"`).join(' or ')}?`,
   );
 });

@@ -13,9 +13,14 @@ const OWN_FOLDER_SUFFIX = '.d';
  * created a folder for it. So the command finds it without knowing the daemon's engine.
  */
 export function dockerSocketOf(controlSocket: string): string {
-  const own = controlSocket + OWN_FOLDER_SUFFIX;
-  return join(existsSync(own) ? own : dirname(controlSocket), SOCKET_NAME);
+  const [own, usual] = dockerSocketsOf(controlSocket);
+  return existsSync(dirname(own)) ? own : usual;
 }
+/** Returns both places, for another host. The first counts if its folder exists. */
+export const dockerSocketsOf = (controlSocket: string): [own: string, usual: string] => [
+  join(controlSocket + OWN_FOLDER_SUFFIX, SOCKET_NAME),
+  join(dirname(controlSocket), SOCKET_NAME),
+];
 /**
  * Returns the read-only socket for containers. It has its own folder, because containers get the whole folder of a
  * socket (docker-socket.ts), and the folder above contains sockets that allow everything.

@@ -257,7 +257,7 @@ function bytesOf(body: object | undefined): Buffer | undefined {
  * An option for TLS. Without it, Node.js first checks whether the host is an IPv6 address, which takes 10 ms of a
  * command's time.
  */
-const NO_SERVER_NAME = { servername: '' };
+export const NO_SERVER_NAME = { servername: '' };
 
 /** Returns the connection options for an address. Throws INVALID_FIELD unless it is unix:///path or tcp://host:port. */
 export function targetOf(addr: string): RequestOptions {

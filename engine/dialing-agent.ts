@@ -2,21 +2,21 @@
 import { Agent, type ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Millis } from '../lib/clock.js';
-import type { Transport } from './client.js';
+import { NO_SERVER_NAME, type Transport } from './client.js';
 
 /** How long an idle connection is kept. */
 const KEPT: Millis = 10_000;
 
 /** Returns the transport to an engine behind a tunnel, without a name for it. `dial` opens the tunnel. */
-export const throughTunnel = (dial: () => Promise<Duplex>): Omit<Transport, 'addr'> => ({
-  target: { host: 'docker' },
-  agent: new DialingAgent(dial),
+export const throughTunnel = (dial: () => Promise<Duplex>, keepAlive = true): Omit<Transport, 'addr'> => ({
+  target: { host: 'docker', ...NO_SERVER_NAME },
+  agent: new DialingAgent(dial, keepAlive),
 });
 
 class DialingAgent extends Agent {
   readonly #dial: () => Promise<Duplex>;
-  constructor(dial: () => Promise<Duplex>) {
-    super({ keepAlive: true, timeout: KEPT });
+  constructor(dial: () => Promise<Duplex>, keepAlive: boolean) {
+    super({ keepAlive, timeout: KEPT });
     this.#dial = dial;
   }
   override createConnection(

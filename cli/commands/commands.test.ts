@@ -284,9 +284,9 @@ test('without a daemon the error says what to do; for an unknown command it sugg
   assert.match(gone.err, /^Error: Cannot connect to swarmd at unix:\/\/\/nowhere\/swarm\.sock\. Is it running\?/);
   for (const command of ['top', 'stats']) {
     const { err } = await fake.swarm(['--host', `unix://${fake.dir}/swarm.sock/x`, command, 'web']);
-    assert.match(err, /^Error: Cannot connect to swarmd at unix:.*\/docker\.sock\. Is it running\?/);
+    assert.match(err, /^Error: Cannot connect to swarmd at unix:.*\/swarm\.sock\S*\. Is it running\?/);
   }
-  assert.match((await fake.swarm(['--host', 'tcp://x:1', 'node', 'ls'])).err, /invalid --host "tcp:\/\/x:1"/);
+  assert.match((await fake.swarm(['--host', 'http://x:1', 'node', 'ls'])).err, /invalid --host "http:\/\/x:1"/);
   const wrong = await fake.swarm(['service', 'crate', 'nginx']);
   assert.equal(wrong.code, 1);
   assert.match(wrong.err, /Did you mean "swarm service create"\?/);
@@ -295,7 +295,7 @@ test('without a daemon the error says what to do; for an unknown command it sugg
 });
 
 test('the error for a user without permission for the socket says who may use it', () => {
-  const { code, message } = notRunning('unix:///s', new Error('connect EACCES /s'));
+  const { code, message } = notRunning('unix:///s', Object.assign(new Error('connect EACCES /s'), { code: 'EACCES' }));
   assert.equal(code, 'UNREACHABLE');
   assert.equal(
     message,

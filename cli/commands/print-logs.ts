@@ -3,14 +3,13 @@ import type { Command } from 'commander';
 import type { Millis } from '../../lib/clock.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { ServiceLogsRequestInput } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
-import type { ServiceLogsResponse } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { streamError } from '../clients.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { parseCount, parseMoment } from '../flags/units.js';
 import { waitingFor } from '../progress/waiting.js';
 import { renderLogLine, type LineOrigin, type LogFormat, type Marker } from '../render/log-line.js';
+import { logStream } from './log-stream.js';
 import { MergedLines, withEndOfPast } from './merged-lines.js';
 import { nodeNames } from './shared.js';
 
@@ -58,7 +57,7 @@ const LOOK_PAUSE: Millis = 10_000;
 /** Prints the past sorted by time, and with --follow the later lines as they arrive. */
 export async function printLogs(app: App, source: LogSource, flags: LogFlags): Promise<ExitCode> {
   const print = await printerFor(app, source, flags);
-  const call = app.control.ServiceLogs({
+  const request = {
     ...source.selector,
     options: {
       follow: flags.follow === true,
@@ -67,13 +66,10 @@ export async function printLogs(app: App, source: LogSource, flags: LogFlags): P
       stdout: true,
       stderr: true,
     },
-  });
-  let interrupted = false;
-  const forget = app.io.onInterrupt(() => {
-    interrupted = true;
-    call.cancel();
-  });
-  const responses = call as AsyncIterable<ServiceLogsResponse>;
+  };
+  const interrupt = new AbortController();
+  const forget = app.io.onInterrupt(() => interrupt.abort());
+  const responses = logStream(app, request, interrupt.signal);
   let past: MergedLines | undefined = new MergedLines();
   let isWhole = true;
   try {
@@ -89,19 +85,15 @@ export async function printLogs(app: App, source: LogSource, flags: LogFlags): P
       }
       await print(past ? past.take(response.lines) : response.lines);
     }
+    if (interrupt.signal.aborted) return exitCodes.interrupted;
     await print(past?.rest() ?? []);
   } catch (error) {
-    if (!interrupted) {
-      const cause = streamError(app.control, 'Control.ServiceLogs', error as Error);
-      await print(past?.rest() ?? []).catch(() => {
-        throw cause; // the same problem may prevent the lookup of task names
-      });
-      throw cause;
-    }
+    // The same problem may prevent the lookup of task names.
+    await print(past?.rest() ?? []).catch(() => undefined);
+    throw error;
   } finally {
     forget();
   }
-  if (interrupted) return exitCodes.interrupted;
   return isWhole || flags.follow ? exitCodes.done : exitCodes.failed;
 }
 

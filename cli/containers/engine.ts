@@ -1,27 +1,33 @@
-/** The engine of a task's node, reached through this host's manager. */
+/** The engine of a task's node, reached through the daemon that the command talks to. */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { dockerSocketOf } from '../../engine/address.js';
-import { EngineClient, EngineFailure, type CallOptions } from '../../engine/client.js';
+import { EngineClient, EngineFailure, type CallOptions, type ClientOptions } from '../../engine/client.js';
+import { throughTunnel } from '../../engine/dialing-agent.js';
 import { pathOf, userHeader, type Place, type Spot } from '../../engine/places.js';
-import { swarmError, type ErrorCode, type SwarmError } from '../../lib/errors.js';
+import { SwarmError, swarmError, type ErrorCode } from '../../lib/errors.js';
 import { refusalReason } from '../../model/reasons.js';
 import type { App } from '../app.js';
 import { userOf } from '../author.js';
-import { answers, notRunning, socketPath } from '../connect.js';
+import { isUnserved } from '../connect.js';
+import type { Endpoint } from '../endpoint/endpoint.js';
+
+/** Returns a client of the daemon's Docker API. */
+export function dockerClient(
+  endpoint: Endpoint,
+  { timeout, keepAlive }: Pick<ClientOptions, 'timeout' | 'keepAlive'> = {},
+): EngineClient {
+  const transport = { addr: endpoint.addr, ...throughTunnel(() => endpoint.open('docker'), keepAlive) };
+  return new EngineClient(transport, timeout === undefined ? {} : { timeout });
+}
 
 export class NodeEngine {
-  /** Address where this host's daemon serves the Docker API. */
-  readonly #addr: string;
-  /** Path of the daemon's control socket. */
-  readonly #control: string;
+  readonly #endpoint: Endpoint;
   readonly #client: EngineClient;
   readonly #headers: Readonly<Record<string, string>>;
 
-  constructor({ host, io }: App) {
-    this.#control = socketPath(host);
-    this.#addr = `unix://${dockerSocketOf(this.#control)}`;
-    this.#client = new EngineClient(this.#addr);
+  constructor({ endpoint, io }: App) {
+    this.#endpoint = endpoint;
+    this.#client = dockerClient(endpoint);
     this.#headers = userHeader(userOf(io.env));
   }
 
@@ -53,11 +59,11 @@ export class NodeEngine {
   }
 
   /**
-   * Returns the reason why a connection broke that worked before: either this host's daemon, which forwards it, has
+   * Returns the reason why a connection broke that worked before: either the daemon, which forwards it, has
    * ended, or the node is lost.
    */
   async lost(node: string, cause: unknown): Promise<SwarmError> {
-    if (!(await answers(this.#control).catch(() => false))) return swarmError('DAEMON_LOST', {}, { cause });
+    if (!(await this.#endpoint.answers())) return swarmError('DAEMON_LOST', {}, { cause });
     const why = isRefusal(cause, 'NODE_AWAY') ? cause.message : `the connection to ${node} broke`;
     return swarmError('NODE_LOST', { node, why }, { cause });
   }
@@ -77,13 +83,17 @@ export class NodeEngine {
     }
   }
   async #explained(error: unknown): Promise<unknown> {
-    const isUnmet = (error as NodeJS.ErrnoException).syscall === 'connect';
+    const isUnmet = error instanceof SwarmError && isUnserved(error.cause);
     const isUnknown = error instanceof EngineFailure && error.message === 'page not found';
     if (!isUnmet && !isUnknown) return error;
-    if (isUnmet && !(await answers(this.#control).catch(() => false))) return notRunning(this.#addr, error);
+    if (isUnmet && !(await this.#endpoint.answers())) return error;
     // An earlier version has no such socket, or forwards the request to its engine.
     const suggestion = '. After an upgrade, restart it';
-    return swarmError('UNIMPLEMENTED', { addr: this.#addr, method: 'this command' }, { cause: error, suggestion });
+    return swarmError(
+      'UNIMPLEMENTED',
+      { addr: this.#endpoint.addr, method: 'this command' },
+      { cause: error, suggestion },
+    );
   }
 
   #said(options: CallOptions): CallOptions {

@@ -6,6 +6,9 @@ import { pack } from 'tar-stream';
 import type { Clock } from '../../lib/clock.js';
 import { pipeInto, runTar } from '../../engine/archives/tar.js';
 
+/** The tar of macOS would add "._NAME" files, and attributes that an engine on Linux cannot set. */
+const ONLY_FILES = process.platform === 'darwin' ? ['--no-mac-metadata', '--no-xattrs'] : [];
+
 /**
  * Unpacks an archive into an existing folder. The files belong to the current user, as with `docker cp`. Resolves to
  * the size of the archive.
@@ -19,7 +22,7 @@ export function unpack(archive: Readable, folder: string, clock: Clock, more: re
  * otherwise.
  */
 export function packed(folder: string): Readable {
-  const { stdin, stdout, done } = runTar(['-c', '-f', '-', '-C', folder, '--', '.']);
+  const { stdin, stdout, done } = runTar(['-c', ...ONLY_FILES, '-f', '-', '-C', folder, '--', '.']);
   stdin.end();
   const archive = new PassThrough();
   stdout.pipe(archive, { end: false });

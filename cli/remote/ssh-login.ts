@@ -8,10 +8,8 @@ import { join } from 'node:path';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Env } from '../author.js';
+import { NO_SUCH_PROGRAM } from './script.js';
 import { destinationOf, type SshAddress } from './ssh-address.js';
-
-/** The exit code of a shell for a program that does not exist. */
-export const NO_SUCH_PROGRAM = 127;
 
 const FOLDER = 'swarm-ssh-';
 const SOCKET = 'login';
@@ -33,8 +31,9 @@ const COMMON = asOptions([
 ]);
 /** ssh runs the local command once it has logged in and accepts sessions. */
 const OF_LOGIN = ['-N', ...asOptions(['ControlMaster=yes', 'PermitLocalCommand=yes', 'LocalCommand=echo'])];
+const NO_QUESTIONS = asOptions(['BatchMode=yes']);
 /** If the server allows no more sessions for one login, ssh logs in again. It cannot ask the user then. */
-const OF_SESSION = asOptions(['ControlMaster=no', 'PermitLocalCommand=no', 'BatchMode=yes']);
+const OF_SESSION = [...asOptions(['ControlMaster=no', 'PermitLocalCommand=no']), ...NO_QUESTIONS];
 
 /**
  * Runs ssh until stdin ends, so that nothing is left even if this process is killed. ssh keeps the terminal for its
@@ -66,12 +65,13 @@ export class SshLogin {
   readonly #keeper: ChildProcessWithoutNullStreams;
   #said = '';
 
-  constructor(address: SshAddress, env: Env) {
+  constructor(address: SshAddress, env: Env, mayAsk: boolean) {
     const folder = mkdtempSync(join(folderForSockets(env), FOLDER));
     this.#address = address;
     this.#env = env;
     this.#socket = join(folder, SOCKET);
-    const keeper = spawn('/bin/sh', ['-c', KEEPER, 'sh', folder, ...this.#arguments(OF_LOGIN)], { env });
+    const options = [...OF_LOGIN, ...(mayAsk ? [] : NO_QUESTIONS)];
+    const keeper = spawn('/bin/sh', ['-c', KEEPER, 'sh', folder, ...this.#arguments(options)], { env });
     this.#keeper = keeper;
     keeper.stdin.on('error', () => undefined); // the exit code tells more
     keeper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#said += text));

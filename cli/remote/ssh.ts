@@ -1,26 +1,17 @@
 /** Runs scripts on another host and opens its local sockets, through the user's own ssh. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { Readable, type Duplex, type Writable } from 'node:stream';
+import { Readable, type Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { swarmError } from '../../lib/errors.js';
 import type { Env } from '../author.js';
 import { AfterMark } from './after-mark.js';
+import type { Script } from './script.js';
 import type { SshAddress } from './ssh-address.js';
 import { plainLines, SshLogin } from './ssh-login.js';
 import { RELAY, socketOf } from './ssh-socket.js';
 
+export type { Script } from './script.js';
 export { parseSshAddress, type SshAddress } from './ssh-address.js';
-
-/** A script that runs on a host. Its output must be read, and has nothing that the login printed. */
-export interface Script {
-  stdin: Writable;
-  stdout: Readable;
-  stderr: Readable;
-  /** Resolves to the exit code. Rejects with SSH_BROKEN. */
-  ended: Promise<number>;
-  /** Closes the script's input and output. As usual with ssh, it gets no signal. */
-  abandon(): void;
-}
 
 export interface RunOptions {
   /** The script's "$1", "$2" and so on. They may contain any text. */
@@ -57,12 +48,14 @@ function lineFor(script: string, args: readonly string[]): string {
 export class SshHost {
   readonly address: SshAddress;
   readonly #env: Env;
+  readonly #mayAsk: boolean;
   readonly #sessions = new Set<ChildProcessWithoutNullStreams>();
   #login: SshLogin | undefined;
   #isClosed = false;
 
-  /** `env`: the environment of ssh, with the PATH in which to find it. */
-  constructor(address: SshAddress, env: Env) {
+  /** `env`: the environment of ssh, with the PATH in which to find it. `mayAsk`: for passwords and the like. */
+  constructor(address: SshAddress, env: Env, { mayAsk = true } = {}) {
+    this.#mayAsk = mayAsk;
     this.address = address;
     this.#env = env;
   }
@@ -111,11 +104,11 @@ export class SshHost {
   }
 
   /**
-   * Connects to a local socket of the host. Also throws SSH_NO_NODE, or the error of the connection as Node.js reports
-   * it, with a `code` such as ENOENT or EACCES.
+   * Connects to a local socket of the host: of several, the first whose folder exists. Also throws SSH_NO_NODE, or the
+   * error of the connection as Node.js reports it, with a `code` such as ENOENT or EACCES.
    */
-  async open(path: string): Promise<Duplex> {
-    return socketOf(await this.start(RELAY, [path]), this.address.text, path);
+  async open(...paths: string[]): Promise<Duplex> {
+    return socketOf(await this.start(RELAY, paths), this.address.text);
   }
 
   /** Ends all sessions and the login. */
@@ -127,7 +120,7 @@ export class SshHost {
 
   async #loggedIn(): Promise<SshLogin> {
     if (this.#isClosed) throw swarmError('SSH_BROKEN', { host: this.address.text, said: 'it was closed' });
-    if (!this.#login || this.#login.isOver) this.#login = new SshLogin(this.address, this.#env);
+    if (!this.#login || this.#login.isOver) this.#login = new SshLogin(this.address, this.#env, this.#mayAsk);
     const login = this.#login;
     await login.ready;
     return login;

@@ -49,10 +49,7 @@ export const cli = {
   ),
   NODE_TOO_OLD: row('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
   NODE_LOST: row('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),
-  DAEMON_LOST: row(
-    'swarmd on this host has ended: when "swarm node ls" works again, run this command again',
-    'UNAVAILABLE',
-  ),
+  DAEMON_LOST: row('swarmd has ended: when "swarm node ls" works again, run this command again', 'UNAVAILABLE'),
   COPY_FAILED: row('{why}. {left}', 'ABORTED'),
   CONNECTION_LOST: row('the connection to {task} on {node} broke: {what}', 'UNAVAILABLE'),
   NO_ANSWER: row('no answer from swarmd at {addr}: {why}', 'UNAVAILABLE', true),

@@ -13,4 +13,45 @@ export const remote = {
     '{host} has no Node.js in the PATH of commands that ssh runs. Install it, or link it into /usr/local/bin',
     'FAILED_PRECONDITION',
   ),
+  NOT_INSTALLED_THERE: row(
+    '{host} has no swarm command in the PATH of commands that ssh runs. Install swarm-ts there',
+    'FAILED_PRECONDITION',
+  ),
+  TOO_OLD_THERE: row(
+    'the swarm command of {host} is too old for "swarm {command}". Upgrade swarm-ts there, or log in and run your command there',
+    'FAILED_PRECONDITION',
+  ),
+  NOT_STARTED_THERE: row('swarmd did not start on {host}: the lines above tell why', 'FAILED_PRECONDITION'),
+  HOST_NOT_ONE: row(
+    '"swarm {command}" acts on one host, but {source} names several: {hosts}. Name the one that you mean: swarm -H ssh://USER@HOST {command}',
+    'INVALID_ARGUMENT',
+  ),
+  HOST_NEEDS_SSH: row(
+    '"swarm {command}" acts on a host, but {source} names only the API at {addr}. Run it on that host, or use ssh: swarm -H ssh://USER@HOST {command}',
+    'INVALID_ARGUMENT',
+  ),
+  HOST_NOT_HERE: row(
+    '"swarm {command}" works only on the host where it runs, but {source} names {addr}. Run it there: {instead}',
+    'INVALID_ARGUMENT',
+  ),
+  CREDENTIALS_MISSING: row(
+    'an address with tcp:// needs credentials: set $SWARM_CREDENTIALS to what "swarm access add" prints, or keep them with "swarm context create --credentials"',
+    'UNAUTHENTICATED',
+  ),
+  CREDENTIALS_NO_HOST: row(
+    'the credentials in {source} name no manager: {how}, such as tcp://10.0.0.1:2376. Managers answer there if swarmd runs with --api',
+    'INVALID_ARGUMENT',
+  ),
+  CONTEXT_NOT_FOUND: row(
+    'context {name} not found: "swarm context ls" lists them, and "swarm context use default" returns to this host',
+    'NOT_FOUND',
+  ),
+  CONTEXT_EXISTS: row(
+    'context {name} already exists: choose another name, or use "swarm context update"',
+    'ALREADY_EXISTS',
+  ),
+  CONTEXT_BUILT_IN: row(
+    'context {name} is the daemon on this host, and cannot be changed or removed',
+    'INVALID_ARGUMENT',
+  ),
 };

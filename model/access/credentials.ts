@@ -18,10 +18,12 @@ const BYTES_MAX = 64 * 1024;
 export const encodeCredentials = ({ ca, cert, key, hosts }: Credentials): string =>
   PREFIX + brotliCompressSync(JSON.stringify({ ca, cert, key, hosts })).toString('base64url');
 
+export const isCredentialsLine = (text: string): boolean => text.startsWith(PREFIX);
+
 /** Ignores spaces and line breaks, which copying adds. `source` is for the error. Throws CREDENTIALS_INVALID. */
 export function decodeCredentials(text: string, source: string): Credentials {
   const line = text.replace(/\s+/g, '');
-  if (!line.startsWith(PREFIX))
+  if (!isCredentialsLine(line))
     throw swarmError('CREDENTIALS_INVALID', { source, why: `they do not begin with ${PREFIX}` });
   const found = unpacked(line.slice(PREFIX.length));
   if (!isCredentials(found)) throw swarmError('CREDENTIALS_INVALID', { source, why: 'they are cut short or changed' });

@@ -1,26 +1,18 @@
 /**
- * A gRPC client for the daemon on this host. `swarm` uses it in place of grpc-js, which takes longer to load than most
- * commands take to run. A local socket needs no name resolution, load balancing, retries or TLS.
+ * A gRPC client for one daemon. `swarm` uses it in place of grpc-js, which takes longer to load than most commands take
+ * to run. It gets its connections from a `Dialer`, and has no name resolution, load balancing, retries or TLS.
  */
 import type { Client } from '@grpc/grpc-js';
-import {
-  connect as openSession,
-  constants,
-  type ClientHttp2Session,
-  type ClientHttp2Stream,
-  type IncomingHttpHeaders,
-} from 'node:http2';
+import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
 import { connect as openSocket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
-import { messageOf, SwarmError } from '../../lib/errors.js';
+import { isErrorCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { FEATURE_LEVEL } from '../../lib/version.js';
 import { codec, methodPath, methodsOf, type Codec } from '../messages.js';
-import { AUTHOR_KEY, authorHeader } from './author.js';
 import type { RequestOf, ResponseOf, UnaryMethod } from './client.js';
-import { LEVEL_KEY } from './feature-level.js';
 import { isListMethod, LISTS, type ListMethod, type Slice } from './lists.js';
+import { Connection, type Dialer } from './local-connection.js';
 import { STATUS, type Ending } from './status.js';
 import { CODE_KEY, fromServiceError } from './wire-error.js';
 
@@ -36,51 +28,12 @@ export class CallError extends Error implements Ending {
   readonly sent: boolean;
   readonly metadata: { get(key: string): string[] };
 
-  constructor({ code, details }: Ending, sent: boolean, headers: IncomingHttpHeaders = {}) {
-    super(details);
+  constructor({ code, details }: Ending, sent: boolean, headers: IncomingHttpHeaders = {}, cause?: unknown) {
+    super(details, { cause });
     this.code = code;
     this.details = details;
     this.sent = sent;
     this.metadata = { get: (key) => [headers[key] ?? []].flat() };
-  }
-}
-
-/** The connection to the daemon. The first call opens it, and so does the first call after it broke. */
-class Connection {
-  isClosed = false;
-  /** What each call says about its caller. */
-  readonly headers: Readonly<Record<string, string>>;
-  readonly #path: string;
-  #session: ClientHttp2Session | undefined;
-  #ready: Promise<ClientHttp2Session> | undefined;
-
-  constructor(path: string, author: string) {
-    this.headers = { [LEVEL_KEY]: String(FEATURE_LEVEL), [AUTHOR_KEY]: authorHeader(author) };
-    this.#path = path;
-  }
-  /**
-   * Resolves when the daemon has answered on the connection. A daemon that hangs still accepts connections. If the
-   * request was sent then, the daemon might execute it after the command has given up.
-   */
-  ready(): Promise<ClientHttp2Session> {
-    if (this.isClosed) return Promise.reject(new Error('the connection was closed'));
-    const open = this.#session;
-    if (this.#ready && open && !open.closed && !open.destroyed) return this.#ready;
-    const session = openSession('http://localhost', { createConnection: () => openSocket(this.#path) });
-    this.#session = session;
-    return (this.#ready = new Promise((resolve, reject) => {
-      session.once('remoteSettings', () => resolve(session));
-      session.on('error', reject);
-      session.once('close', () => reject(new Error('the connection broke')));
-    }));
-  }
-  /**
-   * Closes the connection for good. This must not happen within a callback of the session, such as after an answer:
-   * Node.js 20 damages its memory if it destroys a session with open streams there.
-   */
-  close(): void {
-    this.isClosed = true;
-    systemClock.after(0, () => this.#session?.destroy());
   }
 }
 
@@ -131,7 +84,7 @@ class Call extends Duplex {
         if (!this.#isOver) this.#stream = this.#open(session);
         this.#begin();
       })
-      .catch((error: unknown) => this.#fail(STATUS.UNAVAILABLE, messageOf(error)));
+      .catch((error: unknown) => this.#fail(STATUS.UNAVAILABLE, messageOf(error), error));
   }
   override _write(message: object, _: BufferEncoding, done: (error?: Error) => void): void {
     const body = this.#method.request.encode(message);
@@ -175,8 +128,8 @@ class Call extends Duplex {
       .on('trailers', note)
       .on('data', (chunk: Buffer) => this.#take(chunk))
       .on('error', (error: Error) => (this.#broken = error))
-      .on('end', () => this.#ending && this.#finish())
-      .on('close', () => this.#finish());
+      .on('end', () => this.#ending && this.#finish(session))
+      .on('close', () => this.#finish(session));
   }
 
   #take(chunk: Buffer): void {
@@ -194,8 +147,10 @@ class Call extends Duplex {
     this.#bytes = rest.length;
   }
 
-  #finish(): void {
+  #finish(session: ClientHttp2Session): void {
     if (this.#isOver) return;
+    const refusal = String(this.#ending?.[CODE_KEY]);
+    if (isErrorCode(refusal) && this.#connection.judge(session, refusal) === 'broken') this.#ending = undefined;
     const code = this.#ending?.['grpc-status'];
     if (code === String(STATUS.OK)) {
       this.#isOver = true;
@@ -207,10 +162,10 @@ class Call extends Duplex {
       this.#fail(Number(code), decodeURI(String(this.#ending?.['grpc-message'] ?? '')));
     }
   }
-  #fail(code: number, details: string): void {
+  #fail(code: number, details: string, cause?: unknown): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    const error = new CallError({ code, details }, this.#stream !== undefined, this.#ending);
+    const error = new CallError({ code, details }, this.#stream !== undefined, this.#ending, cause);
     if (this.#stream) this.destroy(error);
     else this.#begin(error);
   }
@@ -228,18 +183,18 @@ type Answered = (error: CallError | null, response?: object) => void;
 /** Arguments of a client's method. */
 type Words = [options: Timed, answered: Answered] | [request: object, options?: Timed, answered?: Answered];
 
-const addresses = new WeakMap<object, string>();
 const connections = new WeakMap<object, Connection>();
 
 /** Whether the client was closed, so that no caller waits for its answers. */
 export const isClosed = (client: Client): boolean => connections.get(client)?.isClosed === true;
 
 /**
- * Returns a client of `service` at the local socket `path`. Its methods take the arguments of those of grpc-js.
- * Callers must `close()` it after use.
+ * Returns a client of `service`. `to`: the path of a local socket, or a dialer. Its methods take the arguments of those
+ * of grpc-js. Callers must `close()` it after use.
  */
-export function localClient<C extends Client>(service: string, path: string, author = ''): C {
-  const connection = new Connection(path, author);
+export function localClient<C extends Client>(service: string, to: string | Dialer, author = ''): C {
+  const dialer = typeof to === 'string' ? { addr: () => to, dial: () => Promise.resolve(openSocket(to)) } : to;
+  const connection = new Connection(dialer, author);
   const methods = Object.entries(methodsOf(service)).map(([name, { requestStream, requestType, responseType }]) => {
     const method = { path: methodPath(service, name), request: codec(requestType), response: codec(responseType) };
     const ask = (...words: Words): Call => {
@@ -252,7 +207,6 @@ export function localClient<C extends Client>(service: string, path: string, aut
     return [name, Object.assign(ask, { path: method.path })] as const;
   });
   const client = { ...Object.fromEntries(methods), close: () => connection.close() };
-  addresses.set(client, path);
   connections.set(client, connection);
   return client as unknown as C;
 }
@@ -304,7 +258,7 @@ function streamedList(client: Client, method: ListMethod, request: unknown, time
 
 /** Converts the error of a stream or a plain callback to a SwarmError, which names `method`. */
 export function asThrown(client: Client, method: string, error: Error & Ending): SwarmError {
-  return fromServiceError(error, addresses.get(client) ?? '', method);
+  return fromServiceError(error, connections.get(client)?.dialer.addr() ?? '', method);
 }
 
 /** How a call ended that the other side did not answer. */

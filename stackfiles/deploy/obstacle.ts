@@ -4,8 +4,8 @@ import { SwarmError } from '../../lib/errors.js';
 export type Obstacle = 'daemon-absent' | 'daemon-silent' | 'no-leader' | 'manager-silent';
 
 export const WAITING_FOR: Readonly<Record<Obstacle, string>> = {
-  'daemon-absent': 'waiting for swarmd on this host, which is not running',
-  'daemon-silent': 'waiting for swarmd on this host to answer',
+  'daemon-absent': 'waiting for swarmd, which cannot be reached',
+  'daemon-silent': 'waiting for swarmd to answer',
   'no-leader': 'waiting for the managers to agree on a leader',
   'manager-silent': 'waiting for a manager to answer',
 };

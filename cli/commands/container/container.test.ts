@@ -223,7 +223,7 @@ test('top: the error says that swarmd has an earlier version, not that it does n
   const top = async (): Promise<string> => (await fake.swarm(['top', 'web'])).err;
   docker.removeAllListeners('request');
   docker.on('request', (_, response) => response.writeHead(404).end('{"message":"page not found"}'));
-  const earlier = /docker\.sock does not support this command: it probably runs another version of swarmd\. After an/;
+  const earlier = /swarm\.sock does not support this command: it probably runs another version of swarmd\. After an/;
   assert.match(await top(), earlier);
   docker.close();
   assert.match(await top(), earlier);

@@ -40,7 +40,16 @@ Example:
     )
     .action(
       app.direct<Options>(async ([file = ''], options) => {
-        const { io } = app;
+        const { io, endpoint, target } = app;
+        if (!endpoint.isLocal) {
+          const instead = 'ssh USER@HOST swarm migrate save - >FILE';
+          throw swarmError('HOST_NOT_HERE', {
+            command: 'migrate save',
+            source: target.source,
+            addr: app.host,
+            instead,
+          });
+        }
         const addr = options.engine ?? engineOf(io.env, socketPath(app.host)) ?? DEFAULT_ENGINE;
         const { swarm, setup } = await read(app, addr, options.image);
         const text = encodeSwarm(swarm);

@@ -10,10 +10,12 @@ import { checkPeers, reachOver, type NetworksThere, type Peer } from '../../chec
 import { answers, socketPath } from '../../connect.js';
 import { canRestartDaemon, DEFAULT_STATE_DIR } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';
+import { swarmThere } from '../../remote/swarm-there.js';
 import { renderFindings } from '../../render/findings.js';
 import { VERIFY_TIMEOUT_MS } from '../network/verify.js';
 import type { AddCommand } from '../shared.js';
 import { readBackupStates } from '../volume/backups.js';
+import { machineFor } from './machine.js';
 import { nodeName } from '../../../model/node/name.js';
 
 interface Options {
@@ -35,7 +37,10 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action<Options>(async (_, { engine, stateDir }) => {
-        const addr = engine ?? engineOf(app.io.env, socketPath(app.host)) ?? DEFAULT_ENGINE;
+        const { socket, ssh } = await machineFor(app, 'check');
+        const flags = ['--state-dir', stateDir, ...(engine === undefined ? [] : ['--engine', engine])];
+        if (ssh) return swarmThere(app.io, ssh, socket, ['check', ...flags]);
+        const addr = engine ?? engineOf(app.io.env, socketPath(socket)) ?? DEFAULT_ENGINE;
         const findings = await app.io.checkHost(addr, stateDir);
         const status = await statusOf(app).catch((error: unknown) => {
           if (!hasCode(error, 'UNREACHABLE')) throw error;

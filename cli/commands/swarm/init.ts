@@ -5,6 +5,7 @@ import { EngineClient, EngineFailure } from '../../../engine/client.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { makeCluster } from '../../../proto/objects.js';
+import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { socketPath } from '../../connect.js';
 import { addFlags, applyFlags } from '../../flags/define.js';
@@ -70,7 +71,7 @@ export const addCommand: AddCommand = (command, app) => {
         default_addr_pool_mask_length: parseMaskLength(options.defaultAddrPoolMaskLength),
         ipv6: options.ipv6 === true,
       };
-      await startDaemon(app, options);
+      const { socket, ssh } = await startDaemon(app, 'init', options);
       const response = await unary(app.local, 'Init', request, { timeoutMs: ENTER_TIMEOUT_MS });
       const { node_id, worker_join_token, advertise_addr, former_managers } = response;
       app.io.out(
@@ -82,10 +83,15 @@ export const addCommand: AddCommand = (command, app) => {
       );
       if (response.unlock_key) app.io.out(unlockInstructions(response.unlock_key));
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
-      app.io.err(`${await dockerAdvice(app.host, node_id)}\n`);
+      app.io.err(`${ssh ? contextAdvice(app) : await dockerAdvice(socket, node_id)}\n`);
     }),
   );
 };
+
+const contextAdvice = ({ target, host }: App): string =>
+  target.context === undefined
+    ? `To keep this swarm under a name: swarm context create NAME ${shellQuote(host)}`
+    : `The context ${target.context} leads to this swarm.`;
 
 /** Names the socket of the Docker API, unless another program has it: an engine, or the daemon of another swarm. */
 async function dockerAdvice(host: string, nodeId: string): Promise<string> {

@@ -18,7 +18,10 @@ interface Options extends DaemonFlags, AddressFlags {
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<host:port>', 'address of a manager').option('--token <string>', 'Token for entry into the swarm');
   addDaemonOptions(addAddressOptions(command));
-  command.addHelpText('after', '\nExample:\n  swarm join --token SWMTKN-1-... 10.0.0.1:2377');
+  command.addHelpText(
+    'after',
+    '\nWith "--token -", it reads the token from standard input, so that no list of processes shows it.\n\nExample:\n  swarm join --token SWMTKN-1-... 10.0.0.1:2377',
+  );
   command.action(
     app.action<Options>(async ([remote = ''], options) => {
       if (!options.token) {
@@ -29,10 +32,11 @@ export const addCommand: AddCommand = (command, app) => {
       }
       const request = {
         remote_addr: remote,
-        token: options.token,
+        token:
+          options.token === '-' ? (await app.io.readSecret('Please enter the join token: ')).trim() : options.token,
         ...addressesOf(options),
       };
-      await startDaemon(app, options);
+      await startDaemon(app, 'join', options);
       const { node_id, role, known_already } = await unary(app.local, 'Join', request, { timeoutMs: ENTER_TIMEOUT_MS });
       app.io.out(
         known_already

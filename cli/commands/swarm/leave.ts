@@ -3,6 +3,7 @@ import { unary } from '../../call.js';
 import { followStoppingTasks } from '../../stopping-tasks.js';
 import { serviceAt } from '../../system-service.js';
 import type { AddCommand } from '../shared.js';
+import { machineFor } from './machine.js';
 import { ENTER_TIMEOUT_MS } from './options.js';
 
 /** A day. The real limit depends on the grace periods of the tasks: see `followStoppingTasks`. */
@@ -11,6 +12,7 @@ const CALL_MS = 86_400_000;
 export const addCommand: AddCommand = (command, app) => {
   command.option('-f, --force', 'Force this node to leave the swarm, ignoring warnings').action(
     app.action<{ force?: boolean }>(async (_, { force }) => {
+      const { socket, ssh } = await machineFor(app, 'leave');
       const options = {
         timeoutMs: CALL_MS,
         notice: 'This node is leaving. Its containers may take a while to stop.',
@@ -22,7 +24,7 @@ export const addCommand: AddCommand = (command, app) => {
       ]).finally(() => over.abort());
       if (notice) app.io.err(`Warning: ${notice}\n`);
       app.io.out('Node left the swarm.\n');
-      const unit = app.io.unitFolder === undefined ? undefined : serviceAt(app.io.unitFolder, app.host);
+      const unit = ssh || app.io.unitFolder === undefined ? undefined : serviceAt(app.io.unitFolder, socket);
       if (unit) {
         const remove = `systemctl disable --now ${shellQuote(unit.name)} && rm ${shellQuote(unit.path)}`;
         app.io.err(`swarmd remains installed as a service, so this host can join again. To remove it: ${remove}\n`);

@@ -17,6 +17,8 @@ import { parseCount, parseDuration, parseWord } from '../../flags/units.js';
 export const ENTER_TIMEOUT_MS = 120_000;
 
 const MASK_LENGTH_MAX = 29; // Docker's limit
+import type { Machine } from '../../endpoint/route.js';
+import { machineFor } from './machine.js';
 
 export interface DaemonFlags extends PageFlags {
   stateDir: string;
@@ -78,7 +80,7 @@ export function addDaemonOptions(command: Command): Command {
       ).argParser(checked((text) => parseListenAddr(text, '--metrics', 9323))),
     )
     .option('--no-service', 'If this command starts swarmd: run it in the background, and not as a systemd service')
-    .option('-H, --host <addr>', 'Control socket of swarmd, which is started if needed');
+    .option('-H, --host <addr>', 'ssh://[USER@]HOST, or the control socket of swarmd, which is started if needed');
 }
 
 /** Checks a value before swarmd starts, because swarmd would refuse it. */
@@ -124,11 +126,20 @@ export function parseMaskLength(text = '0'): number {
   throw swarmError('INVALID_FIELD', { field: '--default-addr-pool-mask-length', value: text, expected });
 }
 
-export function startDaemon({ io, host }: App, flags: DaemonFlags): Promise<void> {
+/** Starts swarmd on the host that `command` acts on, unless it runs. Returns that host. */
+export async function startDaemon(app: App, command: string, flags: DaemonFlags): Promise<Machine> {
+  const { io } = app;
   checkApiName(flags.apiName, flags.api !== undefined);
   const { tls } = pageSettingsOf(flags) ?? {};
-  const files = tls?.by === 'files' && { uiCert: readablePath(io, tls.cert), uiKey: readablePath(io, tls.key) };
-  return ensureDaemon(io, { allow: [], ...flags, ...files, host });
+  const machine = await machineFor(app, command);
+  const options = { allow: [], ...flags, host: machine.socket };
+  if (machine.ssh) {
+    await (await import('../../remote/start-there.js')).ensureDaemonThere(io, machine.ssh, options);
+  } else {
+    const files = tls?.by === 'files' && { uiCert: readablePath(io, tls.cert), uiKey: readablePath(io, tls.key) };
+    await ensureDaemon(io, { ...options, ...files });
+  }
+  return machine;
 }
 
 /** Returns a path for swarmd, which runs in another folder, and would only log a wrong one. Throws FILE_UNREADABLE. */

@@ -54,7 +54,7 @@ export const addCommand: AddCommand = (command, app) => {
         ...addressesOf(options),
         data_path_port: parseDataPathPort(options.dataPathPort),
       };
-      await startDaemon(app, options);
+      await startDaemon(app, 'restore', options);
       const response = await sendBackup(app.local, request, bytes);
       io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${whatNow(response)}`);
       if (response.set_aside)

@@ -2,11 +2,13 @@ import { swarmError } from '../../../lib/errors.js';
 import { parseUnlockKey } from '../../../proto/unlock-key.js';
 import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
+import { machineFor } from './machine.js';
 import { ENTER_TIMEOUT_MS } from './options.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.action(
     app.action(async () => {
+      await machineFor(app, 'unlock');
       const { state } = await unary(app.local, 'GetStatus', {});
       if (state === 'inactive') throw swarmError('NOT_IN_SWARM', {});
       if (state !== 'locked') throw swarmError('SWARM_NOT_LOCKED', {}); // before the user types a key

@@ -2,8 +2,6 @@
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import { hostname } from 'node:os';
-import { dockerSocketOf } from '../../../engine/address.js';
-import { EngineClient } from '../../../engine/client.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { createLog } from '../../../lib/log.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
@@ -19,23 +17,29 @@ import { authorOf, userOf } from '../../author.js';
 import { unary } from '../../call.js';
 import { connectControl } from '../../clients.js';
 import { clusterClient } from '../../cluster-client.js';
-import { socketPath } from '../../connect.js';
+import { dockerClient } from '../../containers/engine.js';
 import { onEnter } from './enter.js';
 
 const ADDRESS = '127.0.0.1';
 
 /** Serves on the first of `ports` that is free, until the command is stopped. */
 export async function serveLocally(app: App, { ports, role }: { ports: readonly number[]; role: Role }): Promise<void> {
-  const { io, host } = app;
+  const { io, endpoint } = app;
   const [files] = await Promise.all([Files.load(), checkManager(app)]);
   // The page itself shows when the daemon is slow. Notices about each call would fill the terminal.
-  const control = connectControl(host, { ...io, err: () => undefined });
-  const docker = new EngineClient(`unix://${dockerSocketOf(socketPath(host))}`, { keepAlive: false });
+  const control = connectControl(endpoint, { ...io, err: () => undefined });
+  const docker = dockerClient(endpoint, { keepAlive: false });
   const log = createLog('error', { write: (line) => io.err(line) });
   const signIns = new LocalSignIns(io);
   const { clock, random, version } = io;
   const backend = { cluster: clusterClient(control), docker, localSignIns: signIns, clock, random, log };
-  const page = new PageServer({ backend, signIns, files, host: hostname(), version });
+  const page = new PageServer({
+    backend,
+    signIns,
+    files,
+    host: endpoint.isLocal ? hostname() : endpoint.addr,
+    version,
+  });
   const front = new Front({ entrance: LOOPBACK, page: () => page, log });
   try {
     const port = await listen(front.server, ports);
@@ -57,7 +61,7 @@ export async function serveLocally(app: App, { ports, role }: { ports: readonly 
   }
 }
 
-/** Throws why this host has no manager, or DAEMON_TOO_OLD. Unlike most calls, this one needs no majority. */
+/** Throws why the daemon has no manager, or DAEMON_TOO_OLD. Unlike most calls, this one needs no majority. */
 async function checkManager({ control, io }: App): Promise<void> {
   const { is_own_copy } = await unary(control, 'GetHealth', {}).catch((error: unknown) => {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;

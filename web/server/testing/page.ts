@@ -1,13 +1,13 @@
 /** For tests: the page's calls against whole daemons in this process, whose engines are in memory. */
 import type { TestContext } from 'node:test';
-import { connectLocal } from '../../../cli/clients.js';
+import { connectControl } from '../../../cli/clients.js';
+import { endpointAt } from '../../../cli/testing/endpoint.js';
 import { clusterClient } from '../../../cli/cluster-client.js';
 import { EngineClient } from '../../../engine/client.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { Host } from '../../../node/testing/hosts.js';
-import type { ControlClient } from '../../../proto/gen/swarm/v1/Control.js';
 import type { Role } from '../../protocol/messages.js';
 import type { Backend } from '../backend.js';
 import { Tabs } from '../tabs.js';
@@ -17,7 +17,7 @@ import { socketPair, TestTab } from './tab.js';
 export function backendOn(t: TestContext, host: Host): Backend {
   const surroundings = { clock: new SystemClock(), random: new SystemRandom() };
   const io = { ...surroundings, env: { SWARM_AUTHOR: 'ana' }, err: () => undefined };
-  const control = connectLocal<ControlClient>('Control', `unix://${host.socket}`, io);
+  const control = connectControl(endpointAt(`unix://${host.socket}`), io);
   t.after(() => control.close());
   const docker = new EngineClient(`unix://${host.dockerSocket}`, { keepAlive: false });
   return { ...surroundings, cluster: clusterClient(control), docker, log: silentLog };

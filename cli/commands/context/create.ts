@@ -1,0 +1,25 @@
+import { Contexts } from '../../endpoint/contexts.js';
+import type { AddCommand } from '../shared.js';
+import { addSettings, withSettings, type Settings } from './settings.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  addSettings(command.argument('<name>'))
+    .addHelpText(
+      'after',
+      `
+Without an address, it takes the managers that the credentials name. It keeps a copy of the credentials.
+
+Examples:
+  swarm context create prod ssh://root@10.0.0.1 ssh://root@10.0.0.2 ssh://root@10.0.0.3
+  swarm context create prod --credentials ana.txt`,
+    )
+    .action(
+      app.direct<Settings>(async ([name = '', ...addresses], settings) => {
+        const { io } = app;
+        const context = await withSettings(io, { description: '', hosts: [] }, addresses, settings);
+        await new Contexts(io.env).create(name, context);
+        io.out(`${name}\n`);
+        io.err(`Use it with "swarm --context ${name} …", or for all commands with "swarm context use ${name}".\n`);
+      }),
+    );
+};

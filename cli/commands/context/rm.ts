@@ -1,0 +1,19 @@
+import { Contexts, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
+import { forEach, type AddCommand } from '../shared.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<context...>')
+    .addHelpText('after', '\nThe credentials stay valid. "swarm access revoke" ends them.')
+    .action(
+      app.direct((names) =>
+        forEach(app, names, async (name) => {
+          const contexts = new Contexts(app.io.env);
+          const wasCurrent = contexts.current() === name;
+          await contexts.remove(name);
+          app.io.out(`${name}\n`);
+          if (wasCurrent) app.io.err(`The current context is now "${LOCAL_CONTEXT}": the daemon on this host.\n`);
+        }),
+      ),
+    );
+};

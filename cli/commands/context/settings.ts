@@ -1,0 +1,46 @@
+/** What `context create` and `context update` share. */
+import type { Command } from 'commander';
+import { swarmError } from '../../../lib/errors.js';
+import { decodeCredentials, encodeCredentials, type Credentials } from '../../../model/access/credentials.js';
+import type { Io } from '../../app.js';
+import { parseAddresses } from '../../endpoint/address.js';
+import type { Context } from '../../endpoint/contexts.js';
+import { readCredentials } from '../../endpoint/credentials.js';
+
+export interface Settings {
+  credentials?: string;
+  description?: string;
+}
+
+export const addSettings = (command: Command): Command =>
+  command
+    .argument(
+      '[address...]',
+      'managers, in the order in which they are tried: ssh://[USER@]HOST[:PORT] or tcp://HOST[:PORT]',
+    )
+    .option(
+      '--credentials <path>',
+      'For tcp://: a file with the line of "swarm access add", "-" for standard input, or a folder with the .pem files',
+    )
+    .option('--description <text>', 'Description of the context');
+
+/** Returns `before` with what is given. Without any address, it takes those in the credentials. */
+export async function withSettings(
+  io: Io,
+  before: Context,
+  addresses: readonly string[],
+  { credentials: path, description = before.description }: Settings,
+): Promise<Context> {
+  const credentials = path === undefined ? undefined : await credentialsAt(io, path);
+  const list = [addresses, before.hosts, credentials?.hosts ?? []].find(({ length }) => length > 0);
+  if (!list && credentials)
+    throw swarmError('CREDENTIALS_NO_HOST', { source: '--credentials', how: 'give an address after the name' });
+  if (!list) throw swarmError('MISSING_FIELD', { field: 'an address', expected: 'such as ssh://root@10.0.0.1' });
+  const hosts = list.flatMap((each) => parseAddresses(each, 'address')).map(({ text }) => text);
+  return { ...before, description, hosts, ...(credentials && { credentials: encodeCredentials(credentials) }) };
+}
+
+async function credentialsAt(io: Io, path: string): Promise<Credentials> {
+  if (path !== '-') return readCredentials(path, '--credentials', io);
+  return decodeCredentials(await io.readSecret('Please enter the credentials: '), 'standard input');
+}

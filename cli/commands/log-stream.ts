@@ -1,0 +1,91 @@
+/** The managers' stream of log lines. With `follow`, it continues at another manager when one is lost. */
+import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
+import type { LogOptionsInput } from '../../proto/gen/swarm/v1/LogOptions.js';
+import type { ServiceLogsRequestInput } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
+import type { ServiceLogsResponse } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import type { App } from '../app.js';
+import { streamError } from '../clients.js';
+import { waitingFor } from '../progress/waiting.js';
+
+/** Together longer than an election. */
+const TRIES_MAX = 12;
+const PAUSE: Millis = 1_000;
+/** A task that has been quiet for longer has no lines under way. */
+const RECENT: Millis = 60_000;
+
+/** Ends when `signal` is aborted. Throws as `streamError` says. */
+export async function* logStream(
+  { control, endpoint, io }: App,
+  request: ServiceLogsRequestInput & { options: LogOptionsInput },
+  signal: AbortSignal,
+): AsyncIterable<ServiceLogsResponse> {
+  const mayContinue = request.options.follow === true && endpoint.hasOthers;
+  const position = new LogPosition(request.options, io.clock);
+  for (let tries = 1; !signal.aborted; tries++) {
+    const call = control.ServiceLogs({ ...request, options: position.resume() });
+    const cancel = (): void => call.cancel();
+    signal.addEventListener('abort', cancel);
+    const openedAt = io.clock.monotonic();
+    try {
+      for await (const response of call as AsyncIterable<ServiceLogsResponse>) {
+        tries = 1;
+        yield mayContinue ? { ...response, lines: position.pass(response.lines) } : response;
+      }
+      return;
+    } catch (error) {
+      if (signal.aborted) return;
+      if (io.clock.monotonic() - openedAt > RECENT) tries = 1;
+      const cause = streamError(control, 'Control.ServiceLogs', error as Error);
+      if (!mayContinue || waitingFor(cause) === undefined || tries >= TRIES_MAX) throw cause;
+    } finally {
+      signal.removeEventListener('abort', cancel);
+    }
+    if (tries > 1) await sleep(io.clock, PAUSE);
+  }
+}
+
+/** How far a stream has come for each task, so that the next stream neither repeats nor skips lines. */
+export class LogPosition {
+  readonly #options: LogOptionsInput;
+  readonly #clock: Clock;
+  readonly #begunAt: Millis;
+  /** The last line of each task and stream: its time on its node, and when it arrived. */
+  readonly #last = new Map<string, { timestamp: string; arrivedAt: Millis }>();
+  /** The times of these lines when the current stream began. */
+  #shown = new Map<string, string>();
+  #streams = 0;
+
+  constructor(options: LogOptionsInput, clock: Clock) {
+    this.#options = options;
+    this.#clock = clock;
+    this.#begunAt = clock.now();
+  }
+
+  /** Returns the options of the next stream. */
+  resume(): LogOptionsInput {
+    if (this.#streams++ === 0) return this.#options;
+    const last = [...this.#last.values()];
+    this.#shown = new Map([...this.#last].map(([key, { timestamp }]) => [key, timestamp]));
+    const newest = Math.max(...last.map(({ arrivedAt }) => arrivedAt));
+    const [since] = last
+      .filter(({ arrivedAt }) => newest - arrivedAt < RECENT)
+      .map(({ timestamp }) => timestamp)
+      .sort();
+    if (since !== undefined) return { ...this.#options, tail: -1, since };
+    // No line has come yet. With `--tail 0`, the same options would skip those that were written meanwhile.
+    if (this.#options.tail !== 0) return this.#options;
+    return { ...this.#options, tail: -1, since: new Date(this.#begunAt).toISOString() };
+  }
+
+  /** Returns the lines that no earlier stream has brought. */
+  pass(lines: readonly LogLine[]): LogLine[] {
+    const arrivedAt = this.#clock.monotonic();
+    return lines.filter(({ task_id, stream, timestamp }) => {
+      const key = `${task_id} ${stream}`;
+      if (timestamp <= (this.#shown.get(key) ?? '')) return false;
+      this.#last.set(key, { timestamp, arrivedAt });
+      return true;
+    });
+  }
+}

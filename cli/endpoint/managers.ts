@@ -1,0 +1,90 @@
+/** Chooses among the addresses of a swarm's managers. It asks one after the other, since ssh may ask for passwords. */
+import type { Millis } from '../../lib/clock.js';
+import { SwarmError } from '../../lib/errors.js';
+import type { LocalNodeClient } from '../../proto/gen/swarm/v1/LocalNode.js';
+import { localClient, silenceOf, unary } from '../../proto/rpc/local-client.js';
+import type { Choice, Chooser, Route } from './route.js';
+
+interface Probed extends Choice {
+  hasMajority: boolean;
+}
+
+export class Managers implements Chooser {
+  last: Choice | undefined;
+  /** In the order in which they are asked. */
+  #routes: readonly Route[];
+  readonly #silenceMs: Millis;
+  readonly #tell: (text: string) => void;
+  readonly #warnedOf = new Set<Route>();
+  #choosing: Promise<Choice> | undefined;
+  /** The choice that new connections take, until one of its connections fails. */
+  #standing: Choice | undefined;
+  #isClosed = false;
+
+  constructor(routes: readonly Route[], silenceMs: Millis, tell: (text: string) => void) {
+    this.#routes = routes;
+    this.#silenceMs = silenceMs;
+    this.#tell = tell;
+  }
+
+  async choice(): Promise<Choice> {
+    return this.#standing ?? (this.#choosing ??= this.#choose().finally(() => (this.#choosing = undefined)));
+  }
+
+  moveOn(from: Choice): void {
+    if (from !== this.#standing) return;
+    this.#standing = undefined;
+    this.#routes = [...this.#routes.filter((route) => route !== from.route), from.route];
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const route of this.#routes) route.close();
+  }
+
+  /** Takes the first manager that has a majority. Without one, takes any manager, or else any daemon. */
+  async #choose(): Promise<Choice> {
+    const answered: Probed[] = [];
+    const reasons = new Map<Route, string>();
+    for (const route of this.#routes) {
+      if (this.#isClosed) break;
+      try {
+        const probed = await this.#probe(route);
+        answered.push(probed);
+        if (probed.hasMajority) break;
+        reasons.set(route, `${route.addr} has ${probed.lacksManager ? 'no manager' : 'no majority'}.`);
+      } catch (error) {
+        const isSilent = silenceOf(error)?.late === true;
+        reasons.set(route, isSilent ? `swarmd at ${route.addr} does not answer.` : route.explain(error).message);
+      }
+    }
+    const chosen =
+      answered.find((each) => each.hasMajority) ?? answered.find((each) => !each.lacksManager) ?? answered[0];
+    if (!chosen) throw new SwarmError('UNREACHABLE', ['No manager answers.', ...reasons.values()].join('\n'));
+    this.#announce(chosen.route, reasons);
+    return (this.#standing = this.last = chosen);
+  }
+
+  async #probe(route: Route): Promise<Probed> {
+    // The time limit begins afterwards, because ssh may ask for a password.
+    const connection = await route.open('control');
+    const dialer = { addr: () => route.addr, dial: () => Promise.resolve(connection) };
+    const client = localClient<LocalNodeClient>('LocalNode', dialer);
+    try {
+      const { manager } = await unary(client, 'GetStatus', {}, { timeoutMs: this.#silenceMs });
+      return { route, lacksManager: !manager, hasMajority: manager?.quorum === true };
+    } finally {
+      client.close();
+    }
+  }
+
+  /** Tells once for each route why it was passed over. A changed host key, for example, must not go unnoticed. */
+  #announce(chosen: Route, reasons: ReadonlyMap<Route, string>): void {
+    const passed = this.#routes.slice(0, this.#routes.indexOf(chosen)).filter((route) => !this.#warnedOf.has(route));
+    for (const route of passed) {
+      this.#warnedOf.add(route);
+      this.#tell(`Warning: ${reasons.get(route) ?? ''}\n`);
+    }
+    if (this.last ? this.last.route !== chosen : passed.length > 0) this.#tell(`Continuing at ${chosen.addr}.\n`);
+  }
+}

@@ -1,0 +1,82 @@
+/** The port of `swarmd --api`. It serves the Docker API, and one request turns a connection into one for gRPC. */
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { connect, type TLSSocket } from 'node:tls';
+import { EngineClient, EngineFailure } from '../../engine/client.js';
+import { throughTunnel } from '../../engine/dialing-agent.js';
+import { rfc3339, SystemClock, type Millis } from '../../lib/clock.js';
+import { messageOf, SwarmError } from '../../lib/errors.js';
+import type { Credentials } from '../../model/access/credentials.js';
+import type { TlsAddress } from './address.js';
+import type { Api, Route } from './route.js';
+
+const systemClock = new SystemClock();
+/** How OpenSSL and Node.js report that the other side has ended the connection in or right after the handshake. */
+const HUNG_UP = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/;
+/** The codes of OpenSSL for a certificate from another root. */
+const UNTRUSTED = /^(UNABLE_TO_(VERIFY|GET_ISSUER)|(DEPTH_ZERO_)?SELF_SIGNED|CERT_SIGNATURE_FAILURE)/;
+
+export class TlsRoute implements Route {
+  readonly addr: string;
+  readonly #address: TlsAddress;
+  readonly #credentials: Credentials;
+  readonly #silenceMs: Millis;
+  readonly #opening = new Set<TLSSocket>();
+
+  constructor(address: TlsAddress, credentials: Credentials, silenceMs: Millis) {
+    this.addr = address.text;
+    this.#address = address;
+    this.#credentials = credentials;
+    this.#silenceMs = silenceMs;
+  }
+
+  async open(api: Api): Promise<Duplex> {
+    const { host, port } = this.#address;
+    const { ca, cert, key } = this.#credentials;
+    // The manager would only hang up, which a client of the Docker API could not tell from a crash.
+    const end = Date.parse(new X509Certificate(cert).validTo);
+    if (end < systemClock.now())
+      throw new Error(`the certificate expired at ${rfc3339(end)}. "swarm access add" makes a new one`);
+    const socket = connect({ host, port, ca, cert, key, ...(isIP(host) === 0 && { servername: host }) });
+    socket.setNoDelay().setKeepAlive(true, this.#silenceMs);
+    const silent = new Error(`no answer within ${this.#silenceMs / 1000} s`);
+    const cancel = systemClock.after(this.#silenceMs, () => socket.destroy(silent));
+    this.#opening.add(socket);
+    try {
+      await once(socket, 'secureConnect');
+      if (api === 'docker') return socket;
+      const transport = { addr: this.addr, ...throughTunnel(() => Promise.resolve(socket)) };
+      return await new EngineClient(transport).upgrade('/swarm/control');
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    } finally {
+      cancel();
+      this.#opening.delete(socket);
+    }
+  }
+
+  explain(cause: unknown): SwarmError {
+    return new SwarmError('UNREACHABLE', `Cannot connect to swarmd at ${this.addr}: ${reasonOf(cause)}`, { cause });
+  }
+
+  close(): void {
+    for (const socket of this.#opening) socket.destroy(new Error('the command has ended'));
+  }
+}
+
+function reasonOf(cause: unknown): string {
+  if (cause instanceof EngineFailure && cause.statusCode === 404)
+    return 'it serves only the Docker API there. Upgrade swarm-ts on the manager, or use ssh://';
+  const { code = '' } = cause as NodeJS.ErrnoException;
+  const said = messageOf(cause).trim();
+  if (code === 'ECONNREFUSED') return 'nothing listens at that port. Only managers do, if swarmd runs with --api';
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
+    return `its certificate is for other names. Use one of them, or start swarmd with --api-name (${said})`;
+  if (UNTRUSTED.test(code))
+    return `the credentials are for another swarm, or "swarm api revoke" has ended them (${said})`;
+  if (HUNG_UP.test(code)) return `it has closed the connection, as it does for a certificate that it refuses (${code})`;
+  return said || code;
+}

@@ -1,0 +1,31 @@
+/** Runs the `swarm` of another host, for work that only a program on that host can do. */
+import { finished } from 'node:stream/promises';
+import { swarmError } from '../../lib/errors.js';
+import type { Io } from '../app.js';
+import { exitCodes, type ExitCode } from '../exit-codes.js';
+import { NO_SUCH_PROGRAM } from './script.js';
+import type { SshHost } from './ssh.js';
+
+const NO_SUCH_COMMAND = 126;
+
+/** `--host` keeps the contexts and variables of that account from leading elsewhere. */
+const SCRIPT = `command -v swarm >/dev/null || exit ${NO_SUCH_PROGRAM}
+socket=$1; shift
+swarm help "$1" >/dev/null 2>&1 || exit ${NO_SUCH_COMMAND}
+exec swarm --host "$socket" "$@"`;
+
+/**
+ * Runs `swarm WORDS` for the daemon at `socket`, and shows its output. The words show in the host's list of processes,
+ * so they must contain no secret. Throws NOT_INSTALLED_THERE, TOO_OLD_THERE, and the errors of `SshHost`.
+ */
+export async function swarmThere(io: Io, ssh: SshHost, socket: string, words: readonly string[]): Promise<ExitCode> {
+  const { stdin, stdout, stderr, ended } = await ssh.start(SCRIPT, [socket, ...words]);
+  stdin.end();
+  stdout.setEncoding('utf8').on('data', (text: string) => io.out(text));
+  stderr.setEncoding('utf8').on('data', (text: string) => io.err(text));
+  const [code] = await Promise.all([ended, finished(stdout), finished(stderr)]);
+  const host = ssh.address.text;
+  if (code === NO_SUCH_PROGRAM) throw swarmError('NOT_INSTALLED_THERE', { host });
+  if (code === NO_SUCH_COMMAND) throw swarmError('TOO_OLD_THERE', { host, command: words[0] ?? '' });
+  return code === 0 ? exitCodes.done : exitCodes.failed;
+}
