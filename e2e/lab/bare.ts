@@ -1,0 +1,24 @@
+/** Hosts as users rent them: with Docker and Node.js, but without swarm-ts. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Lab } from './lab.js';
+import { SSH_HOME } from './ssh.js';
+import { hostDir } from './state.js';
+
+/** `$1`: the Node.js of this process, which may be in a home folder. npm would install beside it, so it gets a prefix. */
+const OWN_USR = `mkdir -p /var/lib/usr/changes /var/lib/usr/work
+mount -t overlay -o lowerdir=/usr,upperdir=/var/lib/usr/changes,workdir=/var/lib/usr/work overlay /usr
+[ ! -e /run/lab/sbin ] || mount --bind /run/lab/sbin /usr/local/sbin
+rm -rf /usr/bin/swarm /usr/bin/swarmd /usr/local/bin/swarm /usr/local/bin/swarmd /usr/local/lib/node_modules/swarm-ts
+[ -e /usr/bin/node ] || ln -s "$1" "$(dirname "$1")/npm" /usr/bin/
+mkdir -p ${SSH_HOME}
+echo prefix=/usr/local >${SSH_HOME}/.npmrc`;
+
+/**
+ * Takes `swarm` and `swarmd` from a host, and gives it a /usr of its own. What logins install there does not
+ * reach the machine. Call `LabSsh.serve` afterwards.
+ */
+export async function makeBare(lab: Lab, host: string): Promise<void> {
+  for (const program of ['swarm', 'swarmd']) rmSync(join(hostDir(lab.name, host), 'bin', program));
+  await lab.must(host, ['sh', '-ec', OWN_USR, 'sh', process.execPath]);
+}
