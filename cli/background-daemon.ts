@@ -6,7 +6,7 @@ import { markRestart } from '../host/restart-mark.js';
 import { trySystemCall } from '../lib/system-errors.js';
 import type { Io } from './app.js';
 import { socketPath } from './connect.js';
-import { NOTICE_MS } from './system-service.js';
+import { NOTICE_MS, type DaemonIo } from './system-service.js';
 
 /** As long as systemd waits for a service to stop. */
 const STOP_MS: Millis = 90_000;
@@ -23,6 +23,8 @@ export interface Launch {
 
 export interface BackgroundDaemon extends Launch {
   pid: number;
+  /** Its main file. */
+  program: string;
 }
 
 export const logOf = (stateDir: string): string => join(stateDir, 'swarmd.log');
@@ -45,13 +47,14 @@ export function backgroundDaemonAt(host: string): BackgroundDaemon | undefined {
 
 function asDaemon(pid: number, host: string): BackgroundDaemon | undefined {
   const words = wordsOf(pid, 'cmdline');
-  const flags = words.slice(words.findIndex((word) => word.endsWith('/node/main.js')) + 1);
+  const at = words.findIndex((word) => word.endsWith('/node/main.js'));
+  const flags = words.slice(at + 1);
   const [first, stateDir = '', second, itsHost] = flags;
   if (first !== '--state-dir' || second !== '--host' || itsHost !== host || !isOwn(pid)) return undefined;
   // The path has a suffix if the log was renamed or deleted.
   if (!readlinkSync(`/proc/${pid}/fd/2`).startsWith(logOf(realpathSync(stateDir)))) return undefined;
   const variables = wordsOf(pid, 'environ').map((word) => word.split(/=(.*)/s, 2) as [string, string]);
-  return { pid, host, stateDir, flags, env: Object.fromEntries(variables) };
+  return { pid, program: words[at] ?? '', host, stateDir, flags, env: Object.fromEntries(variables) };
 }
 
 /**
@@ -79,7 +82,7 @@ const isRunning = (pid: number): boolean =>
   );
 
 /** Resolves when the daemon has ended. It tells the managers that it returns, so that its tasks stay on this node. */
-export async function stopForRestart(io: Io, { pid, host }: BackgroundDaemon): Promise<void> {
+export async function stopForRestart(io: DaemonIo, { pid, host }: BackgroundDaemon): Promise<void> {
   const signal = (name: NodeJS.Signals): void => {
     if (isRunning(pid)) process.kill(pid, name);
   };

@@ -23,6 +23,7 @@ import {
   startService,
   unitOf,
   withdrawService,
+  type DaemonIo,
   type Unit,
 } from './system-service.js';
 
@@ -113,7 +114,8 @@ async function startAsService(io: Io, folder: string, options: DaemonOptions): P
   io.err(`swarmd now runs as a service and starts with this host: see "systemctl status ${shellQuote(unit.name)}".\n`);
 }
 
-const unitAt = ({ unitFolder }: Io, host: string): Unit | undefined =>
+/** Returns the unit that we wrote for the daemon at `host`. */
+export const unitAt = ({ unitFolder }: Pick<Io, 'unitFolder'>, host: string): Unit | undefined =>
   unitFolder === undefined ? undefined : serviceAt(unitFolder, host);
 
 /** Returns the sentence that tells the user how to give the daemon at `host` another flag. */
@@ -131,20 +133,21 @@ export const canRestartDaemon = (io: Io, host: string): boolean =>
   (unitAt(io, host) ?? backgroundDaemonAt(host)) !== undefined;
 
 /**
- * Replaces the daemon at `host` by the installed version, with the same flags, and returns once that answers. Throws
- * NO_SERVICE, DAEMON_FAILED.
+ * Replaces the daemon at `host` by the installed version, with the same flags, and returns once that answers. `last`:
+ * how it was started in the background, in case it has ended. Throws NO_SERVICE, DAEMON_FAILED.
  */
-export async function restartDaemon(io: Io, host: string): Promise<void> {
+export async function restartDaemon(io: DaemonIo, host: string, last?: Launch): Promise<void> {
   // This comes first, because a host may still have the unit of an earlier membership.
   const daemon = backgroundDaemonAt(host);
   if (daemon) return restartInBackground(io, daemon);
+  if (last) return startInBackground(io, last);
   const unit = unitAt(io, host);
   if (!unit) throw swarmError('NO_SERVICE', { host });
   await restartService(io, unit, io.swarmd);
   await untilServes(io, unit, host);
 }
 
-async function restartInBackground(io: Io, daemon: BackgroundDaemon): Promise<void> {
+async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Promise<void> {
   // If Ctrl-C or a lost terminal ended this command between the two steps, the host would have no daemon.
   const cancel = io.onStop(() => undefined);
   await stopForRestart(io, daemon).finally(cancel);
@@ -157,7 +160,7 @@ async function restartInBackground(io: Io, daemon: BackgroundDaemon): Promise<vo
 }
 
 /** Resolves when the daemon of the unit answers. Throws DAEMON_FAILED. */
-async function untilServes(io: Io, unit: Unit, host: string): Promise<void> {
+async function untilServes(io: DaemonIo, unit: Unit, host: string): Promise<void> {
   const path = socketPath(host);
   const deadline = io.clock.monotonic() + START_MS;
   for (let probes = 1; !(await answers(path)); probes++) {
@@ -175,7 +178,7 @@ async function untilServes(io: Io, unit: Unit, host: string): Promise<void> {
 const silent = (host: string): string => `it does not answer at ${host} after ${START_MS / 1000} s`;
 
 /** Starts swarmd as a background process. Its output goes to swarmd.log in its state directory. */
-async function startInBackground(io: Io, options: Launch): Promise<void> {
+async function startInBackground(io: DaemonIo, options: Launch): Promise<void> {
   const path = socketPath(options.host);
   const log = logOf(options.stateDir);
   const { child, logStart } = launch(io, options, log);
@@ -215,7 +218,11 @@ export function settingFlags(options: DaemonOptions): string[] {
   ];
 }
 
-function launch(io: Io, { stateDir, flags, env }: Launch, log: string): { child: ChildProcess; logStart: number } {
+function launch(
+  io: DaemonIo,
+  { stateDir, flags, env }: Launch,
+  log: string,
+): { child: ChildProcess; logStart: number } {
   ensureFolder(stateDir);
   try {
     const fd = openSync(log, 'a', 0o600);

@@ -22,6 +22,7 @@ export const swarmVerbs: readonly Verb[] = [
   verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js')),
   verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js')),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),
+  verb('upgrade', 'Install a new version on all nodes, one by one', () => import('./commands/swarm/upgrade.js')),
   verb('backup', 'Save the whole state of the swarm to a file', () => import('./commands/swarm/backup.js')),
   verb(
     'restore',
@@ -70,6 +71,7 @@ export const swarmVerbs: readonly Verb[] = [
 ];
 
 const nodeVerbs: readonly Verb[] = [
+  verb('add', 'Install swarm-ts on hosts by ssh, and make them nodes', () => import('./commands/node/add.js')),
   verb('inspect', 'Display detailed information on one or more nodes', () => import('./commands/node/inspect.js')),
   verb('ls', 'List nodes in the swarm', () => import('./commands/node/ls.js'), 'list'),
   verb(

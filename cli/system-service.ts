@@ -6,6 +6,9 @@ import { swarmError } from '../lib/errors.js';
 import { byteEscapes, shellQuote } from '../lib/shell-quote.js';
 import type { Io } from './app.js';
 
+/** What it takes to start and stop a daemon. */
+export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swarmd' | 'unitFolder'>;
+
 /** The first line of the units that we wrote, and may change. */
 const MARK = '# Written by "swarm init", "swarm join" or "swarm restore".';
 const LOG_LINES_SHOWN = 15;
@@ -87,7 +90,7 @@ function quoted(word: string): string {
 const aboveLineBreak = (path: string): string => (/[\n\r]/.test(path) ? aboveLineBreak(dirname(path)) : path);
 
 /** Writes the unit, unless the user has written one, and starts it now and at each boot. Throws DAEMON_FAILED. */
-export async function startService(io: Io, unit: Unit, command: readonly string[]): Promise<void> {
+export async function startService(io: DaemonIo, unit: Unit, command: readonly string[]): Promise<void> {
   if (isOurs(unit.path) !== false) writeFileSync(unit.path, unitText(command), { mode: 0o644 });
   await systemctl(io, unit, ['daemon-reload']);
   await systemctl(io, unit, ['enable', '--quiet', unit.name]);
@@ -99,7 +102,7 @@ export async function startService(io: Io, unit: Unit, command: readonly string[
  * written: version managers install each version of Node.js into its own folder, so the unit names an old version, or
  * one that is gone.
  */
-export async function restartService(io: Io, unit: Unit, command: readonly string[]): Promise<void> {
+export async function restartService(io: DaemonIo, unit: Unit, command: readonly string[]): Promise<void> {
   const text = readFileSync(unit.path, 'utf8');
   const renewed = text.replace(/^ExecStart=.*?\/node\/main\.js"?(?= |$)/m, () => `ExecStart=${inUnit(command)}`);
   if (renewed !== text) writeFileSync(unit.path, renewed);
@@ -108,7 +111,7 @@ export async function restartService(io: Io, unit: Unit, command: readonly strin
 }
 
 /** Returns why the daemon does not run, or undefined if it has not ended. */
-export async function serviceFailure(io: Io, { name }: Unit): Promise<string | undefined> {
+export async function serviceFailure(io: DaemonIo, { name }: Unit): Promise<string | undefined> {
   const { output } = await io.runHelper('systemctl', ['show', '--property=NRestarts', '--value', name], '');
   return /^0?$/.test(output.trim()) ? undefined : 'it ends as soon as it is started';
 }
@@ -117,7 +120,7 @@ export async function serviceFailure(io: Io, { name }: Unit): Promise<string | u
 export const logCommand = ({ name }: Unit): string => `journalctl --unit ${shellQuote(name)}`;
 
 /** Returns the last lines of the daemon's log. */
-export async function lastWords(io: Io, { name }: Unit): Promise<string> {
+export async function lastWords(io: DaemonIo, { name }: Unit): Promise<string> {
   const args = ['--unit', name, '--output', 'cat', '--no-pager', '--lines', String(LOG_LINES_SHOWN)];
   const { output } = await io.runHelper('journalctl', args, '');
   return output.trimEnd();
@@ -127,7 +130,7 @@ export async function lastWords(io: Io, { name }: Unit): Promise<string> {
  * Disables the unit of a daemon that does not start, so that systemd does not keep trying. Removes the unit if we wrote
  * it.
  */
-export async function withdrawService(io: Io, { name, path }: Unit): Promise<void> {
+export async function withdrawService(io: DaemonIo, { name, path }: Unit): Promise<void> {
   await io.runHelper('systemctl', ['disable', '--quiet', '--now', name], '');
   if (isOurs(path)) rmSync(path);
   await io.runHelper('systemctl', ['daemon-reload'], '');
@@ -138,12 +141,24 @@ export function serviceAt(folder: string, host: string): Unit | undefined {
   for (const file of readdirSync(folder)) {
     const path = join(folder, file);
     if (!/^swarmd.*\.service$/.test(file) || !isOurs(path)) continue;
-    const words = readFileSync(path, 'utf8').match(/(?:"(?:\\.|[^"\\\n])*"|\S)+/g) ?? [];
+    const words = wordsOf(path);
     const isIt = words.some((word, at) => word === argument(host) && words[at - 1] === '--host');
     if (isIt) return { name: file.slice(0, -8), path };
   }
   return undefined;
 }
+
+/** Returns the main file of the swarmd that a unit starts, and its state directory. */
+export function pathsOf({ path }: Unit): { program: string | undefined; stateDir: string | undefined } {
+  const words = wordsOf(path).map((word) => word.replace(/^"(.*)"$/, '$1').replace(/\\(["\\])|([%$])\2/g, '$1$2'));
+  return {
+    program: words.find((word) => word.endsWith('/node/main.js')),
+    stateDir: words.find((_, at) => words[at - 1] === '--state-dir'),
+  };
+}
+
+/** Returns the words of a unit, with their quotes. */
+const wordsOf = (path: string): string[] => readFileSync(path, 'utf8').match(/(?:"(?:\\.|[^"\\\n])*"|\S)+/g) ?? [];
 
 /** Returns undefined if the unit does not exist. */
 function isOurs(path: string): boolean | undefined {
@@ -154,7 +169,7 @@ function isOurs(path: string): boolean | undefined {
   }
 }
 
-async function systemctl(io: Io, unit: Unit, args: readonly string[]): Promise<void> {
+async function systemctl(io: DaemonIo, unit: Unit, args: readonly string[]): Promise<void> {
   const command = `"systemctl ${args.map(shellQuote).join(' ')}"`;
   const cancel = io.clock.after(NOTICE_MS, () => io.err(`${command} has not ended yet: waiting for it.\n`));
   const { code, output } = await io.runHelper('systemctl', args, '', START_MS);

@@ -2,6 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { INSTALLER_FILE, RELEASE_FILE, type Release } from '../cli/hosts/release.js';
+import { buildOf, FEATURE_LEVEL } from '../lib/version.js';
 import { STATIC_FOLDER } from '../web/server/static-folder.js';
 import { ROOT } from './tidy/project.js';
 
@@ -12,6 +14,7 @@ import { ROOT } from './tidy/project.js';
  */
 
 const OUT = 'dist/bundle';
+const COMMIT = commit();
 
 /** Variables that packages for CommonJS expect. The database looks for its native code below `__dirname`. */
 const COMMON_JS = `import { createRequire } from 'node:module';
@@ -42,10 +45,26 @@ const { metafile } = await build({
   banner: { js: COMMON_JS },
   // When it is loaded, the package "long" compiles WebAssembly for divisions that nothing here makes. Without
   // WebAssembly, it uses JavaScript.
-  define: { WebAssembly: 'undefined', COMMIT: JSON.stringify(commit()) },
+  define: { WebAssembly: 'undefined', COMMIT: JSON.stringify(COMMIT) },
   metafile: true,
   logLevel: 'warning',
 });
+// One file without imports, because it is sent to hosts that do not have the package.
+await build({
+  absWorkingDir: ROOT,
+  entryPoints: ['dist/cli/hosts/installer/main.js'],
+  outfile: INSTALLER_FILE,
+  bundle: true,
+  format: 'cjs',
+  platform: 'node',
+  target: 'node20',
+  minifySyntax: true,
+  minifyWhitespace: true,
+  legalComments: 'none',
+  logLevel: 'warning',
+});
+const release: Release = { build: buildOf(COMMIT), level: FEATURE_LEVEL };
+writeFileSync(join(ROOT, RELEASE_FILE), `${JSON.stringify(release)}\n`);
 copyNativeCode();
 cpSync(STATIC_FOLDER, join(ROOT, OUT, 'static'), { recursive: true });
 const ofPage = JSON.parse(readFileSync(join(ROOT, 'dist/page-inputs.json'), 'utf8')) as string[];

@@ -51,6 +51,8 @@ const LONG = [
   'graceful',
   'history',
   'images',
+  'node-add',
+  'upgrade',
   'ingress-grows',
   'installed',
   'ipv6-only',

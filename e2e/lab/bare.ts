@@ -1,8 +1,9 @@
 /** Hosts as users rent them: with Docker and Node.js, but without swarm-ts. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { unpacked } from '../images/debian.js';
 import type { Lab } from './lab.js';
-import { SSH_HOME } from './ssh.js';
+import { GUEST, SSH_HOME } from './ssh.js';
 import { hostDir } from './state.js';
 
 /** `$1`: the Node.js of this process, which may be in a home folder. npm would install beside it, so it gets a prefix. */
@@ -21,4 +22,17 @@ echo prefix=/usr/local >${SSH_HOME}/.npmrc`;
 export async function makeBare(lab: Lab, host: string): Promise<void> {
   for (const program of ['swarm', 'swarmd']) rmSync(join(hostDir(lab.name, host), 'bin', program));
   await lab.must(host, ['sh', '-ec', OWN_USR, 'sh', process.execPath]);
+}
+
+/** Gives a bare host Debian's sudo, which GUEST may use without a password. Call it before `LabSsh.serve`. */
+export async function allowSudo(lab: Lab, host: string): Promise<void> {
+  const script = `mkdir -p /var/lib/etc/changes /var/lib/etc/work
+    mount -t overlay -o lowerdir=/etc,upperdir=/var/lib/etc/changes,workdir=/var/lib/etc/work overlay /etc
+    mount --bind /run/lab/hosts /etc/hosts
+    cp -a "$1/usr/bin/sudo" /usr/bin/
+    cp -a "$1/usr/libexec/sudo" /usr/libexec/
+    cp "$1/etc/pam.d/sudo" /etc/pam.d/
+    printf '%s\\n' 'Defaults secure_path=/usr/local/bin:/usr/bin:/bin' '${GUEST} ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers
+    chmod 440 /etc/sudoers`;
+  await lab.must(host, ['sh', '-ec', script, 'sh', await unpacked(['sudo'])]);
 }

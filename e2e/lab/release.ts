@@ -1,5 +1,5 @@
 /** Earlier releases of swarm-ts, built from the history of this repository. */
-import { renameSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached, SoftwareUnavailable } from './cache.js';
 import { CHECKOUT } from './programs.js';
@@ -10,7 +10,7 @@ import { must, run } from './run.js';
  * nothing is fetched. Throws SoftwareUnavailable in a shallow clone or an unpacked archive.
  */
 export async function releaseOf(commit: string): Promise<string> {
-  const folder = await cached(`swarm-${commit}`, async (draft) => {
+  const folder = await cached(`package-${commit}`, async (draft) => {
     const found = await run(['git', 'cat-file', '-e', `${commit}^{commit}`], { cwd: CHECKOUT });
     if (found.code !== 0)
       throw new SoftwareUnavailable(`this clone lacks commit ${commit}: fetch it with "git fetch --unshallow"`);
@@ -19,9 +19,10 @@ export async function releaseOf(commit: string): Promise<string> {
     await must(['tar', '-xf', archive], { cwd: draft });
     symlinkSync(join(CHECKOUT, 'node_modules'), join(source, 'node_modules'));
     await must(['npm', 'run', '--silent', 'bundle'], { cwd: source });
-    renameSync(join(source, 'dist/bundle'), join(draft, 'bundle'));
+    mkdirSync(join(draft, 'dist'));
+    renameSync(join(source, 'dist/bundle'), join(draft, 'dist/bundle'));
     renameSync(join(source, 'package.json'), join(draft, 'package.json')); // it declares the programs as modules
     for (const each of [archive, source]) rmSync(each, { recursive: true });
   });
-  return join(folder, 'bundle');
+  return join(folder, 'dist/bundle');
 }

@@ -7,6 +7,7 @@ import { cli } from './cli.js';
 import { control } from './control.js';
 import { engine } from './engine.js';
 import { general } from './general.js';
+import { hosts } from './hosts.js';
 import { members } from './members.js';
 import { moves } from './moves.js';
 import { network } from './network.js';
@@ -42,4 +43,5 @@ export const errorTable = {
   ...volumes,
   ...cli,
   ...remote,
+  ...hosts,
 } satisfies Record<string, Row>;

@@ -1,5 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { parseUnlockKey } from '../../../proto/unlock-key.js';
+import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import { machineFor } from './machine.js';
@@ -12,9 +13,14 @@ export const addCommand: AddCommand = (command, app) => {
       const { state } = await unary(app.local, 'GetStatus', {});
       if (state === 'inactive') throw swarmError('NOT_IN_SWARM', {});
       if (state !== 'locked') throw swarmError('SWARM_NOT_LOCKED', {}); // before the user types a key
-      const unlock_key = (await app.io.readSecret('Please enter unlock key: ')).trim();
-      parseUnlockKey(unlock_key);
-      await unary(app.local, 'Unlock', { unlock_key }, { timeoutMs: ENTER_TIMEOUT_MS });
+      await unlock(app);
     }),
   );
 };
+
+/** Asks the user for the key. */
+export async function unlock({ io, local }: App): Promise<void> {
+  const unlock_key = (await io.readSecret('Please enter unlock key: ')).trim();
+  parseUnlockKey(unlock_key);
+  await unary(local, 'Unlock', { unlock_key }, { timeoutMs: ENTER_TIMEOUT_MS });
+}

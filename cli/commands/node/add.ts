@@ -1,0 +1,107 @@
+import { isIP } from 'node:net';
+import { Command, Option } from 'commander';
+import { must } from '../../../lib/assert.js';
+import { swarmError } from '../../../lib/errors.js';
+import { nodeName } from '../../../model/node/name.js';
+import { makeCluster } from '../../../proto/objects.js';
+import type { NodeRole } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { addNode, buildOf, nodeOn, packageOf, untilReady } from '../../hosts/add-node.js';
+import type { Host } from '../../hosts/host.js';
+import { Hosts } from '../../hosts/hosts.js';
+import { readPackage } from '../../hosts/packages.js';
+import { managersOf, viewOf } from '../../hosts/view.js';
+import type { AddCommand } from '../shared.js';
+import { addAddressOptions, addDaemonOptions, addressesOf, type AddressFlags } from '../swarm/options.js';
+
+interface Options extends AddressFlags {
+  role: NodeRole;
+  package?: string;
+  engine?: string;
+}
+
+const HELP = `
+Each host needs Docker Engine and Node.js, and a login by ssh: as root, or as a user who may use sudo without a password.
+It gets the version that the managers run, and needs no internet for that. Nothing changes on a host that is a member.
+The other flags are those of "swarm join". Paths in them are paths on the host.
+
+Examples:
+  swarm node add ssh://root@10.0.0.4 ssh://root@10.0.0.5
+  swarm node add --role manager --advertise-addr eth1 ssh://ubuntu@host-2:2222`;
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<host...>', 'ssh://[USER@]HOST[:PORT]')
+    .addOption(new Option('--role <string>', 'Role of the nodes').choices(['worker', 'manager']).default('worker'))
+    .option('--package <file>', 'Install this file of "npm pack", instead of the version that the managers run')
+    .addHelpText('after', HELP);
+  const ofJoin = addDaemonOptions(addAddressOptions(new Command())).options.filter(({ long }) => long !== '--host');
+  for (const option of ofJoin) command.addOption(option);
+  command.action(
+    app.action<Options>(async (addresses, options) => {
+      checkAddresses(options, addresses.length);
+      const hosts = new Hosts(app.io);
+      try {
+        const candidates = [...new Set(addresses)].map((address) => hosts.at(address));
+        await add(app, hosts, candidates, options, wordsOf(command, ofJoin));
+      } finally {
+        hosts.close();
+      }
+    }),
+  );
+};
+
+async function add(app: App, hosts: Hosts, candidates: Host[], options: Options, flags: string[]): Promise<void> {
+  const { io, control } = app;
+  const given = options.package === undefined ? undefined : await readPackage(io, options.package);
+  const cluster = makeCluster(await unary(control, 'GetCluster', {}));
+  const view = await viewOf(control, unary);
+  const strangers: Host[] = [];
+  // All hosts are checked before one changes: two managers are worse than one or three.
+  for (const host of candidates) {
+    await host.check(options.engine !== undefined);
+    const node = await nodeOn(host, view, cluster.id);
+    if (!node) strangers.push(host);
+    else io.out(`${host.name} is already the ${node.spec.role} ${nodeName(await untilReady(app, host, node.id))}.\n`);
+  }
+  if (strangers.length === 0) return;
+
+  const { role } = options;
+  const build = buildOf(view);
+  const entry = { nodeId: (await unary(app.local, 'GetStatus', {})).node_id, addr: app.host };
+  const archive = given?.archive ?? (await packageOf(app, build, view, hosts, entry));
+  const self = managersOf(view).find(({ id }) => id === entry.nodeId);
+  const manager = must(self?.manager_status, 'the manager that has answered').addr;
+  for (const host of strangers) {
+    const joining = { role, token: cluster.root_ca[`${role}_join_token`], manager, flags, archive };
+    const node = await addNode(app, host, joining);
+    io.out(`${host.name} has joined as the ${role} ${nodeName(node)}, and is ready.\n`);
+    const runs = node.description?.swarm_version ?? '';
+    if (runs !== build) io.err(`Warning: it runs ${runs}, while the managers run ${build}.\n`);
+  }
+}
+
+/** Refuses what every host would refuse, and an IP address that only one of several hosts can have. */
+function checkAddresses(options: Options, hosts: number): void {
+  const { advertise_addr, data_path_addr } = addressesOf(options);
+  for (const [flag, value] of Object.entries({
+    '--advertise-addr': advertise_addr,
+    '--data-path-addr': data_path_addr,
+  })) {
+    if (hosts === 1 || !(isIP(value) || /^(\[|[\d.]+:\d+$)/.test(value))) continue;
+    const instead = 'name an interface, or add the hosts one by one';
+    throw swarmError('FLAG_OUT_OF_PLACE', { flag: `${flag} ${value}`, other: 'several hosts', instead });
+  }
+}
+
+/** Returns the options that the user has given, as words of a command line. */
+function wordsOf(command: Command, options: readonly Option[]): string[] {
+  return options.flatMap((option) => {
+    const name = option.attributeName();
+    if (command.getOptionValueSource(name) !== 'cli') return [];
+    const value = String(command.getOptionValue(name));
+    if (option.required) return [`--${option.name()}=${value}`];
+    return value === String(!option.negate) ? [`--${option.name()}`] : [];
+  });
+}

@@ -1,0 +1,119 @@
+/** Makes hosts nodes of the swarm. */
+import { must } from '../../lib/assert.js';
+import type { Millis } from '../../lib/clock.js';
+import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { nodeName } from '../../model/node/name.js';
+import type { Node, NodeRole } from '../../proto/types.js';
+import type { App } from '../app.js';
+import { unary } from '../call.js';
+import { getNode } from '../commands/shared.js';
+import { SSH_LABEL } from './address.js';
+import type { Host } from './host.js';
+import type { Entry, Hosts } from './hosts.js';
+import { ownPackage, type Package } from './packages.js';
+import { isOlder } from './release.js';
+import { managersOf, type SwarmView } from './view.js';
+import { untilWell } from './wait.js';
+import { troubleSeen } from './well.js';
+
+/** A new manager first receives the whole state. */
+const READY_MS: Millis = 120_000;
+
+/** Returns the node that a host already is, or undefined if it may join. Changes nothing. Throws HOST_TAKEN. */
+export async function nodeOn(host: Host, view: SwarmView, clusterId: string): Promise<Node | undefined> {
+  const taken = (why: string): SwarmError => swarmError('HOST_TAKEN', { host: host.name, why });
+  const status = await host.status();
+  if (!status) {
+    if (!(await host.survey()).hasIdentity) return undefined;
+    throw taken('is in a swarm, but its swarmd does not answer: "swarm restart-daemon" or "swarmd" there starts it');
+  }
+  if (status.state === 'inactive') return undefined;
+  if (status.state !== 'active') throw taken(`is in a swarm, in the state "${status.state}": see "swarm info" there`);
+  if (status.cluster_id !== clusterId) throw taken('is a node of another swarm');
+  const node = view.nodes.find(({ id }) => id === status.node_id);
+  if (!node) throw taken('was removed from this swarm, but has not left it');
+  return node;
+}
+
+/** Returns the newest version among the managers. An older one could not become a manager. */
+export function buildOf(view: SwarmView): string {
+  const builds = managersOf(view).map(({ description }) => description?.swarm_version ?? '');
+  return builds.reduce((newest, build) => (isOlder(newest, build) ? build : newest), '');
+}
+
+/** Returns the package of a build: this command's own, or a manager's. Throws PACKAGE_MISSING. */
+export async function packageOf(
+  { io }: App,
+  build: string,
+  view: SwarmView,
+  hosts: Hosts,
+  entry: Entry,
+): Promise<Package['archive']> {
+  if (io.version === build) return (await ownPackage(io)).archive;
+  const managers = managersOf(view).filter(({ description }) => description?.swarm_version === build);
+  const failures: string[] = [];
+  for (const manager of managers.toSorted((a, b) => Number(b.id === entry.nodeId) - Number(a.id === entry.nodeId))) {
+    try {
+      return await hosts.of(manager, entry).pack(build);
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error;
+      failures.push(`\n${nodeName(manager)}: ${messageOf(error)}`);
+    }
+  }
+  throw swarmError('PACKAGE_MISSING', { build, lines: failures.join('') });
+}
+
+export interface Joining {
+  role: NodeRole;
+  token: string;
+  /** host:port of a manager. */
+  manager: string;
+  /** More words for `swarm join`. */
+  flags: readonly string[];
+  archive: Package['archive'];
+}
+
+/** Installs a package on a host, joins, and waits until the node is ready. Returns the node. */
+export async function addNode(app: App, host: Host, { role, token, manager, flags, archive }: Joining): Promise<Node> {
+  const say = (text: string): void => app.io.err(`${host.name}: ${text}\n`);
+  say('installing swarm-ts');
+  const build = await host.unpack(archive);
+  // The daemon keeps running after `swarm leave`, and after a join that failed.
+  const runs = (await host.status())?.version ?? build;
+  if (runs !== build) {
+    const why = await host.switchTo({ from: { build: runs, level: 0 }, to: build, mayGoBack: false, unlockKey: '' });
+    if (why !== '') throw swarmError('INSTALLER_FAILED', { host: host.name, why });
+  }
+  const bin = await host.adopt(build);
+
+  say(`joining as a ${role}`);
+  const { code, stderr } = await host.swarm(bin, ['join', ...flags, '--token', token, manager]);
+  if (code !== 0)
+    throw swarmError('INSTALLER_FAILED', { host: host.name, why: `"swarm join" has failed:\n${stderr.trim()}` });
+  for (const line of stderr.split('\n').filter(Boolean)) say(line);
+  const id = (await host.status())?.node_id ?? '';
+  if (id === '') throw swarmError('INSTALLER_FAILED', { host: host.name, why: 'swarmd has ended after the join' });
+  await rememberAddress(app, id, host.name);
+  return untilReady(app, host, id);
+}
+
+/** Stores the address of a node in its label. Each report of a new node changes its version, so this may take tries. */
+export async function rememberAddress(app: App, id: string, address: string): Promise<void> {
+  const label = async (): Promise<undefined> => {
+    const { version, spec } = await getNode(app, id);
+    const labels = { ...spec.labels, [SSH_LABEL]: address };
+    await unary(app.control, 'UpdateNode', { ref: id, version: version.index, spec: { ...spec, labels } });
+  };
+  const why = await untilWell(app.io.clock, label, { timeout: READY_MS });
+  if (why !== undefined) app.io.err(`Warning: the node has not got the label ${SSH_LABEL}=${address}: ${why}\n`);
+}
+
+/** Throws NODE_NOT_READY. */
+export async function untilReady(app: App, host: Host, id: string): Promise<Node> {
+  let node: Node | undefined;
+  const why = await untilWell(app.io.clock, async () => troubleSeen((node = await getNode(app, id))), {
+    timeout: READY_MS,
+  });
+  if (why !== undefined) throw swarmError('NODE_NOT_READY', { host: host.name, why });
+  return must(node, 'a node that is ready');
+}

@@ -1,0 +1,60 @@
+/** The package of swarm-ts in the form that `npm pack` writes: a compressed tar file with one top folder. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { extract, pack } from 'tar-stream';
+import { messageOf, swarmError } from '../../lib/errors.js';
+import { PROGRAMS } from './release.js';
+
+/** The content of each file, by its path below the top folder. */
+export type Files = ReadonlyMap<string, Buffer>;
+
+/** Over ten times the size of the unpacked package. It keeps a wrong file from filling the memory. */
+export const PACKAGE_BYTES_MAX = 128 * 1024 * 1024;
+
+/** `what`: names the archive in errors. Throws PACKAGE_INVALID. */
+export async function filesIn(archive: Uint8Array, what: string): Promise<Files> {
+  const files = await readEntries(archive).catch((error: unknown) => {
+    throw swarmError('PACKAGE_INVALID', { what, why: `it does not unpack (${messageOf(error)})` }, { cause: error });
+  });
+  const missing = ['package.json', ...Object.values(PROGRAMS)].find((path) => !files.has(path));
+  if (missing !== undefined) throw swarmError('PACKAGE_INVALID', { what, why: `it lacks ${missing}` });
+  return files;
+}
+
+async function readEntries(archive: Uint8Array): Promise<Files> {
+  const files = new Map<string, Buffer>();
+  const entries = extract();
+  entries.on('entry', ({ name, type }, content, next) => {
+    const parts = name.split('/').slice(1);
+    buffer(content)
+      .then((data) => {
+        if (parts.includes('..')) throw new Error(`${name} leads out of its folder`);
+        if (type === 'file') files.set(parts.join('/'), data);
+      })
+      .then(() => next(), next);
+  });
+  await pipeline(Readable.from([gunzipSync(archive, { maxOutputLength: PACKAGE_BYTES_MAX })]), entries);
+  return files;
+}
+
+export async function archiveOf(files: Files): Promise<Buffer> {
+  const entries = pack();
+  for (const [path, data] of files) entries.entry({ name: `package/${path}`, mtime: new Date(0) }, data);
+  entries.finalize();
+  return gzipSync(await buffer(entries));
+}
+
+/** Reads an installed package, or what a checkout would put into one. */
+export function filesOf(folder: string): Files {
+  const { files: listed } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { files: string[] };
+  const below = (path: string): string[] =>
+    statSync(join(folder, path)).isDirectory()
+      ? readdirSync(join(folder, path)).flatMap((name) => below(join(path, name)))
+      : [path];
+  const tops = ['package.json', 'LICENSE', 'README.md', ...listed].filter((path) => existsSync(join(folder, path)));
+  return new Map(tops.flatMap(below).map((path) => [path, readFileSync(join(folder, path))]));
+}

@@ -1,0 +1,50 @@
+/**
+ * The program that a command sends to a host. So it has the version of the command, whatever the
+ * host has installed, and whatever is wrong with a new package.
+ */
+import { existsSync } from 'node:fs';
+import { json } from 'node:stream/consumers';
+import { runHelper } from '../../../host/run-program.js';
+import { SystemClock } from '../../../lib/clock.js';
+import { messageOf } from '../../../lib/errors.js';
+import type { ControlClient } from '../../../proto/gen/swarm/v1/Control.js';
+import type { LocalNodeClient } from '../../../proto/gen/swarm/v1/LocalNode.js';
+import { Control, LocalNode } from '../../../proto/load.js';
+import { connect, unary } from '../../../proto/rpc/client.js';
+import { socketPath } from '../../connect.js';
+import { ANSWER_MS, viewOf } from '../view.js';
+import { HostInstaller, type Place } from './installer.js';
+import type { Answer, Request } from './requests.js';
+
+const NOTE_FILE = '/var/lib/swarm-ts/upgrade.json';
+
+const io: Place['io'] = {
+  clock: new SystemClock(),
+  err: (text) => void process.stderr.write(text),
+  onStop: () => () => undefined,
+  runHelper,
+  ...(existsSync('/run/systemd/system') && { unitFolder: '/etc/systemd/system' }),
+};
+
+async function serve({ socket, method, argument }: Request): Promise<unknown> {
+  const unix = socketPath(socket);
+  if (method === 'view') return viewOf(connect<ControlClient>(Control, { unix }), unary);
+  if (method !== 'status')
+    return (await HostInstaller.open({ io, socket, noteFile: NOTE_FILE }))[method](argument as never);
+  return unary(connect<LocalNodeClient>(LocalNode, { unix }), 'GetStatus', {}, { timeoutMs: ANSWER_MS }).catch(
+    () => undefined,
+  );
+}
+
+// A request that has begun is carried out, also without its command: a host must not be left without a daemon.
+process.on('SIGHUP', () => undefined);
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+process.umask(0o022); // users other than root run `swarm` too
+
+void json(process.stdin)
+  .then((request) => serve(request as Request))
+  .then(
+    (value): Answer => ({ value }),
+    (error: unknown): Answer => ({ error: messageOf(error) }),
+  )
+  .then((answer) => process.stdout.write(JSON.stringify(answer), () => process.exit()));

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import type { DaemonIo } from '../../system-service.js';
+import { archiveOf, filesIn, filesOf, type Files } from '../archive.js';
+import { PROGRAMS } from '../release.js';
+import { prefixOf, Shelf } from './shelf.js';
+
+/** Each program of these packages consists of what it prints. */
+const packageOf = (build: string): Files =>
+  new Map([
+    ['package.json', Buffer.from('{"files":["dist/bundle"]}')],
+    ...Object.values(PROGRAMS).map((main) => [main, Buffer.from(build)] as const),
+  ]);
+const run: DaemonIo['runHelper'] = (program, [, main = '']) => {
+  const output = program === 'sync' ? '' : readFileSync(main, 'utf8');
+  return Promise.resolve({ code: output.includes('Error') ? 1 : 0, output });
+};
+
+function setUp(t: TestContext) {
+  const prefix = mkdtempSync(join(tmpdir(), 'shelf with space-'));
+  t.after(() => rmSync(prefix, { recursive: true }));
+  const shelf = new Shelf(prefix, run);
+  const installed = (): string => readFileSync(join(shelf.bin, 'swarm'), 'utf8');
+  return { prefix, shelf, installed, kept: () => readdirSync(shelf.versions) };
+}
+
+test('a version lies beside the installed one until it is installed, and the one before it stays', async (t) => {
+  const { prefix, shelf, installed, kept } = setUp(t);
+  for (const build of ['0.1.0', '0.2.0']) await shelf.install(await shelf.add(packageOf(build)));
+  await shelf.add(packageOf('0.3.0+abc'));
+  assert.equal(installed(), '0.2.0');
+  await shelf.install('0.3.0+abc');
+  await shelf.install('0.3.0+abc');
+  assert.equal(installed(), '0.3.0+abc');
+  assert.deepEqual(kept(), ['0.2.0', '0.3.0+abc']);
+  assert.equal(prefixOf(join(shelf.versions, '0.2.0', PROGRAMS.swarmd)), prefix);
+});
+
+test('the folder that npm has installed becomes the version before', async (t) => {
+  const { prefix, shelf, installed, kept } = setUp(t);
+  const ofNpm = join(prefix, 'lib/node_modules/swarm-ts');
+  mkdirSync(join(ofNpm, '..'), { recursive: true });
+  renameSync(join(shelf.versions, await shelf.add(packageOf('0.1.0'))), ofNpm);
+  assert.deepEqual([...(await shelf.folders())], [['0.1.0', ofNpm]]);
+  await shelf.install(await shelf.add(packageOf('0.7.0')));
+  assert.equal(installed(), '0.7.0');
+  assert.deepEqual(kept(), ['0.1.0', '0.7.0']);
+  assert.deepEqual(await filesIn(await archiveOf(filesOf(join(shelf.versions, '0.1.0'))), ''), packageOf('0.1.0'));
+});
+
+test('a package that does not start, or whose version is a path, leaves nothing behind', async (t) => {
+  const { shelf, kept } = setUp(t);
+  await assert.rejects(shelf.add(packageOf('code\nSyntaxError: oh\n at x')), /does not start \(SyntaxError: oh\)/);
+  await assert.rejects(shelf.add(packageOf('1.0.0/../../x')), { code: 'PACKAGE_INVALID' });
+  assert.deepEqual(kept(), []);
+  assert.ok(!existsSync(shelf.bin));
+});
+
+test('an archive is refused if it is cut off, is another package, or leads out of its folder', async () => {
+  const files = packageOf('0.7.0');
+  await assert.rejects(
+    filesIn((await archiveOf(files)).subarray(0, -20), 'a.tgz'),
+    /a.tgz is no usable .* does not unpack/,
+  );
+  await assert.rejects(filesIn(await archiveOf(new Map([...files].slice(0, 1))), ''), /it lacks dist\/bundle\/cli/);
+  await assert.rejects(filesIn(await archiveOf(new Map([...files, ['../x', Buffer.alloc(1)]])), ''), /leads out/);
+});

@@ -1,0 +1,27 @@
+/** Versions of swarm-ts, and the files of its package that other code looks for. */
+
+export interface Release {
+  /** As `swarmd --version` prints it: "0.7.0+1a2b3c4d". */
+  build: string;
+  /** Its feature level. */
+  level: number;
+}
+
+/** Contains the `Release` of a package as JSON, from 0.7.0 on. */
+export const RELEASE_FILE = 'dist/bundle/release.json';
+/** The program that a command sends to hosts: installer/main.ts. */
+export const INSTALLER_FILE = 'dist/bundle/installer.cjs';
+/** The main file of each program, as `bin` of package.json lists them. */
+export const PROGRAMS = { swarm: 'dist/bundle/cli/main.js', swarmd: 'dist/bundle/node/main.js' } as const;
+
+/** A build also names a folder. */
+export const isBuild = (text: string): boolean => /^\d+\.\d+\.\d+[\w.+-]*$/.test(text);
+
+/** Compares the numbers of two versions. Commits of one version have no order. */
+export function isOlder(version: string, other: string): boolean {
+  const [ours, theirs] = [numbersOf(version), numbersOf(other)];
+  const differences = theirs.map((number, at) => (ours[at] ?? 0) - number);
+  return (differences.find((difference) => difference !== 0) ?? 0) < 0;
+}
+
+const numbersOf = (version: string): number[] => /^\d+(\.\d+)*/.exec(version)?.[0].split('.').map(Number) ?? [];

@@ -1,0 +1,41 @@
+/** Runs scripts as root, on another host or on this one. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { dirname } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { swarmError } from '../../lib/errors.js';
+import type { Env } from '../author.js';
+import type { RunOptions, ScriptResult } from '../remote/ssh.js';
+
+/** Runs scripts for sh, as `SshHost` does. */
+export interface Shell {
+  run(script: string, options?: RunOptions & { input?: string }): Promise<ScriptResult>;
+}
+
+/** The shell of this host. Its scripts have a session of their own, so that Ctrl-C ends none halfway. */
+export const ownShell = (env: Env): Shell => ({
+  run: async (script, { args = [], input = '' } = {}) => {
+    const PATH = `${dirname(process.execPath)}:${env['PATH'] ?? '/usr/bin:/bin'}`;
+    const child = spawn('/bin/sh', ['-c', script, 'sh', ...args], { env: { ...env, PATH }, detached: true });
+    child.stdin.on('error', () => undefined).end(input); // a script may end without reading; its exit code counts
+    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    return { code: child.exitCode ?? 1, stdout, stderr };
+  },
+});
+
+const NO_SUDO = 77;
+
+/** sudo replaces the PATH, in which the user's Node.js may be. It comes back as `$0`. */
+const AS_ROOT = `script='PATH=$PATH:$0:/usr/local/sbin:/usr/sbin:/sbin; cd /; '$1; shift
+[ "$(id -u)" != 0 ] || exec sh -c "$script" "$PATH" "$@"
+sudo -n true || exit ${NO_SUDO}
+exec sudo -n -H sh -c "$script" "$PATH" "$@"`;
+
+/** The list of processes shows the scripts and their arguments, so secrets belong in the input. Throws SUDO_NEEDED. */
+export const asRoot = (shell: Shell, host: string): Shell => ({
+  run: async (script, options = {}) => {
+    const result = await shell.run(AS_ROOT, { ...options, args: [script, ...(options.args ?? [])] });
+    if (result.code === NO_SUDO) throw swarmError('SUDO_NEEDED', { host, said: result.stderr.trim() });
+    return result;
+  },
+});

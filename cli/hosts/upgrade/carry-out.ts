@@ -1,0 +1,183 @@
+/** Carries out the plan of an upgrade, node by node. */
+import { must } from '../../../lib/assert.js';
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { hasCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { nodeName } from '../../../model/node/name.js';
+import type { Installer } from '../installer/requests.js';
+import type { Release } from '../release.js';
+import type { SwarmView } from '../view.js';
+import { untilWell } from '../wait.js';
+import { troubleWith } from '../well.js';
+import { majorityObstacle } from './majority.js';
+import { inOrder, type Plan, type Step } from './plan.js';
+import { mayGoBack, mayGoBackUnseen } from './way-back.js';
+
+/** A daemon that ends soon after its start must not count as well. */
+const STEADY_MS: Millis = 3_000;
+/** For the old version and for elections. A short `timeout` only distrusts the new version. */
+const PATIENCE_MS: Millis = 60_000;
+
+export interface Upgrade {
+  plan: Plan;
+  /** The new package, in base64. */
+  archive: string;
+  /** By node id. */
+  hosts: ReadonlyMap<string, Installer>;
+  /** Asks any manager that answers. */
+  view: () => Promise<SwarmView>;
+  /** "" without autolock. */
+  unlockKey: string;
+  /** How long a node may take to be well. */
+  timeout: Millis;
+  clock: Clock;
+  /** Receives a line of progress. */
+  say: (line: string) => void;
+}
+
+const AGAIN = 'Run this command again to continue.';
+
+/** Throws UPGRADE_STOPPED. */
+export async function carryOut(upgrade: Upgrade): Promise<void> {
+  let left = upgrade.plan.steps;
+  for (let [next] = left; next; [next] = left) {
+    const view = await new NodeUpgrade(upgrade, next).begin();
+    const [step = next, ...rest] = inOrder(left, view);
+    await new NodeUpgrade(upgrade, step).run(view);
+    left = rest;
+  }
+}
+
+class NodeUpgrade {
+  readonly #upgrade: Upgrade;
+  readonly #step: Step;
+  readonly #target: Release;
+  readonly #host: Installer;
+  readonly #unlockKey: string;
+
+  constructor(upgrade: Upgrade, step: Step) {
+    this.#upgrade = upgrade;
+    this.#step = step;
+    this.#target = upgrade.plan.target;
+    this.#host = must(upgrade.hosts.get(step.node.id), 'the host of a step');
+    this.#unlockKey = step.node.spec.role === 'manager' ? upgrade.unlockKey : '';
+  }
+
+  /** Returns the swarm as it is before the step. */
+  async begin(): Promise<SwarmView> {
+    const view = await this.#view();
+    if (view) return view;
+    throw this.#stopped('no manager answers', `It was not changed. ${AGAIN}`);
+  }
+
+  async run(view: SwarmView): Promise<void> {
+    const obstacle = this.#step.isBegun ? undefined : majorityObstacle(view, this.#step.node);
+    if (obstacle !== undefined) throw this.#stopped(obstacle, `It was not changed. ${AGAIN}`);
+    const needsRestart = await this.#prepare().catch((error: unknown) => {
+      throw this.#stopped(expected(error), `Its swarmd was not restarted. ${AGAIN}`);
+    });
+    try {
+      if (needsRestart) await this.#restart(view);
+      const trouble = await this.#troubleWith(this.#target.build, this.#upgrade.timeout);
+      if (trouble !== undefined) throw this.#stopped(`with ${this.#target.build}, ${trouble}`, await this.#undo(view));
+      await this.#host.adopt(this.#target.build);
+      this.#say(`well with ${this.#target.build}`);
+    } catch (error) {
+      if (hasCode(error, 'UPGRADE_STOPPED')) throw error;
+      throw this.#stopped(expected(error), `"swarm node ls" shows how it is. ${AGAIN}`);
+    }
+  }
+
+  /** Puts both versions on the host. Returns whether its daemon must restart. */
+  async #prepare(): Promise<boolean> {
+    const { node, from, oldFilesOn } = this.#step;
+    const status = await this.#host.status();
+    if (status?.version === this.#target.build) return status.state === 'locked';
+    this.#say(`installing ${this.#target.build} beside ${from.build}`);
+    const build = await this.#host.unpack(this.#upgrade.archive);
+    if (build !== this.#target.build)
+      throw swarmError('PACKAGE_INVALID', { what: 'this', why: `its swarmd calls itself ${build}` });
+    const donor = oldFilesOn === node.id ? undefined : this.#upgrade.hosts.get(oldFilesOn ?? '');
+    if (donor) await this.#host.unpack(await donor.pack(from.build));
+    return true;
+  }
+
+  /** A daemon that never opens its socket has had no session with a manager, so it has not raised the level. */
+  async #restart(view: SwarmView): Promise<void> {
+    const { from, oldFilesOn } = this.#step;
+    const goesBack = oldFilesOn !== undefined && mayGoBack(this.#step, this.#target, view);
+    this.#say('restarting swarmd');
+    const request = { from, to: this.#target.build, mayGoBack: goesBack, unlockKey: this.#unlockKey };
+    const failure = await this.#host.switchTo(request);
+    if (failure !== '') throw this.#stopped(failure, goesBack ? await this.#afterReturn() : this.#whyItStays());
+  }
+
+  /** Puts the old version back if it may. Returns what to tell the user. */
+  async #undo(before: SwarmView): Promise<string> {
+    const now = await this.#view();
+    const may = now ? mayGoBack(this.#step, this.#target, now) : mayGoBackUnseen(this.#step, this.#target, before);
+    if (!may || this.#step.oldFilesOn === undefined) return this.#whyItStays();
+    this.#say(`going back to ${this.#step.from.build}`);
+    await this.#host.goBack({ unlockKey: this.#unlockKey });
+    return this.#afterReturn();
+  }
+
+  async #afterReturn(): Promise<string> {
+    const { node, from } = this.#step;
+    // The new daemon may have reported in its last moment.
+    const level = node.spec.role === 'manager' ? ((await this.#view())?.level ?? 0) : 0;
+    if (level > from.level) {
+      const request = { from, to: this.#target.build, mayGoBack: false, unlockKey: this.#unlockKey };
+      await this.#host.switchTo(request);
+      return this.#whyItStays();
+    }
+    const trouble = await this.#troubleWith(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
+    if (trouble !== undefined) return `It is back on ${from.build}, but ${trouble}. "swarm check" there shows more.`;
+    return `It is back on ${from.build}, and well. Fix the cause, and run this command again to continue.`;
+  }
+
+  #whyItStays(): string {
+    const { from, oldFilesOn } = this.#step;
+    const why =
+      oldFilesOn === undefined
+        ? `no host has the files of ${from.build}`
+        : `it is a manager, and the swarm's feature level may have risen above that of ${from.build}`;
+    return `It stays on ${this.#target.build}, because ${why}. Its containers keep running.
+The log of its swarmd shows the cause. Fix that, or take a package without the fault, and run this command again.
+To take the whole swarm back, restore the backup from before the upgrade: see "Going back" in docs/guides/upgrades.md.`;
+  }
+
+  /** Waits until the node is well with a build. Returns why it is not. */
+  #troubleWith(build: string, timeout: Millis): Promise<string | undefined> {
+    const { clock, view } = this.#upgrade;
+    const before = this.#step.node;
+    const look = async (): Promise<string | undefined> => {
+      const status = await this.#host.status();
+      if (!status) return 'its swarmd does not answer';
+      const node = (await view()).nodes.find(({ id }) => id === before.id);
+      return node ? troubleWith(build, status, node, before) : 'it was removed from the swarm';
+    };
+    this.#say('waiting until it is well');
+    return untilWell(clock, look, { timeout, steady: STEADY_MS });
+  }
+
+  /** Waits for an election. Returns undefined if no manager answers. */
+  async #view(): Promise<SwarmView | undefined> {
+    const { clock, view } = this.#upgrade;
+    let seen: SwarmView | undefined;
+    await untilWell(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
+    return seen;
+  }
+
+  #say(text: string): void {
+    this.#upgrade.say(`${nodeName(this.#step.node)}: ${text}`);
+  }
+  #stopped(why: string, left: string): SwarmError {
+    return swarmError('UPGRADE_STOPPED', { node: nodeName(this.#step.node), why, left });
+  }
+}
+
+/** Returns the message of an expected error, and throws any other. */
+function expected(error: unknown): string {
+  if (error instanceof SwarmError) return messageOf(error);
+  throw error;
+}

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { sshAddressOf } from '../address.js';
+import { FakeFleet, NEW } from '../testing/fake-fleet.js';
+import { olderThanSwarm, planUpgrade, type Visit } from './plan.js';
+import { renderPlan } from './render.js';
+
+async function obstaclesOf(visit: (fleet: FakeFleet) => Promise<Visit>): Promise<string> {
+  const fleet = new FakeFleet('m1 w1');
+  const visits = new Map([['w1', await visit(fleet)]]);
+  return planUpgrade({ view: await fleet.view(), visits, target: NEW, bytes: 1 }).obstacles.join('\n');
+}
+
+test('the plan names the nodes in their order, the backup, and the level that rises', async () => {
+  const plan = await new FakeFleet('w10 w2 m1 m2 m3').plan();
+  assert.equal(
+    renderPlan(plan, (id) => `ssh://${id}`, '/b'),
+    `Upgrade to 0.7.0+abc, one node after the other:
+
+NODE      ROLE      FROM      HOST
+m2        manager   0.1.0     ssh://m2
+m3        manager   0.1.0     ssh://m3
+m1        leader    0.1.0     ssh://m1
+w2        worker    0.1.0     ssh://w2
+w10       worker    0.1.0     ssh://w10
+
+First, a backup is written to /b.
+With the last manager, the feature level rises from 0 to 6. From then on, only the backup leads back.
+`,
+  );
+});
+
+test('with one or two managers, the plan says that changes pause', async () => {
+  for (const names of ['m1', 'm1 m2'])
+    assert.match((await new FakeFleet(names).plan()).warnings.join(), /changes of the swarm pause/);
+  assert.deepEqual((await new FakeFleet('m1 w1').plan(['m1'])).warnings, []);
+});
+
+test('it does not begin if one more missing manager would cost the majority', async () => {
+  const obstacles = async (names: string, down: string[]): Promise<string> => {
+    const fleet = new FakeFleet(names);
+    for (const name of down) fleet.host(name).runs = undefined;
+    return (await fleet.plan(down)).obstacles.join();
+  };
+  assert.match(await obstacles('m1 m2 m3', ['m3']), /^Without m3, .* majority of the 3 managers/);
+  assert.match(await obstacles('m1 m2 m3 m4', ['m3']), /majority/);
+  assert.equal(await obstacles('m1 m2 m3 m4 m5', ['m3']), '');
+  assert.match(await obstacles('m1 m2 m3 m4 m5', ['m3', 'm5']), /^Without m3, m5, /);
+});
+
+test('every node that is unwell or lacks room is named', async () => {
+  const fleet = new FakeFleet('m1 w1 w2');
+  fleet.host('w1').runs = undefined;
+  fleet.host('w2').freeBytes = 1024;
+  assert.match(
+    (await fleet.plan()).obstacles.join('\n'),
+    /^w1: its swarmd does not answer.\nw2: only 1KiB are free for \/usr.*\n.*--skip/,
+  );
+});
+
+test('a host that cannot be reached, is another node, or has a service of its own is an obstacle', async () => {
+  assert.match(
+    await obstaclesOf(() => Promise.resolve({ failure: 'no route' })),
+    /^w1: no route\n.*--label-add swarm-ts.ssh=/,
+  );
+  const visit = async (fleet: FakeFleet, name: string, more = {}): Promise<Visit> => ({
+    survey: { ...(await fleet.host(name).survey()), ...more },
+    status: await fleet.host(name).status(),
+  });
+  assert.match(await obstaclesOf((fleet) => visit(fleet, 'm1')), /is not this node/);
+  assert.match(await obstaclesOf((fleet) => visit(fleet, 'w1', { obstacle: 'own' })), /own. Upgrade it by hand/);
+});
+
+test('the plan says which node has no way back', async () => {
+  const fleet = new FakeFleet('m1');
+  fleet.host('m1').builds.clear();
+  assert.match((await fleet.plan()).warnings.join(), /m1 cannot go back to 0.1.0/);
+});
+
+test('an older version is refused, and another commit of the same version is not', async () => {
+  const fleet = new FakeFleet('m1');
+  await fleet.upgrade();
+  const view = await fleet.view();
+  assert.match(olderThanSwarm({ build: '0.6.10', level: 6 }, view) ?? '', /older version: m1 runs 0.7.0\+abc/);
+  assert.match(olderThanSwarm({ build: '0.7.0+000', level: 5 }, view) ?? '', /feature level 6/);
+  for (const build of ['0.7.0+000', '0.10.0']) assert.equal(olderThanSwarm({ build, level: 6 }, view), undefined);
+});
+
+test('a node is reached by its label, or else like the manager', () => {
+  const { node } = new FakeFleet('w1').host('w1');
+  node.status.addr = 'fd00::1';
+  assert.equal(sshAddressOf(node), 'ssh://root@[fd00::1]');
+  assert.equal(sshAddressOf(node, { user: 'ana', port: 2222 }), 'ssh://ana@[fd00::1]:2222');
+  node.spec.labels['swarm-ts.ssh'] = 'ssh://w1';
+  assert.equal(sshAddressOf(node, { user: 'ana' }), 'ssh://w1');
+});

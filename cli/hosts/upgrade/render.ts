@@ -1,0 +1,26 @@
+import { nodeName } from '../../../model/node/name.js';
+import { renderTable } from '../../render/table.js';
+import type { Plan, Step } from './plan.js';
+
+/** `addressOf`: where the host of a node is reached. `backup`: the file that is written first. */
+export function renderPlan(
+  { target, steps, warnings }: Plan,
+  addressOf: (id: string) => string,
+  backup: string,
+): string {
+  const rows = steps.map((step) => [
+    nodeName(step.node),
+    roleOf(step),
+    step.from.build + (step.isBegun ? ' (begun)' : ''),
+    addressOf(step.node.id),
+  ]);
+  return [
+    `Upgrade to ${target.build}, one node after the other:\n`,
+    renderTable(['NODE', 'ROLE', 'FROM', 'HOST'], rows),
+    `First, a backup is written to ${backup}.`,
+    ...warnings,
+    '',
+  ].join('\n');
+}
+
+const roleOf = ({ node }: Step): string => (node.manager_status?.leader ? 'leader' : node.spec.role);
