@@ -53,6 +53,10 @@ export class Endpoint {
   get addr(): string {
     return this.#chooser?.last?.route.addr ?? this.#texts.join();
   }
+  /** The host of the daemon that has answered last, unless it is reached over TLS. */
+  get machineInUse(): Machine | undefined {
+    return this.#chooser?.last?.route.machine;
+  }
   /** Whether it is a daemon on this host. */
   get isLocal(): boolean {
     return !this.hasOthers && this.#target.addresses[0]?.kind === 'local';

@@ -5,12 +5,11 @@ import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { nodeName } from '../../model/node/name.js';
 import type { Node, NodeRole } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
 import { getNode } from '../commands/shared.js';
-import { SSH_LABEL } from './address.js';
 import type { Host } from './host.js';
-import type { Entry, Hosts } from './hosts.js';
-import { ownPackage, type Package } from './packages.js';
+import type { Hosts } from './hosts.js';
+import { rememberAddress } from './label.js';
+import { ownPackage } from './packages.js';
 import { isOlder } from './release.js';
 import { managersOf, type SwarmView } from './view.js';
 import { untilWell } from './wait.js';
@@ -42,19 +41,13 @@ export function buildOf(view: SwarmView): string {
 }
 
 /** Returns the package of a build: this command's own, or a manager's. Throws PACKAGE_MISSING. */
-export async function packageOf(
-  { io }: App,
-  build: string,
-  view: SwarmView,
-  hosts: Hosts,
-  entry: Entry,
-): Promise<Package['archive']> {
+export async function packageOf({ io }: App, build: string, view: SwarmView, hosts: Hosts): Promise<string> {
   if (io.version === build) return (await ownPackage(io)).archive;
   const managers = managersOf(view).filter(({ description }) => description?.swarm_version === build);
   const failures: string[] = [];
-  for (const manager of managers.toSorted((a, b) => Number(b.id === entry.nodeId) - Number(a.id === entry.nodeId))) {
+  for (const manager of managers.toSorted((a, b) => Number(b.id === hosts.entry) - Number(a.id === hosts.entry))) {
     try {
-      return await hosts.of(manager, entry).pack(build);
+      return await hosts.of(manager).pack(build);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       failures.push(`\n${nodeName(manager)}: ${messageOf(error)}`);
@@ -70,7 +63,8 @@ export interface Joining {
   manager: string;
   /** More words for `swarm join`. */
   flags: readonly string[];
-  archive: Package['archive'];
+  /** The package, in base64. */
+  archive: string;
 }
 
 /** Installs a package on a host, joins, and waits until the node is ready. Returns the node. */
@@ -95,17 +89,6 @@ export async function addNode(app: App, host: Host, { role, token, manager, flag
   if (id === '') throw swarmError('INSTALLER_FAILED', { host: host.name, why: 'swarmd has ended after the join' });
   await rememberAddress(app, id, host.name);
   return untilReady(app, host, id);
-}
-
-/** Stores the address of a node in its label. Each report of a new node changes its version, so this may take tries. */
-export async function rememberAddress(app: App, id: string, address: string): Promise<void> {
-  const label = async (): Promise<undefined> => {
-    const { version, spec } = await getNode(app, id);
-    const labels = { ...spec.labels, [SSH_LABEL]: address };
-    await unary(app.control, 'UpdateNode', { ref: id, version: version.index, spec: { ...spec, labels } });
-  };
-  const why = await untilWell(app.io.clock, label, { timeout: READY_MS });
-  if (why !== undefined) app.io.err(`Warning: the node has not got the label ${SSH_LABEL}=${address}: ${why}\n`);
 }
 
 /** Throws NODE_NOT_READY. */

@@ -1,6 +1,7 @@
 /** A host on which a command installs swarm-ts. */
 import { swarmError } from '../../lib/errors.js';
-import type { ScriptResult } from '../remote/ssh.js';
+import { DEFAULT_HOST } from '../connect.js';
+import type { ScriptResult, SshHost } from '../remote/ssh.js';
 import type { Answer, Installer, Request } from './installer/requests.js';
 import { FACTS_SCRIPT, lacksOf } from './needs.js';
 import { asRoot, type Shell } from './shell.js';
@@ -77,4 +78,10 @@ export class Host implements Installer {
     const said = stderr.split('\n').filter((line) => line.trim() !== '' && line.length < 500);
     throw swarmError('INSTALLER_FAILED', { host: this.name, why: said.join('\n') || `exit code ${code}` });
   }
+}
+
+/** The caller closes `ssh`. */
+export function hostOver(ssh: SshHost, program: string): Host {
+  const { text, socket } = ssh.address;
+  return new Host(text, ssh, socket === undefined ? DEFAULT_HOST : `unix://${socket}`, program);
 }

@@ -1,58 +1,54 @@
 /** The hosts that one command works on. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Node } from '../../proto/types.js';
-import type { Io } from '../app.js';
-import { DEFAULT_HOST } from '../connect.js';
+import type { App } from '../app.js';
+import { unary } from '../call.js';
+import type { Machine } from '../endpoint/route.js';
 import { parseSshAddress, SshHost } from '../remote/ssh.js';
 import { sshAddressOf } from './address.js';
-import { Host } from './host.js';
-import { ownFolder } from './packages.js';
-import { INSTALLER_FILE } from './release.js';
+import { Host, hostOver } from './host.js';
+import { installerOf } from './packages.js';
 import { ownShell } from './shell.js';
 
-/** The manager that the command talks to. */
-export interface Entry {
-  nodeId: string;
-  /** As in `--host`. */
-  addr: string;
-}
-
-/** Callers must `close()` it. */
 export class Hosts {
-  readonly #io: Io;
+  /** The id of the node that the command talks to. */
+  readonly entry: string;
+  readonly #app: App;
+  /** The host of that node, unless the command reaches it over TLS. */
+  readonly #machine: Machine | undefined;
   /** Read at once, because an upgrade of this host moves the files of this command. */
   readonly #program: string;
   readonly #logins: SshHost[] = [];
 
-  /** Throws NOT_BUNDLED. */
-  constructor(io: Io) {
-    this.#io = io;
-    this.#program = readFileSync(join(ownFolder(io), INSTALLER_FILE), 'utf8');
+  private constructor(app: App, entry: string, machine: Machine | undefined) {
+    this.#app = app;
+    this.entry = entry;
+    this.#machine = machine;
+    this.#program = installerOf(app.io);
+  }
+
+  /** Closes all logins when `work` has ended. Throws NOT_BUNDLED. */
+  static async during<T>(app: App, work: (hosts: Hosts) => Promise<T>): Promise<T> {
+    const { node_id } = await unary(app.local, 'GetStatus', {});
+    const hosts = new Hosts(app, node_id, app.endpoint.machineInUse);
+    try {
+      return await work(hosts);
+    } finally {
+      for (const login of hosts.#logins) login.close();
+    }
   }
 
   /** Throws INVALID_FIELD. */
   at(address: string): Host {
-    const ssh = new SshHost(parseSshAddress(address), this.#io.env);
+    const ssh = new SshHost(parseSshAddress(address), this.#app.io.env);
     this.#logins.push(ssh);
-    return this.over(ssh);
-  }
-
-  /** Uses a login that the caller closes. */
-  over(ssh: SshHost): Host {
-    const { text, socket } = ssh.address;
-    return new Host(text, ssh, socket === undefined ? DEFAULT_HOST : `unix://${socket}`, this.#program);
+    return hostOver(ssh, this.#program);
   }
 
   /** Throws INVALID_FIELD for a wrong label. */
-  of(node: Node, { nodeId, addr }: Entry): Host {
-    if (node.id === nodeId && addr.startsWith('unix://'))
-      return new Host('this host', ownShell(this.#io.env), addr, this.#program);
-    if (!addr.startsWith('ssh://')) return this.at(sshAddressOf(node));
-    return this.at(node.id === nodeId ? addr : sshAddressOf(node, parseSshAddress(addr)));
-  }
-
-  close(): void {
-    for (const login of this.#logins) login.close();
+  of(node: Node): Host {
+    const machine = this.#machine;
+    if (!machine || node.id !== this.entry) return this.at(sshAddressOf(node, machine?.ssh?.address));
+    if (machine.ssh) return hostOver(machine.ssh, this.#program);
+    return new Host('this host', ownShell(this.#app.io.env), machine.socket, this.#program);
   }
 }

@@ -1,5 +1,5 @@
 /** The packages on this machine: a file, or the one that this command is part of. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as v from 'valibot';
 import { swarmError } from '../../lib/errors.js';
@@ -34,8 +34,10 @@ export async function ownPackage(io: Io): Promise<Package> {
   return described(await archiveOf(files), files);
 }
 
-/** Returns the folder of the package that contains this command. Throws NOT_BUNDLED. */
-export function ownFolder({ swarmd }: Io): string {
+/** Returns the code of this command's installer. Throws NOT_BUNDLED. */
+export const installerOf = (io: Io): string => readFileSync(join(ownFolder(io), INSTALLER_FILE), 'utf8');
+
+function ownFolder({ swarmd }: Io): string {
   const folder = resolve(swarmd.at(-1) ?? '', '../../../..');
   if (!existsSync(join(folder, INSTALLER_FILE))) throw swarmError('NOT_BUNDLED', {});
   return folder;

@@ -1,10 +1,11 @@
 /** Starts swarmd on another host for `swarm init`, `swarm join` and `swarm restore`. */
-import { swarmError } from '../../lib/errors.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import { isUnserved, socketPath } from '../connect.js';
 import { settingFlags, warnOfIgnored, type DaemonOptions } from '../daemon.js';
 import { sshRoute } from '../endpoint/ssh-route.js';
 import { exitCodes } from '../exit-codes.js';
+import { installIfMissing } from '../hosts/install.js';
 import type { SshHost } from './ssh.js';
 import { swarmThere } from './swarm-there.js';
 
@@ -14,7 +15,7 @@ import { swarmThere } from './swarm-there.js';
  */
 export async function ensureDaemonThere(io: Io, ssh: SshHost, options: DaemonOptions): Promise<void> {
   if (await answersThere(ssh, options.host)) return warnOfIgnored(io, options);
-  // From here on, the host needs swarm-ts.
+  await installIfMissing(io, ssh, options.engine !== undefined);
   const flags = [
     '--state-dir',
     options.stateDir,
@@ -30,7 +31,7 @@ async function answersThere(ssh: SshHost, socket: string): Promise<boolean> {
     (await ssh.open(socketPath(socket))).destroy();
     return true;
   } catch (error) {
-    if (isUnserved(error)) return false;
+    if (isUnserved(error) || hasCode(error, 'SSH_NO_NODE')) return false;
     throw sshRoute(ssh).explain(error);
   }
 }

@@ -15,6 +15,9 @@ rm -rf /usr/bin/swarm /usr/bin/swarmd /usr/local/bin/swarm /usr/local/bin/swarmd
 mkdir -p ${SSH_HOME}
 echo prefix=/usr/local >${SSH_HOME}/.npmrc`;
 
+/** For logins (`ServerOptions.path`): without the folders of the machine's own programs. */
+export const BARE_PATH = '/run/lab/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
 /**
  * Takes `swarm` and `swarmd` from a host, and gives it a /usr of its own. What logins install there does not
  * reach the machine. Call `LabSsh.serve` afterwards.

@@ -95,6 +95,8 @@ export class LabSsh {
     // sshd refuses accounts that are locked there.
     this.#write(host, 'shadow', USERS.map((line) => line.replace(/:.*/, ':*:::::::')).join('\n'));
     const script = `mkdir -p /run/sshd ${SSH_HOME}/.ssh
+      # A remote init installs swarm-ts where it is missing, which must not reach the machine.
+      [ -e ${SSH_HOME}/.npmrc ] || echo prefix=/var/lib/npm >${SSH_HOME}/.npmrc
       mount --bind ${OWN}/passwd /etc/passwd
       mount --bind ${OWN}/shadow /etc/shadow`;
     await this.#lab.must(host, ['sh', '-ec', script]);

@@ -20,7 +20,10 @@ async function processesDuring(work: () => Promise<unknown>): Promise<string> {
   const seen = new Set<string>();
   const look = (): void => {
     for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
-      trySystemCall(() => seen.add(readFileSync(`/proc/${pid}/cmdline`, 'utf8')), () => undefined);
+      trySystemCall(
+        () => seen.add(readFileSync(`/proc/${pid}/cmdline`, 'utf8')),
+        () => undefined,
+      );
   };
   const timer = setInterval(look, LOOK_MS);
   await work().finally(() => clearInterval(timer));
@@ -54,11 +57,17 @@ test('node add: a laptop makes a cluster of hosts that have only Docker and Node
     await lab.must('h4', ['sh', '-c', 'mv /usr/bin/node /usr/bin/away']);
     await lab.kill('h4', 'engine', 'SIGTERM');
     const { stderr } = await add('ssh://root@h2', 'ssh://root@h4');
-    assert.match(stderr, /h4 cannot be a node yet.*\nNode.js is missing.*apt-get install.*\nDocker Engine does not run/);
+    assert.match(
+      stderr,
+      /h4 cannot be a node yet.*\nNode.js is missing.*apt-get install.*\nDocker Engine does not run/,
+    );
     await lab.must('h4', ['sh', '-c', 'mv /usr/bin/away /usr/bin/node']);
     await lab.startEngine('h4');
     assert.match((await add(`ssh://${GUEST}@h2`)).stderr, /needs root, or a user who may use sudo/);
-    assert.match((await add('ssh://root@h2', '--advertise-addr', '10.77.0.2', 'ssh://root@h4')).stderr, /several hosts/);
+    assert.match(
+      (await add('ssh://root@h2', '--advertise-addr', '10.77.0.2', 'ssh://root@h4')).stderr,
+      /several hosts/,
+    );
     assert.ok(await isUntouched('h2'));
   });
   await chapter('two managers join, one through sudo, and no process shows the token', async () => {
@@ -69,8 +78,14 @@ test('node add: a laptop makes a cluster of hosts that have only Docker and Node
     assert.ok(!processes.includes(await cluster.token('manager')));
     await cluster.agreed(['h1', 'h2', 'h3']);
     const nodes = ['h1', 'h2', 'h3'].map((host) => cluster.node(host));
-    assert.deepEqual(nodes.map(({ spec }) => spec.labels[SSH_LABEL]), ['ssh://root@h1', ...addresses]);
-    assert.deepEqual(nodes.map(({ spec }) => spec.availability), ['active', 'pause', 'pause']);
+    assert.deepEqual(
+      nodes.map(({ spec }) => spec.labels[SSH_LABEL]),
+      ['ssh://root@h1', ...addresses],
+    );
+    assert.deepEqual(
+      nodes.map(({ spec }) => spec.availability),
+      ['active', 'pause', 'pause'],
+    );
   });
   await chapter('nothing changes for a member', async () => {
     const before = cluster.node('h2').spec;

@@ -33,7 +33,9 @@ const ownBuild = async (): Promise<string> =>
 
 /** Returns a package whose swarmd tells its version, and else runs `code`. */
 const packageThat = (build: string, code: string): Promise<Buffer> =>
-  packageWith({ [PROGRAMS.swarmd]: `if (process.argv.includes('--version')) console.log('${build}'); else { ${code} }` });
+  packageWith({
+    [PROGRAMS.swarmd]: `if (process.argv.includes('--version')) console.log('${build}'); else { ${code} }`,
+  });
 const ENDS = `throw new Error('the daemon is broken');`;
 const NEVER_WELL = `const path = '/run/swarm/swarm.sock';
   (await import('node:fs')).rmSync(path, { force: true });
@@ -81,7 +83,10 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
   await chapter('a new node gets the version of the managers, which the laptop does not have', async () => {
     const { code, stderr } = await fromLaptop('node', 'add', `ssh://root@${WORKER}`);
     assert.equal(code, 0, stderr);
-    assert.deepEqual(await versions(), NODES.map(() => OLD.version));
+    assert.deepEqual(
+      await versions(),
+      NODES.map(() => OLD.version),
+    );
   });
   await loadProbeImage(lab, NODES);
   const web = await ServiceUnderLoad.create(cluster, LAPTOP, ['--mode', 'global'], RATE);
@@ -103,7 +108,10 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin[^]*\nh4: [^]*refused[^]*--skip/);
     await cluster.swarm('node', 'update', '--label-rm', 'swarm-ts.ssh', WORKER);
     assert.match(await upgradeTo(old), /before 0.7.0/);
-    assert.deepEqual(await versions(), NODES.map(() => OLD.version));
+    assert.deepEqual(
+      await versions(),
+      NODES.map(() => OLD.version),
+    );
   });
   await during('broken packages stop it with all nodes serving', async () => {
     assert.match(await upgradeTo(old.subarray(0, 100_000)), /does not unpack/);
@@ -112,13 +120,26 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     assert.match(await upgradeTo(await packageThat(build, ENDS)), /the daemon is broken[^]*back on 0.1.0, and well/);
     const unwell = await upgradeTo(await packageThat(build, NEVER_WELL), '--timeout', '2s');
     assert.match(unwell, /its swarmd does not answer\nIt is back on 0.1.0, and well/);
-    assert.deepEqual(await versions(), NODES.map(() => OLD.version));
+    assert.deepEqual(
+      await versions(),
+      NODES.map(() => OLD.version),
+    );
     assert.match(await asRoot(first, ['swarm', '--version']), /0\.1\.0/);
   });
   await during('a command that is killed in the second restart leaves a swarm that works', async () => {
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     const script = 'echo $$ >/run/upgrade.pid; exec "$@"';
-    const command = lab.start(LAPTOP, ['env', ...variables, 'sh', '-c', script, 'sh', ...remote, 'upgrade', ...PATIENT]);
+    const command = lab.start(LAPTOP, [
+      'env',
+      ...variables,
+      'sh',
+      '-c',
+      script,
+      'sh',
+      ...remote,
+      'upgrade',
+      ...PATIENT,
+    ]);
     const said: string[] = [];
     const restarting = (): string[] => said.flatMap((line) => /^(\w+): restarting/.exec(line)?.[1] ?? []);
     createInterface({ input: must(command.stderr, 'a pipe') }).on('line', (line) => said.push(line));
@@ -133,12 +154,18 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     await until('two managers are new', async () => (await versions()).filter((each) => each === build).length === 2);
   });
   await during('on the last manager itself, after "npm install -g" there, it continues', async () => {
-    const last = must(MANAGERS.find((host) => cluster.node(host).description?.swarm_version !== build), 'an old manager');
+    const last = must(
+      MANAGERS.find((host) => cluster.node(host).description?.swarm_version !== build),
+      'an old manager',
+    );
     await ssh.client(last);
     await byNpm(last, await packageWith());
     const said = await asRoot(last, ['swarm', 'upgrade', ...PATIENT]);
     assert.match(said, new RegExp(`0.1.0 \\(begun\\).*\n${last} .* this host\nh4 [^]*All nodes run`));
-    assert.deepEqual(await versions(), NODES.map(() => build));
+    assert.deepEqual(
+      await versions(),
+      NODES.map(() => build),
+    );
     for (const host of NODES) assert.ok((await asRoot(host, ['swarm', '--version'])).includes(build), host);
     assert.match(await cluster.swarm('info'), new RegExp(`Feature Level: ${FEATURE_LEVEL}`));
   });

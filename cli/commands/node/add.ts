@@ -12,6 +12,7 @@ import type { Host } from '../../hosts/host.js';
 import { Hosts } from '../../hosts/hosts.js';
 import { readPackage } from '../../hosts/packages.js';
 import { managersOf, viewOf } from '../../hosts/view.js';
+import { parseSshAddress } from '../../remote/ssh.js';
 import type { AddCommand } from '../shared.js';
 import { addAddressOptions, addDaemonOptions, addressesOf, type AddressFlags } from '../swarm/options.js';
 
@@ -41,25 +42,20 @@ export const addCommand: AddCommand = (command, app) => {
   command.action(
     app.action<Options>(async (addresses, options) => {
       checkAddresses(options, addresses.length);
-      const hosts = new Hosts(app.io);
-      try {
-        const candidates = [...new Set(addresses)].map((address) => hosts.at(address));
-        await add(app, hosts, candidates, options, wordsOf(command, ofJoin));
-      } finally {
-        hosts.close();
-      }
+      addresses.forEach(parseSshAddress);
+      await Hosts.during(app, (hosts) => add(app, hosts, [...new Set(addresses)], options, wordsOf(command, ofJoin)));
     }),
   );
 };
 
-async function add(app: App, hosts: Hosts, candidates: Host[], options: Options, flags: string[]): Promise<void> {
+async function add(app: App, hosts: Hosts, addresses: string[], options: Options, flags: string[]): Promise<void> {
   const { io, control } = app;
   const given = options.package === undefined ? undefined : await readPackage(io, options.package);
   const cluster = makeCluster(await unary(control, 'GetCluster', {}));
   const view = await viewOf(control, unary);
   const strangers: Host[] = [];
   // All hosts are checked before one changes: two managers are worse than one or three.
-  for (const host of candidates) {
+  for (const host of addresses.map((address) => hosts.at(address))) {
     await host.check(options.engine !== undefined);
     const node = await nodeOn(host, view, cluster.id);
     if (!node) strangers.push(host);
@@ -69,9 +65,8 @@ async function add(app: App, hosts: Hosts, candidates: Host[], options: Options,
 
   const { role } = options;
   const build = buildOf(view);
-  const entry = { nodeId: (await unary(app.local, 'GetStatus', {})).node_id, addr: app.host };
-  const archive = given?.archive ?? (await packageOf(app, build, view, hosts, entry));
-  const self = managersOf(view).find(({ id }) => id === entry.nodeId);
+  const archive = given?.archive ?? (await packageOf(app, build, view, hosts));
+  const self = managersOf(view).find(({ id }) => id === hosts.entry);
   const manager = must(self?.manager_status, 'the manager that has answered').addr;
   for (const host of strangers) {
     const joining = { role, token: cluster.root_ca[`${role}_join_token`], manager, flags, archive };

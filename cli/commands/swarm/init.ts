@@ -82,6 +82,7 @@ export const addCommand: AddCommand = (command, app) => {
           `To add a manager to this swarm, run 'swarm join-token manager' and follow the instructions.\n\n`,
       );
       if (response.unlock_key) app.io.out(unlockInstructions(response.unlock_key));
+      if (ssh) await (await import('../../hosts/label.js')).rememberAddress(app, node_id, ssh.address.text);
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
       app.io.err(`${ssh ? contextAdvice(app) : await dockerAdvice(socket, node_id)}\n`);
     }),

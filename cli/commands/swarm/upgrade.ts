@@ -13,7 +13,8 @@ import { collect } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
 import type { Host } from '../../hosts/host.js';
 import { Hosts } from '../../hosts/hosts.js';
-import { ownPackage, readPackage } from '../../hosts/packages.js';
+import { ownPackage, readPackage, type Package } from '../../hosts/packages.js';
+import type { Release } from '../../hosts/release.js';
 import { carryOut } from '../../hosts/upgrade/carry-out.js';
 import { olderThanSwarm, planUpgrade, type Visit } from '../../hosts/upgrade/plan.js';
 import { renderPlan } from '../../hosts/upgrade/render.js';
@@ -60,25 +61,24 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', HELP)
     .action(
       app.action<Options>(async ([file], options) => {
-        const hosts = new Hosts(app.io);
-        try {
-          return await upgrade(app, hosts, file, options);
-        } finally {
-          hosts.close();
-        }
+        const timeout = nanosToMillis(parseDuration('--timeout', options.timeout));
+        const { release: target, ...content } = await (file === undefined
+          ? ownPackage(app.io)
+          : readPackage(app.io, file));
+        if (!target) throw refused([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
+        const first = await firstView(app, options);
+        const older = olderThanSwarm(target, first);
+        if (older !== undefined) throw refused([older]);
+        return Hosts.during(app, (pool) => upgrade(app, pool, first, { ...options, ...content, target, timeout }));
       }),
     );
 };
 
-async function upgrade(app: App, pool: Hosts, file: string | undefined, options: Options): Promise<ExitCode> {
-  const { io } = app;
-  const timeout = nanosToMillis(parseDuration('--timeout', options.timeout));
-  const { archive, bytes, release: target } = await (file === undefined ? ownPackage(io) : readPackage(io, file));
-  if (!target) throw refused([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
-  const first = await firstView(app, options);
-  const older = olderThanSwarm(target, first);
-  if (older !== undefined) throw refused([older]);
+type Order = Omit<Options, 'timeout'> & Omit<Package, 'release'> & { target: Release; timeout: Millis };
 
+async function upgrade(app: App, pool: Hosts, first: SwarmView, options: Order): Promise<ExitCode> {
+  const { io } = app;
+  const { archive, bytes, target, timeout } = options;
   const { hosts, visits } = await visitNodes(app, pool, first, options.skip ?? []);
   const managers = managersOf(first).flatMap(({ id }) => hosts.get(id) ?? []);
   const view = firstOf([() => viewOf(app.control, unary), ...managers.map((host) => () => host.view())]);
@@ -134,12 +134,11 @@ async function firstView(app: App, { dryRun }: Options): Promise<SwarmView> {
 /** Visits one host after the other, because ssh may ask the user. */
 async function visitNodes(app: App, pool: Hosts, { nodes }: SwarmView, skip: readonly string[]) {
   const skipped = await Promise.all(skip.map(async (ref) => (await findNode(app, ref)).id));
-  const entry = { nodeId: (await unary(app.local, 'GetStatus', {})).node_id, addr: app.host };
   const [hosts, visits] = [new Map<string, Host>(), new Map<string, Visit>()];
   app.io.err('Checking the hosts.\n');
   for (const node of nodes.filter(({ id }) => !skipped.includes(id))) {
     try {
-      const host = pool.of(node, entry);
+      const host = pool.of(node);
       visits.set(node.id, { survey: await host.survey(), status: await host.status() });
       hosts.set(node.id, host);
     } catch (error) {
