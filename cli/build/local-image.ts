@@ -31,7 +31,7 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
   try {
     return await findIn(ofDocker, image);
   } catch (error) {
-    if (!MAY_BE_ELSEWHERE.some((code) => hasCode(error, code))) throw error;
+    if (!app.endpoint.isLocal || !MAY_BE_ELSEWHERE.some((code) => hasCode(error, code))) throw error;
   }
   const swarmd = new NodeEngine(app);
   return findIn(
