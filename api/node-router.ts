@@ -9,18 +9,23 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { parseForEngine, readBytes } from '../engine/http/body.js';
 import type { Target } from '../engine/http/target.js';
+import { confineArchive } from '../engine/images/confined-archive.js';
 import { pass } from '../engine/proxy/translated.js';
 import { versionText } from '../engine/versions.js';
 import type { Log } from '../lib/log.js';
-import type { Call, TaskContainer } from '../model/cluster-api.js';
+import { limitedHolder } from '../model/access/roles.js';
+import type { TaskContainer } from '../model/cluster-api.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import { formatAddr } from '../proto/rpc/address.js';
+import type { Holder } from '../proto/rpc/caller.js';
 import type { Node } from '../proto/types.js';
 import type { EventFeed } from './events.js';
 import type { Backend } from './exchange.js';
+import { checkedRow, onlyForAdmin } from './roles.js';
 import { Auditor, commandIn } from './routing/audit.js';
 import { authorize } from './routing/authorize.js';
-import { namedNode, nodeOf, type Destination } from './routing/destination.js';
+import { confine, confinedExec } from './routing/confine.js';
+import { namedNode, nodeOf, type Asked, type Destination } from './routing/destination.js';
 import { Engines, type EnginesOptions } from './routing/engines.js';
 import { ExecNodes } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
@@ -33,13 +38,10 @@ interface Options extends EnginesOptions {
 /** Answers with this host's routes and engine. `node`: what the routes get instead, to describe another node. */
 export type LocalAnswer = (target: Target, node?: Pick<Backend, 'engine' | 'nodeStatus'>) => Promise<void>;
 
-interface Asked {
-  request: IncomingMessage;
-  target: Target;
-  call: Call;
-}
+/** The only requests of a holder below `admin` whose connections may leave HTTP, after which nothing is checked. */
+const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/port\/\d+)$/;
 
-/** `answer` and `upgrade` throw CONTAINER_CLOSED, VOLUME_CLOSED, ENGINE_UNREACHABLE, and NOT_FOUND for a node. */
+/** `answer` and `upgrade` throw the refusals of roles, CONTAINER_CLOSED, VOLUME_CLOSED, ENGINE_UNREACHABLE, and NOT_FOUND for a node. */
 export class NodeRouter {
   readonly #cluster: Options['cluster'];
   readonly #engines: Engines;
@@ -60,15 +62,20 @@ export class NodeRouter {
     const { target, tunnel, subject, onBehalfOf: other } = destination;
     if (subject?.kind === 'container' && subject.call.action === 'exec')
       return this.#createExec(asked, response, destination, subject.container);
-    this.#auditor.record(asked.request, subject);
+    const holder = limitedHolder(asked.call.caller);
+    if (holder && target.path === '/images/load') return this.#loadImages(asked, response, destination, holder);
+    this.#auditor.record(asked, subject);
     if (tunnel) return this.#engines.of(tunnel).forward(asked.request, response, await this.#urlFor(destination));
     return locally(target, other && { engine: this.#engines.of(namedNode(other)), nodeStatus: () => statusOf(other) });
   }
 
   /** Passes on a connection that its client wants to use for another protocol than HTTP. */
   async upgrade(asked: Asked, client: Duplex, head: Buffer): Promise<void> {
+    const holder = limitedHolder(asked.call.caller);
+    if (holder && !LIMITED_UPGRADES.test(asked.target.path))
+      throw onlyForAdmin(holder, `${asked.request.method} ${asked.target.path} with an upgrade`);
     const destination = await this.#authorized(asked);
-    this.#auditor.record(asked.request, destination.subject);
+    this.#auditor.record(asked, destination.subject);
     await this.#engines.of(destination.tunnel).upgrade(asked.request, client, head, await this.#urlFor(destination));
   }
 
@@ -77,8 +84,15 @@ export class NodeRouter {
   }
 
   async #authorized({ request, target, call }: Asked): Promise<Destination> {
-    const destination = await this.#finder.find(request.method ?? '', target, call);
+    const { method = '' } = request;
+    const holder = limitedHolder(call.caller);
+    const row = holder && checkedRow(holder, method, target);
+    const destination = await this.#finder.find(method, target, call);
     const { subject, tunnel } = destination;
+    if (holder && row) {
+      const engine = this.#engines.of(tunnel).client;
+      await confine(destination, { holder, row, cluster: this.#cluster, engine, call });
+    }
     if (!subject) return destination;
     // A worker does not know which containers are closed. It only finds exec instances of its own engine.
     if (subject.kind === 'exec' && !this.#engines.containers) return destination;
@@ -89,18 +103,45 @@ export class NodeRouter {
 
   /** Reads the request and the answer on their way: the audit event needs the command, and later requests the id. */
   async #createExec(
-    { request, call }: Asked,
+    asked: Asked,
     response: ServerResponse,
     destination: Destination,
     container: TaskContainer,
   ): Promise<void> {
+    const { request, call } = asked;
     const url = await this.#urlFor(destination);
-    const body = await readBytes(request);
-    this.#auditor.record(request, destination.subject, commandIn(body));
+    const holder = limitedHolder(call.caller);
+    const body = holder ? confinedExec(holder, await readBytes(request)) : await readBytes(request);
+    this.#auditor.record(asked, destination.subject, commandIn(body));
     const answer = await this.#engines.of(destination.tunnel).client.ask('POST', url, { body, signal: call.signal });
     const { Id: id } = (parseForEngine(answer.bytes) ?? {}) as { Id?: unknown };
     if (typeof id === 'string') this.#execs.remember(id, nodeOf(container));
     pass({ response }, answer);
+  }
+
+  /** An archive gives its images any names, also those that the services of other stacks run. */
+  async #loadImages(
+    { request, target, call }: Asked,
+    response: ServerResponse,
+    { tunnel }: Destination,
+    holder: Holder,
+  ): Promise<void> {
+    const { holders } = this.#cluster();
+    const upload = confineArchive(request, (image) => holders.checkImageName(holder, image));
+    const options = {
+      asked: target.asked,
+      upload,
+      headers: { 'Content-Type': 'application/x-tar' },
+      signal: call.signal,
+    };
+    try {
+      pass({ response }, await this.#engines.of(tunnel).client.ask('POST', '/images/load?quiet=1', options));
+    } catch (error) {
+      throw upload.errored ?? error;
+    } finally {
+      upload.destroy();
+      request.resume(); // clients read the answer only after they have sent everything
+    }
   }
 
   /** A node gets the version that the client names, and chooses one for its own engine. */

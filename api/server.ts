@@ -7,7 +7,9 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerOptions, ServerResponse } from 'node:http';
 import type { Server as TlsServer } from 'node:https';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
 import { AssertionFailure } from '../lib/assert.js';
 import type { Clock } from '../lib/clock.js';
 import type { EngineGuard } from '../engine/client.js';
@@ -16,6 +18,7 @@ import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import { connectionsMax } from '../lib/open-files.js';
 import type { HostPort } from '../proto/rpc/address.js';
+import type { Caller } from '../proto/rpc/caller.js';
 import { Connections } from '../proto/rpc/connections.js';
 import { callOf } from './call.js';
 import type { ClusterApi, ClusterReads } from '../model/cluster-api.js';
@@ -45,6 +48,8 @@ export interface DockerApiOptions {
   /** The same for reads, which some workers serve too. */
   reads: () => ClusterReads;
   host: HostApi;
+  /** Serves the control API on a client's connection, as the control socket would. */
+  serveControl: (socket: Socket, caller: Caller) => void;
   /** Address of the container engine. */
   engine: string;
   guard?: EngineGuard | undefined;
@@ -61,26 +66,37 @@ interface Access {
   readOnly: boolean;
   headerBytes: number;
   pipelined: number;
+  /** Throws if the client has no access. */
+  callerOf: (socket: Duplex) => Caller | Promise<Caller>;
 }
 const FULL: Access = {
   readOnly: false,
   headerBytes: limits.api_header_bytes_max,
   pipelined: limits.admin_pipelined_requests_max,
+  callerOf: () => ({ kind: 'local' }),
 };
 const READ_ONLY: Access = {
   readOnly: true,
   headerBytes: limits.read_only_header_bytes_max,
   pipelined: limits.pipelined_requests_max,
+  callerOf: () => ({ kind: 'local', isReader: true }),
 };
+
+/** A request for this path makes its connection one of the control API. */
+const CONTROL = '/swarm/control';
+const SWITCHED = 'HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n';
 
 export class DockerApi {
   readonly #backend: Backend;
   readonly #router: NodeRouter;
   readonly #local: { server: Server; connections: Connections }[] = [];
   readonly #mounted: MountedSockets;
+  readonly #serveControl: DockerApiOptions['serveControl'];
   #tlsListener: TlsListener | undefined;
 
-  constructor({ cluster, reads, host, engine: addr, guard, socket, version, clock, log }: DockerApiOptions) {
+  constructor(options: DockerApiOptions) {
+    const { cluster, reads, host, engine: addr, guard, socket, version, clock, log } = options;
+    this.#serveControl = options.serveControl;
     const engine = new EngineProxy(addr, clock, directWay(addr, guard));
     const overlays = new Overlays(engine.client);
     const events = new EventFeed({ reads, clock, log });
@@ -136,9 +152,14 @@ export class DockerApi {
   /** Serves clients on the network that have a certificate for this API. */
   listenNetwork(at: HostPort, names: () => readonly string[]): void {
     const { cluster, clock, log } = this.#backend;
-    const equip = (server: TlsServer): void => this.#equip(server, FULL);
-    this.#tlsListener = new TlsListener({ at, cluster, names, clock, log, server: optionsFor(FULL) }, equip);
-    this.#tlsListener.start();
+    const callerOf = async (socket: Duplex): Promise<Caller> => ({
+      kind: 'user',
+      holder: await listener.holderOf(socket as TLSSocket),
+    });
+    const equip = (server: TlsServer): void => this.#equip(server, { ...FULL, callerOf });
+    const listener = new TlsListener({ at, cluster, names, clock, log, server: optionsFor(FULL) }, equip);
+    this.#tlsListener = listener;
+    listener.start();
   }
 
   /** Must be called when this host's manager has started or stopped. */
@@ -165,10 +186,13 @@ export class DockerApi {
   #equip(server: Server | TlsServer, access: Access, admit?: RequestListener): void {
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       response.on('error', () => undefined); // the client has disconnected
+      let caller: Caller | undefined;
       try {
         admit?.(request, response);
-        await this.#answer(request, response, access);
+        caller = await access.callerOf(request.socket);
+        await this.#answer(request, response, access, caller);
       } catch (error) {
+        if (!caller && !access.readOnly) response.setHeader('Connection', 'close');
         this.#refuse(request, response, error);
       }
     };
@@ -179,10 +203,15 @@ export class DockerApi {
     // The read-only socket takes a request for an upgrade only to refuse it.
     if (access.readOnly)
       onUpgrade(server, offersProtocol, (request, socket) => void answer(request, responseOn(socket, request)));
-    else onUpgrade(server, isHijack, (request, socket, head) => void this.#upgrade(request, socket, head));
+    else onUpgrade(server, isHijack, (request, socket, head) => void this.#upgrade(request, socket, head, access));
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse, { readOnly }: Access): Promise<void> {
+  async #answer(
+    request: IncomingMessage,
+    response: ServerResponse,
+    { readOnly }: Access,
+    caller: Caller,
+  ): Promise<void> {
     const { engine, version } = this.#backend;
     response.setHeader('Server', `swarmd/${version} (linux)`);
     response.setHeader('Ostype', 'linux');
@@ -192,7 +221,7 @@ export class DockerApi {
     refuseOtherSites(request);
     const { method = '', url: whole = '/' } = request;
     const target = readOnly ? await checkedRead(request, targetOf(whole)) : targetOf(whole);
-    const call = callOf(response, readOnly ? { kind: 'local', isReader: true } : { kind: 'local' });
+    const call = callOf(response, caller);
     const locally: LocalAnswer = async ({ asked, url, path, query }, node) => {
       const match = findRoute(method, path);
       if (!match) return engine.forward(request, response, await engine.pathOf(url, asked));
@@ -215,10 +244,17 @@ export class DockerApi {
     await this.#router.answer({ request, target, call }, response, locally);
   }
 
-  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, access: Access): Promise<void> {
     try {
+      const caller = await access.callerOf(socket);
       refuseOtherSites(request);
-      await this.#router.upgrade({ request, target: targetOf(request.url ?? '/'), call: callOf(socket) }, socket, head);
+      const target = targetOf(request.url ?? '/');
+      if (caller.kind !== 'user' || request.method !== 'POST' || target.path !== CONTROL)
+        return await this.#router.upgrade({ request, target, call: callOf(socket, caller) }, socket, head);
+      await new Promise((resolve) => socket.write(SWITCHED, resolve));
+      if (socket.destroyed) return;
+      socket.unshift(head);
+      this.#serveControl(request.socket, caller);
     } catch (error) {
       this.#refuse(request, responseOn(socket, request), error);
     }

@@ -6,15 +6,18 @@ import { once } from 'node:events';
 import { createServer, type Server, type ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
+import type { TLSSocket } from 'node:tls';
 import { type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import { connectionsMax } from '../lib/open-files.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
+import type { Holder } from '../proto/rpc/caller.js';
 import { Connections } from '../proto/rpc/connections.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import type { ClusterApi } from '../model/cluster-api.js';
+import { NetworkClients } from './network-clients.js';
 
 const DAYS = 30;
 /** How long a revoked certificate may still work. */
@@ -31,10 +34,7 @@ const RENEW_EVERY: Millis = 24 * 3_600_000;
 /** The answer of Go's servers. The docker command shows it instead of "EOF". */
 const NOT_TLS =
   'HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n' +
-  'Client sent an HTTP request to an HTTPS server. It needs the files that "swarm api cert" makes.\n';
-
-const WARN_EVERY: Millis = 3_600_000;
-const EXPIRED = 'a client of the Docker API was refused: its certificate has expired. "swarm api cert" makes a new one';
+  'Client sent an HTTP request to an HTTPS server. It needs the files that "swarm access add" makes.\n';
 
 export interface TlsListenerOptions {
   at: HostPort;
@@ -58,21 +58,22 @@ export class TlsListener {
   readonly #options: TlsListenerOptions;
   readonly #server: Server;
   readonly #connections: Connections;
+  readonly #clients: NetworkClients;
   #presented: Presented | undefined;
   #cancel: Cancel = () => undefined;
   /** When this host was first found without a manager. Undefined if it has one, or will have it again. */
   #aloneSince: Millis | undefined;
   #complaint = '';
-  #warnedAt: Millis = -Infinity;
   #isLooking = false;
   #isClosed = false;
 
-  /** `equip` adds the handlers that answer the server's requests. */
+  /** `equip` adds the handlers that answer the server's requests. Each must begin with `holderOf`. */
   constructor(options: TlsListenerOptions, equip: (server: Server) => void) {
     this.#options = options;
+    this.#clients = new NetworkClients(options);
     const server = createServer({
       requestCert: true,
-      rejectUnauthorized: true,
+      rejectUnauthorized: false, // the grants decide: network-clients.ts
       ALPNProtocols: ['http/1.1'], // attach and exec take over their connection, which HTTP/2 does not allow
       minVersion: 'TLSv1.2',
       ...options.server,
@@ -82,13 +83,9 @@ export class TlsListener {
       admitted: connectionsMax('administrators'),
     });
     server.on('connection', (socket: Socket) => socket.setKeepAlive(true, SILENCE));
-    // Only clients with a valid certificate get this far.
-    server.on('secureConnection', (socket) => void (this.#connections.admit(socket) || socket.destroy()));
-    // As with local sockets: a client that has ended a program's input still waits for its output.
-    server.on('secureConnection', (socket) => void (socket.allowHalfOpen = true));
+    server.on('secureConnection', (socket) => this.#accept(socket));
     server.on('error', ({ message }) => options.log.debug({ reason: message }, 'a connection was not accepted'));
     server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
-      if (String(socket.authorizationError) === 'CERT_HAS_EXPIRED') this.#warnOfExpired();
       options.log.debug({ reason: error.message }, 'a client was refused');
       if (error.code === 'ERR_SSL_HTTP_REQUEST') this.#connections.accepted(socket)?.end(NOT_TLS);
     });
@@ -96,15 +93,20 @@ export class TlsListener {
     this.#server = server;
   }
 
-  /**
-   * Logs a warning, since the client only sees a closed connection, and may be a pipeline that has worked for a year.
-   * It may also retry every second, so the warning has a minimum interval.
-   */
-  #warnOfExpired(): void {
-    const now = this.#options.clock.monotonic();
-    if (now - this.#warnedAt < WARN_EVERY) return;
-    this.#warnedAt = now;
-    this.#options.log.warn({}, EXPIRED);
+  /** Rejects with the reason if the client has no access. */
+  holderOf(socket: TLSSocket): Promise<Holder> {
+    return this.#clients.holderOf(socket);
+  }
+
+  /** A client whose certificate is not valid stays pending, and its first request gets the reason. */
+  #accept(socket: TLSSocket): void {
+    if (!socket.getPeerX509Certificate()) return void socket.destroy();
+    // As with local sockets: a client that has ended a program's input still waits for its output.
+    socket.allowHalfOpen = true;
+    this.holderOf(socket).then(
+      () => this.#connections.admit(socket) || socket.destroy(),
+      (error: unknown) => this.#options.log.debug({ reason: messageOf(error) }, 'a client was refused'),
+    );
   }
 
   /** Serves as soon as this host is a manager and the address is free. If that fails, the node runs without it. */
@@ -114,6 +116,7 @@ export class TlsListener {
 
   /** Must be called when this host's manager has started or stopped. */
   changed(): void {
+    this.#clients.forget();
     if (!this.#isLooking) this.#schedule(0);
   }
 

@@ -243,6 +243,12 @@ const alertVerbs: readonly Verb[] = [
   verb('test', 'Send a test message to channels', () => import('./commands/alert/send-test.js')),
 ];
 
+const accessVerbs: readonly Verb[] = [
+  verb('add', 'Create credentials with a name and a role', () => import('./commands/access/add.js')),
+  verb('ls', 'List who has access, by certificate or to the page', () => import('./commands/access/ls.js'), 'list'),
+  verb('revoke', 'End the access of a name', () => import('./commands/access/revoke.js'), 'rm'),
+];
+
 const apiVerbs: readonly Verb[] = [
   verb(
     'cert',
@@ -344,6 +350,7 @@ export const nouns: readonly Noun[] = [
   { name: 'image', says: 'Manage images on all nodes', verbs: imageVerbs },
   { name: 'volume', says: 'List and copy the volumes of all nodes', verbs: volumeVerbs, nouns: [volumeTarget] },
   { name: 'alert', says: 'Get a message when something breaks', verbs: alertVerbs },
+  { name: 'access', says: 'Give people and pipelines access by name and role', verbs: accessVerbs },
   { name: 'api', says: 'Manage access to the Docker API over the network', verbs: apiVerbs },
   { name: 'context', says: 'Reach swarms from this machine, by name', verbs: contextVerbs },
   { name: 'migrate', says: 'Move from a Docker Swarm', verbs: migrateVerbs },

@@ -1,4 +1,5 @@
 import { assert } from './assert.js';
+import { access } from './limits/access.js';
 import { api } from './limits/api.js';
 import { backupRuns } from './limits/backup-runs.js';
 import { ca } from './limits/ca.js';
@@ -28,6 +29,7 @@ import { volumes } from './limits/volumes.js';
  * silent growth.
  */
 export const limits = {
+  ...access,
   ...api,
   ...backupRuns,
   ...ca,

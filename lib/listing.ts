@@ -12,6 +12,13 @@ export function* mapLazily<From, To>(items: readonly From[], convert: (item: Fro
   for (const item of items) yield convert(item);
 }
 
+/** The same for any list. */
+export function mapListing<From, To>(items: Listing<From>, convert: (item: From) => To): Listing<To> {
+  return (async function* () {
+    for await (const item of items) yield convert(item);
+  })();
+}
+
 /** For readers that never lag: other events get a turn after this many items. */
 export const SLICE_ITEMS = 250;
 

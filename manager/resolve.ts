@@ -82,10 +82,10 @@ export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget 
   resolveNamed('backup target', view.backupTargets, ref);
 
 /** A name means all of its grants. */
-export function resolveGrants(grants: readonly Grant[], ref: string): Grant[] {
+export function resolveGrants(grants: readonly Grant[], ref: string, kind: string): Grant[] {
   const byId = grants.find(({ id }) => id === ref);
   const named = grants.filter(({ name }) => name === ref);
-  return !byId && named.length > 0 ? named : [resolve('sign-in', ref, byId, grants, ({ name }) => name)];
+  return !byId && named.length > 0 ? named : [resolve(kind, ref, byId, grants, ({ name }) => name)];
 }
 
 /** Also finds a node by its hostname if it has another name, since clients of Docker know it by the hostname. */

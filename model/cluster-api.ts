@@ -21,6 +21,7 @@ import type { CreateSecretRequest } from '../proto/gen/swarm/v1/CreateSecretRequ
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequest } from '../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { DrainPreview } from '../proto/gen/swarm/v1/DrainPreview.js';
+import type { AddCertificateRequest } from '../proto/gen/swarm/v1/AddCertificateRequest.js';
 import type { AddGrantRequest } from '../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { ListGrantsRequest } from '../proto/gen/swarm/v1/ListGrantsRequest.js';
 import type { RevokeGrantsRequest } from '../proto/gen/swarm/v1/RevokeGrantsRequest.js';
@@ -74,7 +75,7 @@ import type { UseVolumeRequest } from '../proto/gen/swarm/v1/UseVolumeRequest.js
 import type { VolumeOnNode } from '../proto/gen/swarm/v1/VolumeOnNode.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../proto/gen/swarm/v1/WatchRequest.js';
-import type { Caller } from '../proto/rpc/caller.js';
+import type { Caller, Holder } from '../proto/rpc/caller.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -100,7 +101,7 @@ export interface Call {
   isForwarded?: boolean;
   /** The feature level of the caller's version. Missing: the caller is a part of this daemon. */
   featureLevel?: number;
-  /** Who asks, for the history. It is a claim of the caller. Missing or "": not known. */
+  /** Who asks, for the history. Missing or "": not known. */
   author?: string;
 }
 
@@ -166,9 +167,22 @@ export interface TaskContainers {
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
 }
 
+/** Who has access, for the servers that identify their own clients. */
+export interface Holders {
+  /** Returns undefined if no grant has this certificate, which is in DER. */
+  ofCertificate(certificate: Uint8Array): Promise<Holder | undefined>;
+  /** Calls `listener` once when the grant is over, for whatever reason. That may be at once. */
+  onEnd(id: string, listener: () => void): Cancel;
+  /** Throws STACK_REFUSED or UNCONFINED unless the holder may work in the container of this task. */
+  checkTask(holder: Holder, taskId: string): void;
+  /** The same for giving this name to an image on the nodes. */
+  checkImageName(holder: Holder, image: string): void;
+}
+
 /** Every method rejects with a SwarmError. One method serves both forms of a list, `List…` and `Stream…`. */
 export interface ClusterApi {
   containers: TaskContainers;
+  holders: Holders;
 
   getCluster: Method<object, Cluster>;
   updateCluster: Method<UpdateClusterRequest, Cluster>;
@@ -233,6 +247,7 @@ export interface ClusterApi {
   endSilence: Method<EndSilenceRequest, Silence>;
 
   addGrant: Method<AddGrantRequest, { grant: Grant; token: string }>;
+  addCertificate: Method<AddCertificateRequest, { grant: Grant; certificate: Buffer; root: Buffer }>;
   listGrants: Method<ListGrantsRequest, { grants: Grant[] }>;
   revokeGrants: Method<RevokeGrantsRequest, { grants: Grant[] }>;
 
@@ -260,6 +275,8 @@ export interface ClusterApi {
   timeline: Stream<Partial<TimelineRequest>, TimelineResponse>;
   getUsage: Method<Partial<GetUsageRequest>, GetUsageResponse>;
 }
+
+export type ClusterMethod = Exclude<keyof ClusterApi, 'containers' | 'holders'>;
 
 /** The methods that a worker serves too, if it may read. There, `getCluster` returns only the root certificates. */
 export type ClusterReads = Pick<

@@ -54,7 +54,7 @@ export class Daemon {
       { stop: () => control.close() }, // after the member, so that open streams end with a reason
       membership,
       { start: () => control.listen() }, // after the member, so that no command finds the host inactive
-      dockerApiServer(options, membership, host),
+      dockerApiServer(options, membership, host, control),
       metricsServer(options, membership),
       pageServer(options, membership),
       address,

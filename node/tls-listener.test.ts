@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Server } from 'node:https';
 import type { Duplex } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import test from 'node:test';
+import type { TLSSocket } from 'node:tls';
 import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
@@ -17,8 +18,6 @@ import { makeCluster } from '../proto/objects.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import { createRoot, issue, issueForApi, type Root } from '../manager/ca/issue.js';
 import type { ClusterApi } from '../model/cluster-api.js';
-import { callOf } from '../api/call.js';
-import { routes } from '../api/routes/table.js';
 import { TlsListener } from '../api/tls-listener.js';
 
 const random = new SystemRandom();
@@ -32,6 +31,7 @@ class Managers {
   api = (): ClusterApi => {
     if (!this.isThere) throw swarmError('NOT_A_MANAGER', {});
     return {
+      holders: { ofCertificate: async () => undefined },
       getCluster: async () =>
         makeCluster({ api_ca: this.root ? { certificate: Buffer.from(this.root.certificatePem) } : null }),
       issueApiCertificate: async ({ name, csr, hosts }: { name: string; csr: Buffer; hosts: string[] }) => {
@@ -56,13 +56,16 @@ class Managers {
 }
 
 async function started(t: test.TestContext, managers: Managers, names = () => ['127.0.0.1'], log = silentLog) {
-  const clock = new SimClock();
+  const clock = new SimClock(now);
   let server: Server | undefined;
   const options = { at: { host: '127.0.0.1', port: 0 }, cluster: managers.api, names };
   const listener = new TlsListener({ ...options, clock, log }, (made) => {
-    server = made.on('request', ({ url }, response) =>
-      response.end(url === '/author' ? callOf(response).author : 'hello'),
-    );
+    server = made.on('request', ({ url, socket }, response) => {
+      listener.holderOf(socket as TLSSocket).then(
+        ({ name, role }) => response.end(url === '/holder' ? `${name} ${role}` : 'hello'),
+        (error: Error) => response.writeHead(401).end(error.message),
+      );
+    });
   });
   listener.start();
   if (managers.isThere) {
@@ -75,20 +78,20 @@ async function started(t: test.TestContext, managers: Managers, names = () => ['
     new Promise((resolve, reject) => {
       const { port } = server?.address() as AddressInfo;
       const call = request({ host: '127.0.0.1', port, agent: false, ...asked, ...tls }, (answer) => {
-        answer.setEncoding('utf8').on('data', resolve).on('error', reject);
+        text(answer).then((said) => (answer.statusCode === 200 ? resolve(said) : reject(new Error(said))), reject);
       });
       call.on('error', reject).end();
     });
   return { clock, listener, ask, server: server as Server };
 }
 
-test('TLS listener: the name in the certificate of a client is the author of its changes', async (t) => {
+test('TLS listener: a certificate of a version without roles has the role admin', async (t) => {
   const managers = new Managers();
   const { ask } = await started(t, managers);
-  assert.equal(await ask(await managers.client(), { path: '/author' }), 'laptop (Docker API)');
+  assert.equal(await ask(await managers.client(), { path: '/holder' }), 'laptop admin');
 });
 
-test('TLS listener: every route refuses every wrong identity', async (t) => {
+test('TLS listener: every wrong identity is refused, also in a resumed session', async (t) => {
   const managers = new Managers();
   const { ask } = await started(t, managers);
   const client = await managers.client();
@@ -113,8 +116,10 @@ test('TLS listener: every route refuses every wrong identity', async (t) => {
     'of a worker': await ofNode('worker'),
     'of a server': await certified((csr) => managers.sign(csr, 'manager', ['127.0.0.1'])),
   };
-  for (const [what, identity] of Object.entries(wrong))
-    for (const route of routes) await assert.rejects(ask(identity, route), `${route.method} ${route.path}: ${what}`);
+  for (const [what, identity] of Object.entries(wrong)) {
+    const agent = new Agent(); // it keeps sessions
+    for (const time of [1, 2]) await assert.rejects(ask(identity, { agent }), `${what}, time ${time}`);
+  }
 });
 
 test('TLS listener: revoking certificates cuts off their clients, and a new certificate works', async (t) => {
@@ -162,7 +167,7 @@ test('TLS listener: if a host has more addresses than a certificate may contain,
   assert.equal(await ask(await managers.client()), 'hello');
 });
 
-test('TLS listener: the log reports an expired certificate, since its client sees no reason', async (t) => {
+test('TLS listener: the log reports an expired certificate', async (t) => {
   const managers = new Managers();
   const warnings: string[] = [];
   const log = createLog('warn', { write: (line) => void warnings.push((JSON.parse(line) as { msg: string }).msg) });
@@ -174,11 +179,11 @@ test('TLS listener: the log reports an expired certificate, since its client see
   const client = { cert, key: await privateKeyToPem(keys.privateKey), ca: managers.root?.certificatePem };
   await assert.rejects(ask({ ca: client.ca }));
   assert.deepEqual(warnings, [], 'who never had one is nothing to worry about');
-  await assert.rejects(ask(client));
+  await assert.rejects(ask(client), /the certificate of old expired at/);
   await assert.rejects(ask(client));
   assert.deepEqual(warnings, [EXPIRED], 'once, however often it tries');
 });
-const EXPIRED = 'a client of the Docker API was refused: its certificate has expired. "swarm api cert" makes a new one';
+const EXPIRED = 'a client of the API was refused';
 
 test('TLS listener: a client without TLS gets a readable answer', async (t) => {
   const { server } = await started(t, new Managers());
@@ -187,7 +192,7 @@ test('TLS listener: a client without TLS gets a readable answer', async (t) => {
     get({ host: '127.0.0.1', port, path: '/v1.50/containers/json', agent: false }, resolve).on('error', reject);
   });
   assert.equal(answer.statusCode, 400);
-  assert.match((await buffer(answer)).toString(), /^Client sent an HTTP request to an HTTPS server.*swarm api cert/);
+  assert.match((await buffer(answer)).toString(), /^Client sent an HTTP request to an HTTPS server.*swarm access add/);
 });
 
 test('TLS listener: it opens when this host becomes a manager', async (t) => {

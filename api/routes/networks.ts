@@ -14,6 +14,7 @@ import { describeNetwork } from '../../model/json/network.js';
 import { asOverlay, findNetwork, overlayOf, type EngineNetwork, type Overlay } from '../../engine/overlays.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { filters, flag, filtersText } from '../../engine/http/query.js';
+import { checkAdmin } from '../roles.js';
 import { sendList } from '../send-list.js';
 import { pass } from '../../engine/proxy/translated.js';
 
@@ -124,6 +125,7 @@ export const createNetwork: Route = async (exchange) => {
   const body = readNewNetwork(parseForEngine(bytes));
   const name = body.Name ?? '';
   if (!isOfSwarm(body)) {
+    checkAdmin(exchange.call, 'a network that is no overlay');
     // If both had this name, tasks in the cluster's network could not run here.
     if (name !== '' && (await isTaken(exchange, name))) return nameConflict(name);
     await engine.forward(request, response, await engine.pathOf(url, asked), bytes);
@@ -179,8 +181,10 @@ async function isTaken({ reads, call }: Exchange, name: string): Promise<boolean
 export const removeNetwork: Route = async (exchange) => {
   const { params, engine, asked, url, call, cluster } = exchange;
   const found = await locate(exchange, params.id ?? '');
-  if (!found || 'own' in found)
+  if (!found || 'own' in found) {
+    checkAdmin(call, 'the removal of a network that is no overlay');
     return pass(exchange, await engine.client.ask('DELETE', url, { asked, signal: call.signal }));
+  }
   // On a host without a manager, this throws an error that says so.
   await cluster().removeNetwork(
     { ref: 'stored' in found ? found.stored.id : found.overlay.id, when_unused: true },

@@ -3,9 +3,9 @@ import type { IncomingMessage } from 'node:http';
 import { parseForEngine } from '../../engine/http/body.js';
 import { userIn } from '../../engine/places.js';
 import type { Log } from '../../lib/log.js';
-import { certificateName } from '../call.js';
+import type { Call } from '../../model/cluster-api.js';
 import type { EventFeed } from '../events.js';
-import type { Subject } from './destination.js';
+import type { Asked, Subject } from './destination.js';
 
 const USER_MAX = 100;
 const COMMAND_MAX = 1_000;
@@ -20,15 +20,15 @@ export class Auditor {
   }
 
   /** Does nothing for a request that only looks. `command`: what an exec instance will run. */
-  record(request: IncomingMessage, subject: Subject | undefined, command?: string): void {
+  record({ request, call }: Asked, subject: Subject | undefined, command?: string): void {
     if (subject?.kind === 'volume') {
       const action = request.method === 'GET' ? 'copy-from' : 'copy-to';
       const { name: volume, node } = subject;
-      this.#log.info({ user: userOf(request), node: node.name, action, volume }, 'somebody copies a volume');
+      this.#log.info({ user: userOf(request, call), node: node.name, action, volume }, 'somebody copies a volume');
     } else if (subject?.kind === 'container' && subject.call.action !== undefined) {
       const { action } = subject.call;
       const { task, node, id } = subject.container;
-      const what = { user: userOf(request), task, node, ...(command !== undefined && { command }) };
+      const what = { user: userOf(request, call), task, node, ...(command !== undefined && { command }) };
       this.#log.info({ ...what, action, container: id }, 'somebody works in a container');
       this.#events.audit({ action, container_id: id, attributes: { name: task, ...what } });
     }
@@ -41,6 +41,6 @@ export function commandIn(body: Buffer): string {
   return (Array.isArray(words) ? words.filter((word) => typeof word === 'string').join(' ') : '').slice(0, COMMAND_MAX);
 }
 
-function userOf({ socket, headers }: IncomingMessage): string {
-  return (certificateName(socket) ?? userIn(headers) ?? 'local').slice(0, USER_MAX);
+function userOf({ headers }: IncomingMessage, { caller }: Call): string {
+  return (caller.kind === 'user' ? caller.holder.name : (userIn(headers) ?? 'local')).slice(0, USER_MAX);
 }

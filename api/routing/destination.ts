@@ -1,8 +1,15 @@
 /** Where a request is answered, and what it is about. */
+import type { IncomingMessage } from 'node:http';
 import type { Target } from '../../engine/http/target.js';
-import type { TaskContainer } from '../../model/cluster-api.js';
+import type { Call, TaskContainer } from '../../model/cluster-api.js';
 import type { Node } from '../../proto/types.js';
 import type { ContainerCall } from '../container-calls.js';
+
+export interface Asked {
+  request: IncomingMessage;
+  target: Target;
+  call: Call;
+}
 
 export interface NamedNode {
   id: string;

@@ -122,6 +122,7 @@ export async function stage(t: Pick<TestContext, 'after'>, options: StageOptions
     host,
     engine: `unix://${path}`,
     guard: options.guard,
+    serveControl: (client) => client.destroy(),
     socket: join(dir, 'docker.sock'),
     version: '1.2.3',
     clock,

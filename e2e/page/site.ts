@@ -14,7 +14,7 @@ export class Site {
   readonly #role: Role;
   #signIn: Promise<{ origin: string; storageState: Storage }> | undefined;
 
-  constructor(browser: Browser, socket: string, role: Role = 'operate') {
+  constructor(browser: Browser, socket: string, role: Role = 'admin') {
     this.process = new UiProcess(socket, { role, author: AUTHOR });
     this.#browser = browser;
     this.#role = role;

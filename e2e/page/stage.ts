@@ -62,7 +62,7 @@ export class Stage {
   }
 
   /** Opens a path in a new tab that is signed in. `as`: a role, or what `serve` has returned. */
-  async open(path: string, as: Role | Site = 'operate'): Promise<Tab> {
+  async open(path: string, as: Role | Site = 'admin'): Promise<Tab> {
     const site = typeof as === 'string' ? this.#venue.site(as) : as;
     return this.#show(await site.tab({ patience: this.#venue.patience, onFault: this.#onFault }), path);
   }
@@ -75,7 +75,7 @@ export class Stage {
   }
 
   /** Starts a `swarm ui` for this tour alone. */
-  serve(host = 'h1', role: Role = 'operate'): Site {
+  serve(host = 'h1', role: Role = 'admin'): Site {
     const site = new Site(this.#venue.browser, this.cluster.lab.controlSocket(host), role);
     this.#sites.push(site);
     return site;

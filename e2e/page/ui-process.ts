@@ -23,7 +23,7 @@ export class UiProcess {
   #errors = '';
 
   /** `socket`: the control socket of a manager. `author`: the name under which the page acts. */
-  constructor(socket: string, { role = 'operate', author }: { role?: Role; author?: string } = {}) {
+  constructor(socket: string, { role = 'admin', author }: { role?: Role; author?: string } = {}) {
     const swarm = [process.execPath, mainFile('cli'), '-H', `unix://${socket}`];
     this.#child = start([...ENDS_WITH_PARENT, ...swarm, 'ui', '--port', '0', '--role', role], {
       env: author === undefined ? {} : { SWARM_AUTHOR: author },

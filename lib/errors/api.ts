@@ -16,10 +16,6 @@ export const api = {
     'web pages of other sites cannot use this API: the request comes from {origin}',
     'PERMISSION_DENIED',
   ),
-  CREDENTIALS_INVALID: row(
-    'cannot read the credentials in {source}: {why}. "swarm access add" prints new ones',
-    'INVALID_ARGUMENT',
-  ),
   READ_ONLY: row('this socket is read-only: {method} {path} is refused', 'PERMISSION_DENIED'),
   NOT_ATTACHABLE: row(
     'Could not attach to network {name}: rpc error: code = PermissionDenied desc = network {name} not manually attachable',

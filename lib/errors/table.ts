@@ -1,3 +1,4 @@
+import { access } from './access.js';
 import { agent } from './agent.js';
 import { api } from './api.js';
 import { backupRuns } from './backup-runs.js';
@@ -27,6 +28,7 @@ export const errorTable = {
   ...raft,
   ...control,
   ...releases,
+  ...access,
   ...page,
   ...members,
   ...ca,

@@ -31,9 +31,4 @@ export const page = {
   page_strangers_max: 256,
   /** The time for a TLS handshake, and then for a request. */
   page_request_ms: 10_000,
-  /** How long a sign-in lasts, unless its link says otherwise. */
-  sign_in_ms: 30 * 24 * 3_600_000,
-  sign_in_ms_max: 90 * 24 * 3_600_000,
-  /** Sign-ins and unused links. */
-  grants_max: 500,
 } as const;

@@ -19,7 +19,7 @@ async function setUp() {
   const options = { store, clock, random: new SeededRandom(1), barrier: () => Promise.resolve() };
   const grants = new GrantApi(options);
   const invite = async (name: string, lifetime = 0): Promise<string> =>
-    (await grants.create({ name, role: 'view', lifetime: millisToNanos(lifetime) })).token;
+    (await grants.addLink({ name, role: 'view', stacks: [], shared: [], lifetime: millisToNanos(lifetime) })).token;
   return { ...options, options, grants, invite, signIns: new StoredSignIns(options) };
 }
 
@@ -69,10 +69,10 @@ test('sign-ins: revoking a name ends all of its grants at once, and no other', a
     signIns.onEnd(id, () => ended.push(name));
   }
   const unused = await invite('ana');
-  assert.equal((await grants.revoke('ana')).length, 3);
+  assert.equal((await grants.revoke({ ref: 'ana' })).length, 3);
   assert.deepEqual(ended, ['ana', 'ana']);
   await assert.rejects(signIns.redeem(unused), REFUSED);
-  await assert.rejects(grants.revoke(''), { code: 'MISSING_FIELD' });
+  await assert.rejects(grants.revoke({ ref: '' }), { code: 'MISSING_FIELD' });
 });
 
 test('sign-ins: without a majority a known token works, and unknown ones share one barrier', async () => {

@@ -1,8 +1,8 @@
 /**
- * The grant remover: deletes links and sign-ins that have ended.
+ * The grant remover: deletes links, sign-ins and certificates that have ended.
  *
  * - Owns: nothing. Every manager refuses such a grant, whether it is deleted or not.
- * - Watches: grants.
+ * - Watches: grants, and the cluster object, on which they depend.
  * - Writes: removals of grants.
  */
 import { timeLeft } from '../../model/access/grants.js';
@@ -26,5 +26,6 @@ export class GrantRemover extends KeyedLoop {
   }
   protected take({ kind, object }: StoreEvent): void {
     if (kind === 'grant') this.mark(object.id);
+    else if (kind === 'cluster') this.markAll();
   }
 }

@@ -1,18 +1,19 @@
-import type { Clock, Millis } from '../../lib/clock.js';
+import { millisToNanos, type Clock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { checkHolder } from '../../model/access/grants.js';
+import { ROLES_LEVEL } from '../../model/features/table.js';
 import type { IssueApiCertificateRequest } from '../../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponse } from '../../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
-import { makeCluster } from '../../proto/objects.js';
-import type { Cluster } from '../../proto/types.js';
-import { checkRequest, createRoot, issueForApi } from '../ca/issue.js';
+import { apiRoot } from '../ca/api-root.js';
+import { checkRequest, issueForApi } from '../ca/issue.js';
 import type { Store } from '../store/types.js';
+import { GrantApi } from './grants.js';
 
-const DAYS_MAX = 3650;
 const DAY: Millis = 24 * 3_600_000;
+const DAYS_MAX = limits.certificate_ms_max / DAY;
 
 interface Options {
   store: Store;
@@ -21,30 +22,26 @@ interface Options {
   log: Log;
 }
 
-/** Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID. */
+/** A client's certificate is a grant, if the swarm can store one. Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID. */
 export async function issueApiCertificate(
-  { store, clock, random, log }: Options,
+  options: Options,
   request: IssueApiCertificateRequest,
+  author = '',
 ): Promise<IssueApiCertificateResponse> {
+  const { store, clock, random, log } = options;
   const { name, csr, days, hosts, revoke } = request;
   if (csr.length > 0) await check(request); // a request that is refused revokes nothing
-  const now = clock.now();
-  const stored = clusterIn(store);
-  if (revoke || !stored.api_ca) {
-    const root = await createRoot(stored.id, now, random, 'swarm-api-ca');
-    await store.update((view) => {
-      const cluster = view.cluster();
-      if (!cluster || (cluster.api_ca && !revoke)) return []; // another manager was faster
-      const api_ca = { certificate: Buffer.from(root.certificatePem), key: Buffer.from(root.keyPem) };
-      return [{ action: 'update', kind: 'cluster', object: makeCluster({ ...cluster, api_ca }) }];
-    });
-    if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
-  }
-  const { api_ca: ca } = clusterIn(store);
-  if (!ca) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
+  const ca = await apiRoot(options, revoke);
+  if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
   if (csr.length === 0) return { certificate: Buffer.alloc(0), root: ca.certificate };
+  const lifetime = days * DAY;
+  if (hosts.length === 0 && (store.view.cluster()?.feature_level ?? 0) >= ROLES_LEVEL) {
+    const grant = { name, role: 'admin' as const, lifetime: millisToNanos(lifetime), stacks: [], shared: [] };
+    const { certificate, root } = await new GrantApi(options).addCertificate(grant, csr, author);
+    return { certificate, root };
+  }
   const root = { certificatePem: ca.certificate.toString(), keyPem: ca.key.toString() };
-  const certificate = await issueForApi(root, csr, { name, hosts }, { now, lifetime: days * DAY }, random);
+  const certificate = await issueForApi(root, csr, { name, hosts }, { now: clock.now(), lifetime }, random);
   if (hosts.length === 0) log.info({ name }, 'a certificate for the Docker API was issued');
   return { certificate: Buffer.from(certificate), root: ca.certificate };
 }
@@ -56,10 +53,4 @@ async function check({ name, csr, days, hosts }: IssueApiCertificateRequest): Pr
   if (hosts.length > limits.api_hosts_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of names of a server', limit: limits.api_hosts_max });
   await checkRequest(csr);
-}
-
-function clusterIn(store: Store): Cluster {
-  const cluster = store.view.cluster();
-  if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
-  return cluster;
 }

@@ -1,4 +1,6 @@
-import type { Call, ClusterApi, TaskContainers } from '../../model/cluster-api.js';
+import { limitedHolder } from '../../model/access/roles.js';
+import { CLUSTER_CALLS } from '../../model/access/table.js';
+import type { Call, ClusterApi, ClusterMethod, Sink, TaskContainers } from '../../model/cluster-api.js';
 import { knownFeatures, type Features } from '../../model/features/features.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
@@ -8,6 +10,8 @@ import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskRe
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
 import type { Task } from '../../proto/types.js';
+import { guarded } from '../access/guard.js';
+import { StoredGrants } from '../access/stored-grants.js';
 import { requestCheck } from '../features/guards.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
 import type { GroupMember } from '../members/group.js';
@@ -70,27 +74,31 @@ interface Options extends LeaderOptions, HealthOptions {
 
 /**
  * The control API of one manager. Every manager serves it. Each call sees everything that was committed before it
- * began, and writes go to the leader. proto/rpc/policy.ts has already decided who may call over the network.
+ * began, and writes go to the leader. proto/rpc/policy.ts has already decided which nodes may call, and
+ * manager/access/ decides what the roles of users allow.
  */
 export function clusterApi(options: Options): ClusterApi {
-  const { containers, ...methods } = methodsOn(options);
-  type Name = keyof typeof methods;
-  type Untyped = (request: object, call: Call, sink?: unknown) => Promise<unknown>;
-  const signing =
-    (name: Name): Untyped =>
+  type Untyped = (request: object, call: Call, sink?: Sink<unknown>) => Promise<unknown>;
+  const method =
+    (name: ClusterMethod): Untyped =>
     (request, call, sink) => {
-      const store = signed(options.store, () => ({ author: call.author ?? '' }));
-      return (methodsOn({ ...options, store })[name] as Untyped)(request, call, sink);
+      const serve = (store: Store, to = sink): Promise<unknown> => {
+        const signing = signed(store, () => ({ author: call.author ?? '' }));
+        return (methodsOn({ ...options, store: signing })[name] as Untyped)(request, call, to);
+      };
+      const holder = limitedHolder(call.caller);
+      return holder ? guarded(options, { name, holder, request, sink }, serve) : serve(options.store);
     };
-  const names = Object.keys(methods) as Name[];
-  return { ...methods, ...Object.fromEntries(names.map((name) => [name, signing(name)])), containers };
+  const names = Object.keys(CLUSTER_CALLS) as ClusterMethod[];
+  const methods = Object.fromEntries(names.map((name) => [name, method(name)]));
+  return { ...methodsOn(options), ...methods, holders: new StoredGrants(options) };
 }
 
 /**
  * Each call gets methods of its own, on a store that names its author in every write. So whatever must outlast a call
  * comes in through the options.
  */
-function methodsOn(options: Options): ClusterApi {
+function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
   const { store, barrier, clock, features = knownFeatures } = options;
   const services = new ServiceApi(options);
   const stacks = new StackApi(options);
@@ -147,7 +155,9 @@ function methodsOn(options: Options): ClusterApi {
     ),
     updateCluster: method('UpdateCluster', (request) => settings.update(request)),
     getUnlockKey: method('GetUnlockKey', () => settings.getUnlockKey()),
-    issueApiCertificate: method('IssueApiCertificate', (request) => issueApiCertificate(options, request)),
+    issueApiCertificate: method('IssueApiCertificate', (request, { author }) =>
+      issueApiCertificate(options, request, author),
+    ),
 
     listNodes: read('ListNodes', (request) => ({ nodes: nodes.list(request) })),
     getNode: read('GetNode', ({ ref }) => nodes.get(ref)),
@@ -217,12 +227,13 @@ function methodsOn(options: Options): ClusterApi {
     listSilences: method('ListSilences', () => ({ silences: silences.list() })),
     endSilence: method('EndSilence', ({ target }, { author }) => silences.end(target, author)),
 
-    addGrant: method('AddGrant', (request, { author }) => grants.create(request, author)),
+    addGrant: method('AddGrant', (request, { author }) => grants.addLink(request, author)),
+    addCertificate: method('AddCertificate', ({ grant, csr }, { author }) => grants.addCertificate(grant, csr, author)),
     listGrants: async (request, call) => {
       await upToDate(call, 'managers', barrierFor(request));
-      return { grants: grants.list() };
+      return { grants: grants.list(request) };
     },
-    revokeGrants: method('RevokeGrants', async ({ ref }) => ({ grants: await grants.revoke(ref) })),
+    revokeGrants: method('RevokeGrants', async (request) => ({ grants: await grants.revoke(request) })),
 
     createBackupTarget: method('CreateBackupTarget', (request, { signal }) => targets.create(request, signal)),
     listBackupTargets: method('ListBackupTargets', () => ({ targets: targets.list() })),

@@ -1,15 +1,19 @@
-/** Serves the users' requests for grants. manager/access/ serves the browsers that hold them. */
-import { millisToNanos, nanosToMillis, rfc3339, type Clock } from '../../lib/clock.js';
+/** Serves the users' requests for grants. manager/access/ serves those who hold them. */
+import { X509Certificate } from 'node:crypto';
+import { millisToNanos, nanosToMillis, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
 import { formatDuration } from '../../lib/units.js';
-import { checkHolder, epochIn, validGrants } from '../../model/access/grants.js';
-import { hashOf, newToken } from '../../model/access/sign-ins.js';
+import { checkHolder, checkRights, epochIn, hashOf, validGrants } from '../../model/access/grants.js';
+import { newToken } from '../../model/access/sign-ins.js';
+import { knownFeatures } from '../../model/features/features.js';
 import { makeGrant } from '../../proto/access-objects.js';
 import type { AddGrantRequest } from '../../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { Grant } from '../../proto/types.js';
+import { apiRoot, issueUnvouched } from '../ca/api-root.js';
+import { checkAvailable } from '../features/levels.js';
 import { resolveGrants } from '../resolve.js';
 import type { Store } from '../store/types.js';
 import { shownGrant } from './redact.js';
@@ -20,6 +24,13 @@ interface Options {
   random: Random;
 }
 
+/** Clients that know no certificates neither see nor end them. */
+interface Selection {
+  with_certificates?: boolean | undefined;
+}
+
+const DAY: Millis = 24 * 3_600_000;
+
 export class GrantApi {
   readonly #options: Options;
 
@@ -27,42 +38,48 @@ export class GrantApi {
     this.#options = options;
   }
 
-  list(): Grant[] {
+  list({ with_certificates }: Selection = {}): Grant[] {
     const { store, clock } = this.#options;
-    return validGrants(store.view, clock.now()).map(shownGrant);
+    return validGrants(store.view, clock.now())
+      .filter(({ credential }) => with_certificates === true || credential !== 'certificate')
+      .map(shownGrant);
   }
 
-  async create(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
+  async addLink(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
     const { store, clock, random } = this.#options;
-    const { name, role } = request;
-    checkHolder(name);
-    const lifetime = request.lifetime || millisToNanos(limits.sign_in_ms);
-    if (lifetime < 1e9 || nanosToMillis(lifetime) > limits.sign_in_ms_max) {
-      const expected = `1s to ${limits.sign_in_ms_max / 3_600_000}h`;
-      throw swarmError('INVALID_FIELD', { field: '--expires', value: formatDuration(lifetime), expected });
-    }
+    const asked = checked(request, limits.sign_in_ms, limits.sign_in_ms_max);
     const token = newToken(random);
-    const object = makeGrant({
-      id: newId(random),
-      name,
-      role,
-      credential: 'link',
-      hash: hashOf(token),
-      until: rfc3339(clock.now() + limits.page_link_ms),
-      lifetime,
-      author,
-      epoch: epochIn(store.view),
-    });
-    await store.update(({ grants }) => {
-      if (grants.size >= limits.grants_max)
-        throw swarmError('LIMIT_REACHED', { what: 'the number of sign-ins and links', limit: limits.grants_max });
-      return [{ action: 'create', kind: 'grant', object }];
-    });
-    return { grant: shownGrant(store.view.grants.get(object.id) ?? object), token };
+    const until = rfc3339(clock.now() + limits.page_link_ms);
+    const epoch = epochIn(store.view, 'link');
+    const grant = await this.#add({ ...asked, credential: 'link', hash: hashOf(token), until, epoch, author });
+    return { grant, token };
   }
 
-  async revoke(ref: string): Promise<Grant[]> {
-    const revoked = resolveGrants(this.list(), ref);
+  async addCertificate(
+    request: AddGrantRequest | null,
+    csr: Uint8Array,
+    author = '',
+  ): Promise<{ grant: Grant; certificate: Buffer; root: Buffer }> {
+    const { store, clock, random } = this.#options;
+    if (!request) throw swarmError('MISSING_FIELD', { field: 'grant', expected: 'a name and a role' });
+    const asked = checked(request, limits.certificate_ms, limits.certificate_ms_max);
+    checkAvailable(knownFeatures, store.view, 'Grant', { credential: 'certificate' });
+    const validity = { now: clock.now(), lifetime: nanosToMillis(asked.lifetime) };
+    const certificate = await issueUnvouched(store.view, csr, asked.name, validity, random);
+    const { certificate: root } = await apiRoot(this.#options);
+    const grant = await this.#add({
+      ...asked,
+      credential: 'certificate',
+      hash: hashOf(new X509Certificate(certificate).raw),
+      until: rfc3339(validity.now + validity.lifetime),
+      epoch: hashOf(root),
+      author,
+    });
+    return { grant, certificate: Buffer.from(certificate), root };
+  }
+
+  async revoke(request: Selection & { ref: string }): Promise<Grant[]> {
+    const revoked = resolveGrants(this.list(request), request.ref, request.with_certificates ? 'holder' : 'sign-in');
     // A name may have more grants than one transaction holds.
     for (const { id } of revoked) {
       await this.#options.store.update(({ grants }) => {
@@ -72,4 +89,25 @@ export class GrantApi {
     }
     return revoked;
   }
+
+  async #add(fields: Partial<Grant>): Promise<Grant> {
+    const { store, random } = this.#options;
+    const object = makeGrant({ ...fields, id: newId(random) });
+    await store.update(({ grants }) => {
+      if (grants.size < limits.grants_max) return [{ action: 'create', kind: 'grant', object }];
+      const what = 'the number of certificates, sign-ins and links';
+      throw swarmError('LIMIT_REACHED', { what, limit: limits.grants_max });
+    });
+    return shownGrant(store.view.grants.get(object.id) ?? object);
+  }
+}
+
+/** Returns the request with its lifetime filled in. Throws INVALID_FIELD, USAGE, LIMIT_REACHED. */
+function checked(request: AddGrantRequest, usual: Millis, most: Millis): AddGrantRequest {
+  checkHolder(request.name);
+  checkRights(request);
+  const lifetime = request.lifetime || millisToNanos(usual);
+  if (lifetime >= 1e9 && nanosToMillis(lifetime) <= most) return { ...request, lifetime };
+  const expected = `1s to ${most / DAY}d`;
+  throw swarmError('INVALID_FIELD', { field: '--expires', value: formatDuration(lifetime), expected });
 }

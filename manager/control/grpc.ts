@@ -68,6 +68,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     ListSilences: unary(api.listSilences),
     EndSilence: unary(api.endSilence),
     AddGrant: unary(api.addGrant),
+    AddCertificate: unary(api.addCertificate),
     ListGrants: unary(api.listGrants),
     RevokeGrants: unary(api.revokeGrants),
     CreateBackupTarget: unary(api.createBackupTarget),

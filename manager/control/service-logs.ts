@@ -1,4 +1,5 @@
 import { Metadata } from '@grpc/grpc-js';
+import { limitedHolder } from '../../model/access/roles.js';
 import type { Sink } from '../../model/cluster-api.js';
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceLogsRequest } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
@@ -32,6 +33,7 @@ export function serveLogs(
 
 /** A manager that forwards a request does so for its administrators. */
 function clientsOf(view: StoreView, caller: Caller): LogClients {
+  if (caller.kind === 'user') return limitedHolder(caller) ? 'readers' : 'administrators';
   const isReader = caller.kind === 'local' ? caller.isReader : whyRefused(view, caller, 'managers') !== undefined;
   return isReader ? 'readers' : 'administrators';
 }

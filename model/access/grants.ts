@@ -1,27 +1,58 @@
-/** The rules of grants: which names they may have, and when they end. */
+/** The rules of grants: what they may be for, and when they end. */
+import { createHash } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import type { Cluster, Grant } from '../../proto/types.js';
-
-export const ROLES = ['view', 'operate'] as const satisfies readonly Grant['role'][];
+import { SHARED_KINDS } from './confinement.js';
+import { roleOf, ROLES } from './roles.js';
 
 interface View {
   cluster(): Cluster | undefined;
   grants: { values(): Iterable<Grant> };
 }
 
+/** Credentials are looked up by their hashes, so neither a stored value nor the time of a comparison reveals one. */
+export const hashOf = (credential: string | Uint8Array): string =>
+  createHash('sha256').update(credential).digest('hex');
+
+const invalid = (field: string, value: string, expected: string): Error =>
+  swarmError('INVALID_FIELD', { field, value: value.slice(0, 100), expected });
+
 /** Checks the name of a person or a machine that gets access. Throws INVALID_FIELD. */
 export function checkHolder(name: string): void {
-  if (/^[\w@.-]{1,64}$/.test(name)) return;
-  const expected = 'up to 64 letters, digits and any of @ . _ -';
-  throw swarmError('INVALID_FIELD', { field: 'name', value: name.slice(0, 100), expected });
+  if (!/^[\w@.-]{1,64}$/.test(name)) throw invalid('name', name, 'up to 64 letters, digits and any of @ . _ -');
 }
 
-export const epochIn = (view: View): string => view.cluster()?.recovered_at ?? '';
+const NAME = /^[a-zA-Z0-9][\w.-]{0,127}$/;
+const SHARED = new RegExp(
+  String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|port:[1-9]\d{0,4})$`,
+);
+
+/** Throws INVALID_FIELD, USAGE, LIMIT_REACHED. */
+export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stacks' | 'shared'>): void {
+  if (!ROLES.includes(roleOf(role))) throw invalid('--role', String(role), ROLES.join(', '));
+  if (role === 'deploy' && stacks.length === 0)
+    throw swarmError('USAGE', { why: 'the role deploy needs --stack, with the name of a stack that it may change' });
+  if (role !== 'deploy' && stacks.length + shared.length > 0)
+    throw swarmError('USAGE', { why: `--stack and --share are only for the role deploy, and not for ${role}` });
+  if (Math.max(stacks.length, shared.length) > limits.grant_names_max)
+    throw swarmError('LIMIT_REACHED', { what: 'the number of --stack or --share', limit: limits.grant_names_max });
+  for (const stack of stacks) if (!NAME.test(stack)) throw invalid('--stack', stack, 'the name of one stack');
+  for (const each of shared)
+    if (!SHARED.test(each))
+      throw invalid('--share', each, `KIND:NAME, such as network:proxy. The kinds are ${SHARED_KINDS.join(', ')}`);
+}
+
+/** See Grant.epoch. */
+export function epochIn(view: View, credential: Grant['credential']): string {
+  const { recovered_at = '', api_ca } = view.cluster() ?? {};
+  return credential === 'certificate' ? hashOf(api_ca?.certificate ?? '') : recovered_at;
+}
 
 /** Returns 0 for a grant that has ended. Each manager judges by its own clock, since the removal needs a majority. */
 export const timeLeft = (view: View, grant: Grant, now: Millis): Millis =>
-  grant.epoch === epochIn(view) ? Math.max(0, parseTime(grant.until) - now) : 0;
+  grant.epoch === epochIn(view, grant.credential) ? Math.max(0, parseTime(grant.until) - now) : 0;
 
 export const validGrants = (view: View, now: Millis): Grant[] =>
   [...view.grants.values()].filter((grant) => timeLeft(view, grant, now) > 0);

@@ -1,17 +1,14 @@
 /** Who may use the page. A link's token works once, and is exchanged for a token that the browser keeps. */
-import { createHash } from 'node:crypto';
 import type { Cancel } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
-import type { Grant } from '../../proto/types.js';
-
-export type SignIn = Pick<Grant, 'id' | 'name' | 'role'>;
+import type { Holder } from '../../proto/rpc/caller.js';
 
 export interface SignIns {
   /** Returns the token for the browser. Throws SIGN_IN_REFUSED. */
   redeem(linkToken: string): Promise<string>;
   /** Throws SIGN_IN_REFUSED. */
-  find(token: string): Promise<SignIn>;
+  find(token: string): Promise<Holder>;
   /** Signs its user out. */
   end(id: string): Promise<void>;
   /** Calls `listener` once when the sign-in is over, for whatever reason. That may be at once. */
@@ -19,9 +16,6 @@ export interface SignIns {
 }
 
 export const newToken = (random: Random): string => Buffer.from(random.bytes(32)).toString('base64url');
-
-/** Tokens are looked up by their hashes, so neither a stored value nor the time of a comparison reveals one. */
-export const hashOf = (token: string): string => createHash('sha256').update(token).digest('hex');
 
 export const linkRefused = (): SwarmError =>
   swarmError('SIGN_IN_REFUSED', { why: 'this link has been used, or is too old' });

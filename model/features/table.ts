@@ -36,6 +36,11 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the setting --alert-delay', level: 3, marks: ['ClusterSpec.alert_delay'] },
   { name: 'sign-ins to the page', level: 4, marks: ['Change.grant'] },
   { name: 'a larger ingress network', level: 5, marks: ['NetworkSpec.extension'] },
+  {
+    name: 'certificates with a role, and the roles deploy and admin',
+    level: 6,
+    marks: ['Grant.credential=certificate', 'Grant.role=deploy', 'Grant.role=admin', 'Grant.stacks', 'Grant.shared'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -46,3 +51,5 @@ export const REVISIONS_LEVEL = 3;
 export const MONITORING_LEVEL = 3;
 /** From this level on, a node can use extensions of the ingress network. */
 export const EXTENSIONS_LEVEL = 5;
+/** From this level on, each certificate of a client is a grant. */
+export const ROLES_LEVEL = 6;

@@ -122,8 +122,8 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'alert_channel.removed': (e) => did(e, 'removed'),
   'alert.sent': (e) => `a message was sent to ${name(e)}: ${fact(e, 'title')}`,
 
-  'grant.created': (e) => `${did(e, 'invited', name(e))} to the page, with the role ${fact(e, 'role')}`,
-  'grant.used': (e) => `${name(e)} signed in to the page, with the role ${fact(e, 'role')}`,
+  'grant.created': grantCreated,
+  'grant.used': (e) => `${name(e)} signed in to the page, with ${roleOf(e)}`,
   'grant.removed': grantRemoved,
 
   touched: (e) => did(e, 'written'),
@@ -176,7 +176,18 @@ function failed(e: TimelineEntry): string {
   return `${e.repeats > 0 ? e.service : name(e)} ${verb}${times(e)}${onNode(e)}${cause && `: ${cause}`}`;
 }
 
+const roleOf = (e: TimelineEntry): string =>
+  `the role ${fact(e, 'role')}${fact(e, 'stacks') && ` for ${fact(e, 'stacks')}`}`;
+
+function grantCreated(e: TimelineEntry): string {
+  return fact(e, 'credential') === 'certificate'
+    ? `${did(e, 'issued', `a certificate for ${name(e)}`)}, with ${roleOf(e)}`
+    : `${did(e, 'invited', name(e))} to the page, with ${roleOf(e)}`;
+}
+
 function grantRemoved(e: TimelineEntry): string {
+  if (fact(e, 'credential') === 'certificate')
+    return e.author ? did(e, 'revoked', `a certificate of ${name(e)}`) : `a certificate of ${name(e)} has ended`;
   const what = fact(e, 'credential') === 'link' ? `the unused link for ${name(e)}` : `a sign-in of ${name(e)}`;
   return e.author ? did(e, 'ended', what) : `${what} expired`;
 }

@@ -67,9 +67,9 @@ type Change =
   | 'alert_channel.created'
   | 'alert_channel.updated'
   | 'alert_channel.removed'
-  | 'grant.created' // role
-  | 'grant.used' // role
-  | 'grant.removed' // credential: link or sign_in
+  | 'grant.created' // role, stacks, credential
+  | 'grant.used' // role, stacks
+  | 'grant.removed' // credential: link, sign_in or certificate
   | 'alert.sent' // a note
   | 'task.visited'; // a note. action: as in engine/audited-calls.ts; command
 

@@ -1,8 +1,13 @@
 /** The local control socket. Serves LocalNode always, and Control: that of the manager, or a refusal with advice. */
+import type { Socket } from 'node:net';
 import { shareWithGroup } from '../../api/unix-socket.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Manager } from '../../manager/manager.js';
+import { roleRefusal } from '../../model/access/roles.js';
+import { NODE_CALLS } from '../../model/access/table.js';
 import { Control, LocalNode } from '../../proto/load.js';
+import { formatAddr } from '../../proto/rpc/address.js';
+import type { Caller, Holder, Role } from '../../proto/rpc/caller.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Membership } from '../membership/membership.js';
 import { switched, type SwitchedHandlers } from './control-switch.js';
@@ -23,7 +28,7 @@ export class ControlSocket {
   constructor(options: DaemonOptions, membership: Membership, host: LocalNodeApi) {
     this.#options = options;
     this.#membership = membership;
-    this.#server = new RpcServer({ clock: options.clock, log: options.log });
+    this.#server = new RpcServer({ clock: options.clock, log: options.log, refusalByRole });
     this.#server.addService(LocalNode.service, localNodeHandlers(host));
     this.#serveControl(undefined);
     membership.watch({ onManager: (manager) => this.#serveControl(manager) });
@@ -37,6 +42,15 @@ export class ControlSocket {
       log.warn({ reason: messageOf(error) }, 'only root may use the control socket');
     });
   }
+  /** Serves the same to a client on the network. */
+  serve(socket: Socket, caller: Caller): void {
+    // The server of HTTP/2 would refuse a connection whose handshake has chosen HTTP/1.1.
+    Object.assign(socket, { alpnProtocol: 'h2', allowHalfOpen: false });
+    this.#server.serve(
+      { socket, peer: formatAddr({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }) },
+      caller,
+    );
+  }
   close(): Promise<void> {
     return this.#server.close({ graceMs: CLOSE_GRACE_MS });
   }
@@ -48,4 +62,11 @@ export class ControlSocket {
     const handlers = this.#control?.handlers ?? refuseAll(Control.service, () => this.#membership.whyNoManager());
     this.#server.addService(Control.service, handlers);
   }
+}
+
+/** The manager checks its own calls, since the Docker API and the page reach it without this server. */
+function refusalByRole(holder: Holder, method: string): SwarmError | undefined {
+  const [service, name = ''] = method.split('.');
+  if (service === 'Control') return undefined;
+  return roleRefusal(holder, (NODE_CALLS as Partial<Record<string, Role>>)[name] ?? 'admin', `the call ${name}`);
 }

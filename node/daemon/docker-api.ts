@@ -7,6 +7,7 @@ import type { ClusterApi, ClusterReads } from '../../model/cluster-api.js';
 import { clientNames } from '../address/interfaces.js';
 import type { Membership } from '../membership/membership.js';
 import type { Part } from '../parts.js';
+import type { ControlSocket } from './control-socket.js';
 import type { DaemonOptions } from './options.js';
 
 /** Creates the folders of the API's sockets. Tasks may mount them before the API is served. */
@@ -18,7 +19,12 @@ export function dockerSocketFolders({ dockerApi }: DaemonOptions): Part {
   };
 }
 
-export function dockerApiServer(options: DaemonOptions, membership: Membership, host: HostApi): Part {
+export function dockerApiServer(
+  options: DaemonOptions,
+  membership: Membership,
+  host: HostApi,
+  control: ControlSocket,
+): Part {
   const { dockerApi, interfaces, version, clock, log } = options;
   if (!dockerApi) return {};
   const { engine, socket, readOnlySocket, at, names = [] } = dockerApi;
@@ -47,7 +53,8 @@ export function dockerApiServer(options: DaemonOptions, membership: Membership, 
   return {
     start: async () => {
       const guard = options.engine.unit?.guard;
-      api = new DockerApi({ cluster, reads, host, engine, guard, socket, version, clock, log });
+      const serveControl = control.serve.bind(control);
+      api = new DockerApi({ cluster, reads, host, serveControl, engine, guard, socket, version, clock, log });
       if (at) api.listenNetwork(at, () => clientNames(names, host.status().advertise_addr, interfaces()));
       try {
         await api.listenLocally(readOnlySocket);

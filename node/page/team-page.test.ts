@@ -23,7 +23,7 @@ test('team page: it follows the membership, and a restored backup brings back no
   await served();
   assert.equal((await visitor.ask('GET', '/', { host: 'swarm.test' })).status, 200);
   const signIn = async (name: string): Promise<string> =>
-    visitor.signIn((await unary(host.control, 'AddGrant', { name, role: 'operate' })).token);
+    visitor.signIn((await unary(host.control, 'AddGrant', { name, role: 'admin' })).token);
   const [ana, bob] = [await signIn('ana'), await signIn('bob')];
   const [anasTab, bobsTab] = [await visitor.openTab(ana), await visitor.openTab(bob)];
   const { holders, origins } = await anasTab.ask('access', {}, (access) => access.origins.length > 0);

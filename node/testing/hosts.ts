@@ -18,6 +18,7 @@ import type { BackupResponse } from '../../proto/gen/swarm/v1/BackupResponse.js'
 import type { RestoreResponse } from '../../proto/gen/swarm/v1/RestoreResponse.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { Control, LocalNode } from '../../proto/load.js';
+import type { HostPort } from '../../proto/rpc/address.js';
 import {
   connect,
   unary as call,
@@ -66,8 +67,16 @@ export class Host {
     return join(this.dir, 'docker.sock');
   }
   /** `dockerApi`: also serves the Docker API, in front of an engine that has nothing. */
-  async start({ dockerApi = false, page }: { dockerApi?: boolean; page?: PageSettings } = {}): Promise<this> {
-    const sockets = { socket: this.dockerSocket, readOnlySocket: join(this.dir, 'read-only.sock') };
+  async start({
+    dockerApi = false,
+    apiAt,
+    page,
+  }: { dockerApi?: boolean; apiAt?: HostPort; page?: PageSettings } = {}): Promise<this> {
+    const sockets = {
+      socket: this.dockerSocket,
+      readOnlySocket: join(this.dir, 'read-only.sock'),
+      ...(apiAt && { at: apiAt }),
+    };
     this.#daemon = await Daemon.start({
       ...(dockerApi && { dockerApi: { ...sockets, engine: await (this.#emptyEngine ??= this.#serveEmptyEngine()) } }),
       page,
@@ -138,13 +147,13 @@ export class Host {
 export const containers = async (host: Host): Promise<string[]> =>
   (await host.engine.listContainers({})).map(({ id }) => id);
 
-export async function backup(host: Host): Promise<Buffer> {
+export async function backup(host: Pick<Host, 'local'>): Promise<Buffer> {
   const parts: Buffer[] = [];
   for await (const { data } of host.local.Backup({}) as AsyncIterable<BackupResponse>) parts.push(data);
   return Buffer.concat(parts);
 }
 
-export function restore(host: Host, file: Buffer, unlock_key = ''): Promise<RestoreResponse> {
+export function restore(host: Pick<Host, 'local' | 'addr'>, file: Buffer, unlock_key = ''): Promise<RestoreResponse> {
   return new Promise((resolve, reject) => {
     const call = host.local.Restore((error, response) =>
       error ? reject(error) : resolve(must(response, 'an answer')),

@@ -1,6 +1,8 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AddCertificateRequestInput as _swarm_v1_AddCertificateRequestInput, AddCertificateRequest as _swarm_v1_AddCertificateRequest } from './swarm/v1/AddCertificateRequest.js';
+import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInput, AddCertificateResponse as _swarm_v1_AddCertificateResponse } from './swarm/v1/AddCertificateResponse.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from './swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from './swarm/v1/AddGrantResponse.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from './swarm/v1/ApiCa.js';
@@ -119,6 +121,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   swarm: {
     v1: {
+      AddCertificateRequest: MessageTypeDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateRequest>
+      AddCertificateResponse: MessageTypeDefinition<_swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateResponse>
       AddGrantRequest: MessageTypeDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantRequest>
       AddGrantResponse: MessageTypeDefinition<_swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantResponse>
       ApiCa: MessageTypeDefinition<_swarm_v1_ApiCaInput, _swarm_v1_ApiCa>

@@ -3,6 +3,8 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 
 import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInput, AddAlertChannelRequest as _swarm_v1_AddAlertChannelRequest } from './swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from './swarm/v1/AddAlertChannelResponse.js';
+import type { AddCertificateRequestInput as _swarm_v1_AddCertificateRequestInput, AddCertificateRequest as _swarm_v1_AddCertificateRequest } from './swarm/v1/AddCertificateRequest.js';
+import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInput, AddCertificateResponse as _swarm_v1_AddCertificateResponse } from './swarm/v1/AddCertificateResponse.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from './swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from './swarm/v1/AddGrantResponse.js';
 import type { AddMinuteResponseInput as _swarm_v1_AddMinuteResponseInput, AddMinuteResponse as _swarm_v1_AddMinuteResponse } from './swarm/v1/AddMinuteResponse.js';
@@ -312,6 +314,8 @@ export interface ProtoGrpcType {
     v1: {
       AddAlertChannelRequest: MessageTypeDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelRequest>
       AddAlertChannelResponse: MessageTypeDefinition<_swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelResponse>
+      AddCertificateRequest: MessageTypeDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateRequest>
+      AddCertificateResponse: MessageTypeDefinition<_swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateResponse>
       AddGrantRequest: MessageTypeDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantRequest>
       AddGrantResponse: MessageTypeDefinition<_swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantResponse>
       AddMinuteResponse: MessageTypeDefinition<_swarm_v1_AddMinuteResponseInput, _swarm_v1_AddMinuteResponse>

@@ -3569,19 +3569,32 @@ export const schema: object = {
         "epoch": {
          "type": "string",
          "id": 12
+        },
+        "stacks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 13
+        },
+        "shared": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 14
         }
        },
        "nested": {
         "Role": {
          "values": {
           "view": 0,
-          "operate": 1
+          "operate": 1,
+          "deploy": 2,
+          "admin": 3
          }
         },
         "Credential": {
          "values": {
           "link": 0,
-          "sign_in": 1
+          "sign_in": 1,
+          "certificate": 2
          }
         }
        }
@@ -3599,6 +3612,44 @@ export const schema: object = {
         "lifetime": {
          "type": "int64",
          "id": 3
+        },
+        "stacks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "shared": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 5
+        }
+       }
+      },
+      "AddCertificateRequest": {
+       "fields": {
+        "grant": {
+         "type": "AddGrantRequest",
+         "id": 1
+        },
+        "csr": {
+         "type": "bytes",
+         "id": 2
+        }
+       }
+      },
+      "AddCertificateResponse": {
+       "fields": {
+        "grant": {
+         "type": "Grant",
+         "id": 1
+        },
+        "certificate": {
+         "type": "bytes",
+         "id": 2
+        },
+        "root": {
+         "type": "bytes",
+         "id": 3
         }
        }
       },
@@ -3615,18 +3666,46 @@ export const schema: object = {
        }
       },
       "ListGrantsRequest": {
+       "oneofs": {
+        "_with_certificates": {
+         "oneof": [
+          "with_certificates"
+         ]
+        }
+       },
        "fields": {
         "own_copy": {
          "type": "bool",
          "id": 1
+        },
+        "with_certificates": {
+         "type": "bool",
+         "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },
       "RevokeGrantsRequest": {
+       "oneofs": {
+        "_with_certificates": {
+         "oneof": [
+          "with_certificates"
+         ]
+        }
+       },
        "fields": {
         "ref": {
          "type": "string",
          "id": 1
+        },
+        "with_certificates": {
+         "type": "bool",
+         "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },
@@ -5101,6 +5180,10 @@ export const schema: object = {
         "AddGrant": {
          "requestType": "AddGrantRequest",
          "responseType": "AddGrantResponse"
+        },
+        "AddCertificate": {
+         "requestType": "AddCertificateRequest",
+         "responseType": "AddCertificateResponse"
         },
         "ListGrants": {
          "requestType": "ListGrantsRequest",

@@ -1,6 +1,7 @@
-/** How a caller says who asks for a change: in a header of its calls. It is a claim, which nothing verifies. */
+/** How a caller says who asks for a change: in a header of its calls. Only the name of a holder is verified. */
 import { cut } from '../../lib/cut.js';
 import { limits } from '../../lib/limits.js';
+import type { Caller } from './caller.js';
 
 export const AUTHOR_KEY = 'swarm-author';
 
@@ -15,4 +16,11 @@ export const authorHeader = (author: string): string => Buffer.from(asAuthor(aut
 export function authorIn(metadata: { get(key: string): unknown[] }): string {
   const [header] = metadata.get(AUTHOR_KEY);
   return typeof header === 'string' ? asAuthor(Buffer.from(header, 'base64url').toString()) : '';
+}
+
+/** The name of a holder comes first, so that no claim can pass for it or push it out. */
+export function authorOf(caller: Caller, claim: string): string {
+  if (caller.kind !== 'user') return claim;
+  const { name } = caller.holder;
+  return claim === '' || claim === name ? name : asAuthor(`${name} (${claim})`);
 }

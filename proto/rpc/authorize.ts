@@ -4,7 +4,7 @@ import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { parseAddr } from './address.js';
-import type { Caller } from './caller.js';
+import type { Caller, Holder } from './caller.js';
 import { methodName, refusal } from './policy.js';
 import type { SeldomLog } from './strangers.js';
 import { hasAcknowledgedAll } from './tcp-table.js';
@@ -45,6 +45,8 @@ export interface GateOptions {
   wasDemoted?: () => boolean;
   /** Whether this worker may read the swarm. Checked with each call. */
   isReader: (nodeId: string) => boolean;
+  /** Returns why a holder may not call a method, such as "LocalNode.Leave". Without it, holders may call none. */
+  refusalByRole?: ((holder: Holder, method: string) => SwarmError | undefined) | undefined;
   peer: string;
   /** Default: asks this host's kernel. */
   isAcknowledged?: CallFacts['isAcknowledged'];
@@ -77,7 +79,12 @@ export function admit(path: string, metadata: Metadata, options: GateOptions): S
   return error;
 }
 
-function whyRefused(path: string, caller: Caller, { isReader, isRemoved }: GateOptions): SwarmError | undefined {
+const unavailable = (_: Holder, method: string): SwarmError =>
+  swarmError('METHOD_REFUSED', { method, detail: 'is not available' });
+
+function whyRefused(path: string, caller: Caller, options: GateOptions): SwarmError | undefined {
+  const { isReader, isRemoved, refusalByRole = unavailable } = options;
+  if (caller.kind === 'user') return refusal(path, caller) ?? refusalByRole(caller.holder, methodName(path));
   if (caller.kind !== 'node') return refusal(path, caller);
   const id = caller.nodeId;
   return refusal(path, caller, isReader(id)) ?? (isRemoved(id) ? swarmError('NODE_REMOVED', { id }) : undefined);

@@ -2,7 +2,7 @@
 import type { handleUnaryCall, Metadata, StatusObject } from '@grpc/grpc-js';
 import { AssertionFailure } from '../../lib/assert.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
-import { authorIn } from './author.js';
+import { authorIn, authorOf } from './author.js';
 import { factsOf, type CallFacts } from './authorize.js';
 import type { Caller } from './caller.js';
 import { forLevel, levelIn } from './feature-level.js';
@@ -18,7 +18,7 @@ export interface CallContext {
   peer: string;
   /** The feature level of the caller's version. */
   featureLevel: number;
-  /** Who asks, as the caller claims. "": it names nobody. */
+  /** Who asks, for the history. "": the caller names nobody. */
   author: string;
 }
 
@@ -49,7 +49,7 @@ export function contextOf(call: AnyCall): CallContext {
     peer,
     signal: signalOf(call),
     featureLevel: levelIn(call.metadata),
-    author: authorIn(call.metadata),
+    author: authorOf(caller, authorIn(call.metadata)),
   };
 }
 

@@ -101,6 +101,7 @@ const table: Record<string, Record<string, Row>> = {
     ListSilences: reads(USERS),
     EndSilence: acts(USERS),
     AddGrant: acts(USERS),
+    AddCertificate: acts(USERS),
     ListGrants: reads(USERS),
     RevokeGrants: acts(USERS),
     CreateBackupTarget: creates(USERS),
@@ -178,7 +179,8 @@ export const policy: ReadonlyMap<string, Row> = new Map(
 /** Returns why `caller` may not call `path`, or undefined if it may. */
 export function refusal(path: string, caller: Caller, isReader = false): SwarmError | undefined {
   const rights = policy.get(path)?.rights ?? [];
-  const right = caller.kind === 'node' ? caller.role : caller.kind;
+  // Users on the network have the rights of the local socket, as far as their role allows (model/access/table.ts).
+  const right = caller.kind === 'node' ? caller.role : caller.kind === 'user' ? 'local' : caller.kind;
   if (rights.includes(right) || (isReader && rights.includes('reader'))) return undefined;
   const method = methodName(path);
   if (rights.length === 0) return swarmError('METHOD_REFUSED', { method, detail: 'is not available' });
@@ -186,6 +188,7 @@ export function refusal(path: string, caller: Caller, isReader = false): SwarmEr
     case 'anonymous':
       return caller.refused ?? swarmError('CERTIFICATE_MISSING', { method });
     case 'local':
+    case 'user':
       return swarmError('METHOD_REFUSED', { method, detail: 'is for other nodes, not for the local socket' });
     case 'node': {
       const needed = rights.filter((each) => each === 'manager' || each === 'worker').join(' and ');

@@ -20,7 +20,7 @@ import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { connectionsMax } from '../../lib/open-files.js';
 import { parseAddr } from './address.js';
-import { gate } from './authorize.js';
+import { gate, type GateOptions } from './authorize.js';
 import type { Caller } from './caller.js';
 import { verifyNodeCertificate, type NodeCertificateFacts } from './certificate.js';
 import type { LiveIdentity } from './identity.js';
@@ -62,12 +62,20 @@ export interface Standings {
   isReader: (nodeId: string) => boolean;
 }
 
+interface Options extends Partial<Standings>, Pick<GateOptions, 'refusalByRole'> {
+  clock: Clock;
+  log: Log;
+  idleMs?: Millis;
+  strangersMax?: number;
+}
+
 export class RpcServer {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #isRemoved: (nodeId: string) => boolean;
   readonly #wasDemoted: (facts: NodeCertificateFacts) => boolean;
   readonly #isReader: (nodeId: string) => boolean;
+  readonly #refusalByRole: GateOptions['refusalByRole'];
   readonly #grpc: Server;
   /** For callers without a valid certificate: the same services and checks, with lower limits. */
   readonly #forStrangers: Server;
@@ -78,12 +86,13 @@ export class RpcServer {
   #closing = false;
   #lastClosed: (() => void) | undefined;
 
-  constructor(options: Partial<Standings> & { clock: Clock; log: Log; idleMs?: Millis; strangersMax?: number }) {
+  constructor(options: Options) {
     this.#clock = options.clock;
     this.#log = options.log;
     this.#isRemoved = options.isRemoved ?? (() => false);
     this.#wasDemoted = options.wasDemoted ?? (() => false);
     this.#isReader = options.isReader ?? (() => false);
+    this.#refusalByRole = options.refusalByRole;
     const always = {
       'grpc.max_send_message_length': limits.message_bytes_max,
       'grpc.keepalive_time_ms': PING_EVERY_MS,
@@ -132,6 +141,11 @@ export class RpcServer {
     };
     this.#listeners.push({ ...listener, close });
     return listener.addr;
+  }
+
+  /** Serves a connection whose caller another server has identified. */
+  serve(connection: Pick<Connection, 'socket' | 'peer'>, caller: Caller): void {
+    this.#accept(connection, caller);
   }
 
   /** Accepts no new connections, lets calls finish for `graceMs`, and then cuts them off. */
@@ -194,7 +208,7 @@ export class RpcServer {
   }
 
   #accept(
-    { socket, peer }: Connection,
+    { socket, peer }: Pick<Connection, 'socket' | 'peer'>,
     caller: Caller,
     until?: Millis,
     { wasDemoted, isTrusted }: { wasDemoted?: () => boolean; isTrusted?: () => boolean } = {},
@@ -208,6 +222,7 @@ export class RpcServer {
         isRemoved: this.#isRemoved,
         ...(wasDemoted && { wasDemoted }),
         isReader: this.#isReader,
+        refusalByRole: this.#refusalByRole,
         peer,
         log: this.#log,
         refusals,

@@ -5,8 +5,9 @@ export interface Holder {
   id: string;
   name: string;
   role: Role;
+  stacks: readonly string[];
   /** `local`: signed in at this `swarm ui`. `team`: signed in at the managers. `invited`: the link is not used yet. */
-  state: 'local' | 'team' | 'invited';
+  state: 'local' | 'team' | 'invited' | 'certificate';
   since: number;
   /** Null: until `swarm ui` ends. */
   until: number | null;

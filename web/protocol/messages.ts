@@ -1,9 +1,8 @@
 /** What a tab and the server send to each other. All of it is JSON over one WebSocket. */
 
-/** `view` reads, without values of the environment, data of configs or tokens. `operate` may do everything. */
-export type Role = 'view' | 'operate';
+import type { Role } from '../../proto/rpc/caller.js';
 
-export const allows = (role: Role, needed: Role): boolean => role === 'operate' || needed === 'view';
+export type { Role };
 
 export const SOCKET_PATH = '/socket';
 export const SUBPROTOCOL = 'swarm-ts';
@@ -37,6 +36,8 @@ export const HEARTBEAT_MS = 2_000;
 export interface Hello {
   name: string;
   role: Role;
+  /** Those that the role `deploy` may change. */
+  stacks: readonly string[];
   /** The name of the host that serves the page. */
   host: string;
   version: string;

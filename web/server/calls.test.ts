@@ -7,17 +7,17 @@ import { testPage } from './testing/page.js';
 
 /**
  * The least role for each call. It repeats the rows on purpose, so that no role is set or changed in passing. A call for
- * `view` must change nothing, and send nothing that hiding.ts would remove.
+ * `view` must change nothing, and send nothing that model/access/open-keys.ts would remove.
  */
 const ROLES: Readonly<Record<string, Role>> = {
-  access: 'operate',
-  'action.plan': 'operate',
-  'action.run': 'operate',
+  access: 'admin',
+  'action.plan': 'deploy',
+  'action.run': 'deploy',
   'alerts.channels': 'view',
   'alerts.rules': 'view',
-  'deploy.check': 'operate',
-  'deploy.plan': 'operate',
-  'deploy.run': 'operate',
+  'deploy.check': 'deploy',
+  'deploy.plan': 'deploy',
+  'deploy.run': 'deploy',
   logFollow: 'view',
   logPage: 'view',
   network: 'view',
@@ -39,7 +39,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'stacks.last': 'view',
   'task.details': 'view',
   'task.why': 'view',
-  terminal: 'operate',
+  terminal: 'admin',
   'timeline.before': 'view',
   'timeline.charts': 'view',
   'timeline.story': 'view',
@@ -50,13 +50,14 @@ const ROLES: Readonly<Record<string, Role>> = {
 
 test('calls: each has the role that this test states, and none works without a sign-in', async (t) => {
   assert.deepEqual(Object.keys(rows).sort(), Object.keys(ROLES).sort(), 'state the role of each call in ROLES');
-  const { visitor, invite } = await testFront(t, (await testPage(t)).backend);
+  const { backend, openTab } = await testPage(t);
+  const { visitor, invite } = await testFront(t, backend);
 
-  for (const role of ['view', 'operate'] as const) {
-    const tab = await visitor.openTab(await visitor.signIn(invite(role)));
+  for (const role of ['view', 'deploy', 'admin'] as const) {
+    const tab = await (role === 'deploy' ? openTab(role) : visitor.openTab(await visitor.signIn(invite(role))));
     // No call takes null. So one that has passed the check of the role fails at the next check, and does nothing.
     for (const [name, needed] of Object.entries(ROLES)) {
-      const code = role === 'view' && needed === 'operate' ? 'PAGE_ROLE_REFUSED' : 'PAGE_REQUEST_INVALID';
+      const code = [role, 'view'].includes(needed) || role === 'admin' ? 'PAGE_REQUEST_INVALID' : 'PAGE_ROLE_REFUSED';
       await assert.rejects(tab.callAny(name, null).all(), { code }, `${name} with the role ${role}`);
     }
     for (const name of ['getUnlockKey', '__proto__', 'constructor'])

@@ -1,20 +1,13 @@
 /** What each call gets. */
 import type { Call } from '../../model/cluster-api.js';
-import type { Role } from '../protocol/messages.js';
+import type { Holder } from '../../proto/rpc/caller.js';
 import type { Backend } from './backend.js';
 import type { Mirror } from './mirror.js';
 import type { Picture } from './picture/picture.js';
 
-/** Who is signed in. */
-export interface User {
-  /** Of the sign-in. */
-  id: string;
-  name: string;
-  role: Role;
-}
-
 export interface Context extends Backend {
-  user: User;
+  /** Who is signed in. */
+  user: Holder;
   /** Its signal is aborted when the tab cancels the call or goes away. */
   call: Call;
   mirror: Mirror;

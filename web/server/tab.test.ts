@@ -48,7 +48,7 @@ test('tab: a call needs a row, its role and its shape', async (t) => {
       v.object({ name }),
       (request, { call }) => (served.push(role), `${call.author} greets ${request.name}`),
     );
-  const { tab } = await tabWith(t, 'view', { look: greet('view'), act: greet('operate') });
+  const { tab } = await tabWith(t, 'view', { look: greet('view'), act: greet('admin') });
 
   assert.deepEqual(await tab.callAny('look', { name: 'web' }).all(), ['ana greets web']);
   await assert.rejects(tab.callAny('act', { name: 'web' }).all(), { code: 'PAGE_ROLE_REFUSED' });

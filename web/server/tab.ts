@@ -4,7 +4,9 @@ import type { WebSocket } from 'ws';
 import type { Cancel } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { allows, HEARTBEAT_MS, type Failure, type Hello, type ServerMessage } from '../protocol/messages.js';
+import { allows } from '../../model/access/roles.js';
+import type { Caller } from '../../proto/rpc/caller.js';
+import { HEARTBEAT_MS, type Failure, type Hello, type ServerMessage } from '../protocol/messages.js';
 import type { Context } from './context.js';
 import { checked, type Row } from './row.js';
 
@@ -50,7 +52,7 @@ export class Tab {
     this.#socket.on('pong', () => (this.#pings = 0));
     this.#socket.on('error', (error) => log.debug({ err: error }, 'the connection of a tab has failed'));
     this.#socket.on('close', () => this.#end());
-    this.#send({ type: 'hello', name: user.name, role: user.role, ...about, time: clock.now() });
+    this.#send({ type: 'hello', name: user.name, role: user.role, stacks: user.stacks, ...about, time: clock.now() });
     this.#beat();
   }
 
@@ -86,7 +88,10 @@ export class Tab {
     this.#running.set(id, running);
     try {
       const row = this.#allowedRow(name);
-      const call = { caller: { kind: 'local' }, signal, author: this.#context.user.name } as const;
+      const { user } = this.#context;
+      // Views hide values themselves, after they have compared them: so they can tell which hidden one has changed.
+      const caller: Caller = row.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
+      const call = { caller, signal, author: user.name };
       await row.serve(
         checked(row.request, request),
         { ...this.#context, call },

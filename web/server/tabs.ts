@@ -1,10 +1,10 @@
 /** All open tabs, and the copy of the state that they share. Without a tab, the page costs the manager nothing. */
 import type { WebSocket } from 'ws';
 import type { Cancel, Millis } from '../../lib/clock.js';
+import type { Holder } from '../../proto/rpc/caller.js';
 import type { Hello } from '../protocol/messages.js';
 import type { Backend } from './backend.js';
 import { rows } from './calls.js';
-import type { User } from './context.js';
 import { Mirror } from './mirror.js';
 import { Picture } from './picture/picture.js';
 import { Tab, type AnyRow } from './tab.js';
@@ -37,7 +37,7 @@ export class Tabs {
   }
 
   /** Serves the socket of a user who is signed in, until it closes. */
-  serve(socket: WebSocket, user: User): void {
+  serve(socket: WebSocket, user: Holder): void {
     this.#cancelLinger?.();
     const { mirror, picture } = (this.#shared ??= this.#follow());
     this.#sockets.add(socket);

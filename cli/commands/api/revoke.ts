@@ -5,7 +5,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .addHelpText(
       'after',
-      '\nWithin half a minute, managers close all connections that use these certificates. Nodes, tasks and join tokens stay as they are.',
+      '\nWithin half a minute, managers close all connections that use these certificates. Nodes, tasks and join tokens stay as they are.\n"swarm access revoke" ends a single certificate.',
     )
     .action(
       app.action(async () => {

@@ -6,8 +6,7 @@ import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { createLog } from '../../../lib/log.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { linkTo } from '../../../model/access/page-address.js';
-import type { Role } from '../../../web/protocol/messages.js';
-import { LocalSignIns } from '../../../web/server/access/local-sign-ins.js';
+import { LocalSignIns, type Invited } from '../../../web/server/access/local-sign-ins.js';
 import { Files } from '../../../web/server/http/files.js';
 import { Front } from '../../../web/server/http/front.js';
 import { LOOPBACK } from '../../../web/server/http/guards.js';
@@ -23,7 +22,10 @@ import { onEnter } from './enter.js';
 const ADDRESS = '127.0.0.1';
 
 /** Serves on the first of `ports` that is free, until the command is stopped. */
-export async function serveLocally(app: App, { ports, role }: { ports: readonly number[]; role: Role }): Promise<void> {
+export async function serveLocally(
+  app: App,
+  { ports, role }: { ports: readonly number[]; role: Invited['role'] },
+): Promise<void> {
   const { io, endpoint } = app;
   const [files] = await Promise.all([Files.load(), checkManager(app)]);
   // The page itself shows when the daemon is slow. Notices about each call would fill the terminal.

@@ -1,5 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { ROLES } from '../../../model/access/grants.js';
 import { parseCount, parseWord } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 
@@ -10,7 +9,7 @@ const PORT_MAX = 65_535;
 export const addCommand: AddCommand = (command, app) => {
   command
     .option('--port <port>', `Port on 127.0.0.1, or 0 for any free one (default: ${USUAL_PORT} if it is free)`)
-    .option('--role <role>', 'What its links allow: "view" or "operate"', 'operate')
+    .option('--role <role>', 'What its links allow: "view" or "admin"', 'admin')
     .allowExcessArguments()
     .addHelpText(
       'after',
@@ -26,7 +25,10 @@ Example:
       app.action<{ port?: string; role: string }>(async ([unknown], { port, role }) => {
         if (unknown !== undefined) command.error(`error: unknown command '${unknown}'`);
         const ports = port === undefined ? [USUAL_PORT, 0] : [parsePort(port)];
-        const settings = { ports, role: parseWord('--role', role, ROLES) };
+        const settings = {
+          ports,
+          role: parseWord('--role', role.replace(/^operate$/i, 'admin'), ['view', 'admin'] as const),
+        };
         // `swarm ui ls` and the completion of words load this file too.
         await (await import('./local-page.js')).serveLocally(app, settings);
       }),

@@ -1,28 +1,27 @@
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { ROLES } from '../../../model/access/grants.js';
 import { linkTo, pageOrigins } from '../../../model/access/page-address.js';
 import { USUAL_PAGE_FLAG } from '../../../model/access/page-flags.js';
 import { storedNode } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { howToAddFlag } from '../../daemon.js';
-import { parseSpan, parseWord } from '../../flags/units.js';
+import { parseSpan } from '../../flags/units.js';
 import { qrCode } from '../../render/qr-code.js';
 import { exact } from '../../render/visible.js';
+import { inWords, isRoot, rightsOf, ROLE_HELP, withStackFlags, type RightsOptions } from '../access/rights.js';
 import type { AddCommand } from '../shared.js';
 import { SHOWN_BY } from './ls.js';
 
-interface Options {
-  role: string;
+interface Options extends RightsOptions {
   expires: string;
   url?: string;
 }
 
 export const addCommand: AddCommand = (command, app) => {
-  command
+  withStackFlags(command)
     .argument('<name>', 'who signs in with it, such as "ana". The timeline shows this name')
-    .requiredOption('--role <role>', '"view" only reads. "operate" can do everything, which is root on every node')
+    .requiredOption('--role <role>', ROLE_HELP)
     .option('--expires <duration>', 'How long the sign-in lasts, such as 12h or 7d, and 90d at most', '30d')
     .option('--url <url>', 'Where the browser reaches the page (default: where a manager serves it)')
     .addHelpText(
@@ -37,16 +36,16 @@ Example:
     .action(
       app.action<Options>(async ([name = ''], options) => {
         const { io, control } = app;
-        const role = parseWord('--role', options.role, ROLES);
+        const rights = rightsOf(options);
         const lifetime = millisToNanos(parseSpan('--expires', options.expires));
         const origin = options.url === undefined ? await servedOrigin(app) : parseOrigin(options.url);
-        const { token } = await unary(control, 'AddGrant', { name, role, lifetime }, SHOWN_BY);
+        const { token } = await unary(control, 'AddGrant', { name, ...rights, lifetime }, SHOWN_BY);
         const link = linkTo(origin, token);
         if (io.hasColours) io.err(exact(`${qrCode(link)}\n`));
         io.out(`${link}\n`);
         io.err(
-          `This link works once, within 10 minutes. It signs in ${name} for ${options.expires}, with the role ${role}.\n` +
-            (role === 'operate' ? 'That role is root on every node: send the link to nobody else.\n' : ''),
+          `This link works once, within 10 minutes. It signs in ${name} for ${options.expires}, with ${inWords(rights)}.\n` +
+            (isRoot(rights) ? 'That role is root on every node: send the link to nobody else.\n' : ''),
         );
       }),
     );

@@ -61,13 +61,13 @@ test('ui: a link is made, listed and revoked, and wrong requests say what to do'
   for (const [words, message] of [
     [`--port ${(taken.address() as AddressInfo).port}`, /Choose another with --port/],
     ['--port 65536', /0 to 65535/],
-    ['--role admin', /one of view, operate/],
+    ['--role root', /one of view, admin/],
     ['tokn', /Did you mean "swarm ui token"/],
     ['token bob', /--role/],
     ['token bob --role view', /no manager serves the page to a team.*--ui 0\.0\.0\.0:2443/],
     ['token bob --role view --url http://swarm.test', /with https/],
     [`${token} --expires 0`, /a duration such as/],
-    [`${token} --expires 365d`, /1s to 2160h/],
+    [`${token} --expires 365d`, /1s to 90d/],
     ['revoke bob', /bob.* not found/],
   ] as const) {
     const { code, err } = await ui(words);

@@ -34,8 +34,8 @@ export const tour: Tour = async (stage) => {
     await cluster.swarm('ui', 'token', 'x'.repeat(64), '--role', 'view', '--url', 'https://swarm.test');
     await tab.sees('unused link');
     await page.getByLabel('Name').fill('<b>$(id)');
-    await page.getByRole('button', { name: 'Operate' }).click();
-    await tab.sees("swarm ui token '<b>$(id)' --role operate");
+    await page.getByRole('button', { name: 'Admin' }).click();
+    await tab.sees("swarm ui token '<b>$(id)' --role admin");
     await tab.check();
 
     await page.getByRole('button', { name: 'End the link for x' }).click();

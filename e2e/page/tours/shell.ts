@@ -47,7 +47,7 @@ export const tour: Tour = async (stage) => {
     }
   });
 
-  await stage.step('every view opens for the role operate, fits a phone, and passes axe', async () => {
+  await stage.step('every view opens for the role admin, fits a phone, and passes axe', async () => {
     const tab = await stage.open('/');
     const known = PATHS.map((path) => path.replace(/\?.*/, ''));
     for (const path of await linksOf(tab)) assert.ok(known.includes(path), `views.ts lacks ${path}`);
@@ -64,7 +64,7 @@ export const tour: Tour = async (stage) => {
     for (const path of await linksOf(tab)) assert.ok(!ONLY_FOR_OPERATORS.includes(path), path);
     for (const path of PATHS) {
       await openView(tab, path);
-      const isRefused = await tab.page.getByText('This needs the role operate').isVisible();
+      const isRefused = await tab.page.getByText('This needs the role').isVisible();
       assert.equal(isRefused, ONLY_FOR_OPERATORS.includes(path), path);
     }
   });

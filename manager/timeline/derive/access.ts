@@ -1,8 +1,14 @@
-/** Links and sign-ins. Their hashes are not told. */
+/** Links, sign-ins and certificates. Their hashes are not told. */
 import type { EventOf, Told } from './told.js';
 
 const TYPES = { create: 'grant.created', update: 'grant.used', remove: 'grant.removed' } as const;
 
-export function ofGrant({ action, object: { id, name, role, credential } }: EventOf<'grant'>): Told[] {
-  return [{ type: TYPES[action], subject: { kind: 'grant', id, name }, facts: { role, credential } }];
+export function ofGrant({ action, object: { id, name, role, credential, stacks } }: EventOf<'grant'>): Told[] {
+  return [
+    {
+      type: TYPES[action],
+      subject: { kind: 'grant', id, name },
+      facts: { role, credential, stacks: stacks.join(', ') },
+    },
+  ];
 }

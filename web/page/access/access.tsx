@@ -44,6 +44,8 @@ const Holders = ({ holders, teamFailure }: Access) => (
   </div>
 );
 
+const KINDS = { local: 'sign-in of', team: 'sign-in of', invited: 'link for', certificate: 'certificate of' };
+
 const COLUMNS: readonly Column<Holder>[] = [
   { header: 'Name', cell: (holder) => <Who {...holder} /> },
   { header: 'Role', class: 'access-role', cell: ({ role }) => <Tag>{role}</Tag> },
@@ -60,20 +62,22 @@ const COLUMNS: readonly Column<Holder>[] = [
     header: 'Actions',
     class: 'actions',
     cell: ({ id, name, state }) => (
-      <ActionButton
-        look="quiet"
-        label={state === 'invited' ? `End the link for ${name}` : `End the sign-in of ${name}`}
-        action={{ kind: 'end-sign-in', id }}
-      >
+      <ActionButton look="quiet" label={`End the ${KINDS[state]} ${name}`} action={{ kind: 'end-sign-in', id }}>
         End
       </ActionButton>
     ),
   },
 ];
 
-function Who({ name, state, invitedBy, isOwn }: Holder) {
+function Who({ name, stacks, state, invitedBy, isOwn }: Holder) {
   const origin = state === 'local' ? 'at this swarm ui' : invitedBy && `invited by ${invitedBy}`;
-  const remarks = [isOwn && 'this browser', state === 'invited' && 'unused link', origin].filter(Boolean);
+  const remarks = [
+    isOwn && 'this browser',
+    state === 'invited' && 'unused link',
+    state === 'certificate' && 'certificate',
+    stacks.length > 0 && `for ${stacks.join(', ')}`,
+    origin,
+  ].filter(Boolean);
   return (
     <div class="access-who">
       <bdi>{name}</bdi>

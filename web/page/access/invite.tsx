@@ -10,12 +10,14 @@ import { Command } from '../ui/text.js';
 
 const ROLES = [
   ['view', 'View'],
-  ['operate', 'Operate'],
+  ['deploy', 'Deploy'],
+  ['admin', 'Admin'],
 ] as const;
 
 const MEANINGS: Record<Role, string> = {
   view: 'Reads everything, logs included, but no values of the environment, configs or tokens. Has no terminal.',
-  operate: 'Changes everything, and opens terminals. That is as much as root on every node.',
+  deploy: 'Also deploys, scales and rolls back the stacks that you name, as far as their services stay within them.',
+  admin: 'Changes everything, and opens terminals. That is as much as root on every node.',
 };
 
 export function Invite({ origins, isLocal }: Access) {
@@ -44,7 +46,9 @@ export function Invite({ origins, isLocal }: Access) {
         <p class="access-meaning soft small">{MEANINGS[role]}</p>
         <div class="column tight">
           <p>Run this on a manager. It prints a link that works once, within 10 minutes.</p>
-          <Command text={`swarm ui token ${shellQuote(name.trim() || 'NAME')} --role ${role}`} />
+          <Command
+            text={`swarm ui token ${shellQuote(name.trim() || 'NAME')} --role ${role}${role === 'deploy' ? ' --stack STACK' : ''}`}
+          />
         </div>
         {origins.length > 0 && <Origins origins={origins} />}
         {isLocal && (

@@ -1,7 +1,9 @@
 /** How a view offers an action. Nothing changes before the user has seen its plan. */
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import type { Action } from '../../protocol/actions.js';
-import { mayOperate } from '../link/connection.js';
+import { mayAct } from '../../protocol/roles.js';
+import { services } from '../link/cluster.js';
+import { session } from '../link/connection.js';
 import { Button, type Look } from '../ui/button.js';
 import { lazy } from '../ui/lazy.js';
 import { Confirmations } from './confirmation.js';
@@ -9,9 +11,15 @@ import { Confirmations } from './confirmation.js';
 /** The action whose dialog is open. Its values are those that the dialog's fields begin with. */
 export const proposed = signal<Action | undefined>(undefined);
 
+export const isOffered = (action: Action): boolean =>
+  session.value !== undefined && mayAct(session.value, action, stackOf);
+
+const stacksOfServices = computed(() => new Map(services.all().map(({ name, stack }) => [name, stack])));
+const stackOf = (service: string): string => stacksOfServices.value.get(service) ?? '';
+
 /** Shows nothing to a user who may not act. */
 export function ActionButton({ action, ...look }: Look & { action: Action }) {
-  return mayOperate.value ? <Button {...look} onClick={() => (proposed.value = action)} /> : null;
+  return isOffered(action) ? <Button {...look} onClick={() => (proposed.value = action)} /> : null;
 }
 
 const ActionDialog = lazy(async () => (await import('./dialog.js')).ActionDialog, { isSilent: true });
@@ -20,7 +28,7 @@ export function ActionHost() {
   const action = proposed.value;
   return (
     <>
-      {action && mayOperate.value && (
+      {action && isOffered(action) && (
         <ActionDialog key={JSON.stringify(action)} action={action} onClose={() => (proposed.value = undefined)} />
       )}
       <Confirmations />

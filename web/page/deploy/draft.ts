@@ -3,7 +3,7 @@ import { batch, computed, effect, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import type { Checked, Place, Upload } from '../../protocol/deploy.js';
 import { follow } from '../link/calls.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { clock } from '../link/time.js';
 import { base64Of, BLANK, isBlank, whyTooMuch, withWantedPaths, type DraftFile } from './files.js';
 import type { Folder } from './folder.js';
@@ -98,4 +98,4 @@ export function clear(): void {
 }
 
 // The next user of this tab must not find it.
-effect(() => void (mayOperate.value || clear()));
+effect(() => void (hasRole('deploy') || clear()));

@@ -5,10 +5,10 @@ import type { Action } from '../../protocol/actions.js';
 import type { NetworkSummary } from '../../protocol/networks.js';
 import type { NodeSummary, ServiceSummary } from '../../protocol/picture.js';
 import type { VolumeSummary } from '../../protocol/volumes.js';
-import { proposed } from '../actions/act.js';
+import { isOffered, proposed } from '../actions/act.js';
 import { go, to } from '../address.js';
 import { nodes, services } from '../link/cluster.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { PLACES } from '../shell/places.js';
 
 export interface Entry {
@@ -24,12 +24,8 @@ const link = (text: string, kind: string, icon: LucideIcon, address: string): En
   icon,
   choose: () => go(address),
 });
-const action = (text: string, what: Action): Entry => ({
-  text: `${text}…`,
-  kind: 'Action',
-  icon: Zap,
-  choose: () => (proposed.value = what),
-});
+const action = (text: string, what: Action): Entry[] =>
+  isOffered(what) ? [{ text: `${text}…`, kind: 'Action', icon: Zap, choose: () => (proposed.value = what) }] : [];
 
 const byName = (a: { name: string }, b: { name: string }): number => naturalOrder(a.name, b.name);
 
@@ -37,7 +33,7 @@ const byName = (a: { name: string }, b: { name: string }): number => naturalOrde
 export function entriesWith(networks: readonly NetworkSummary[], volumes: readonly VolumeSummary[]): Entry[] {
   const [allServices, allNodes] = [services.all().sort(byName), nodes.all().sort(byName)];
   const stacks = [...new Set(allServices.map(({ stack }) => stack))].filter(Boolean);
-  const places = PLACES.filter(({ needsOperate }) => !needsOperate || mayOperate.value);
+  const places = PLACES.filter(({ needs = 'view' }) => hasRole(needs));
   return [
     ...places.map(({ title, icon, path }) => link(title, 'View', icon, path)),
     ...stacks.map((stack) => link(stack, 'Stack', Layers, to.stack(stack))),
@@ -47,27 +43,23 @@ export function entriesWith(networks: readonly NetworkSummary[], volumes: readon
     ...volumes.map(({ id }) => link(id, 'Volume', HardDrive, to.volume(id))),
     ...stacks.map((stack) => link(`Logs of stack ${stack}`, 'View', ScrollText, to.logs({ stack }))),
     ...allServices.map(({ name }) => link(`Logs of ${name}`, 'View', ScrollText, to.logs({ service: name }))),
-    ...(mayOperate.value
-      ? [
-          ...allServices.flatMap(actionsOnService),
-          ...stacks.map((stack) => action(`Roll back stack ${stack}`, { kind: 'roll-back-stack', stack })),
-          ...allNodes.map(actionOnNode),
-        ]
-      : []),
+    ...allServices.flatMap(actionsOnService),
+    ...stacks.flatMap((stack) => action(`Roll back stack ${stack}`, { kind: 'roll-back-stack', stack })),
+    ...allNodes.flatMap(actionOnNode),
   ];
 }
 
 function actionsOnService({ name: service, mode, wanted, image, activity }: ServiceSummary): Entry[] {
   return [
-    ...(mode === 'replicated' ? [action(`Scale ${service}`, { kind: 'scale', service, replicas: wanted })] : []),
-    ...(activity === 'canary' ? [action(`Promote ${service}`, { kind: 'promote', service })] : []),
-    action(`Change the image of ${service}`, { kind: 'set-image', service, image }),
-    action(`Restart ${service}`, { kind: 'restart', service }),
-    action(`Roll back ${service}`, { kind: 'roll-back', service }),
+    ...(mode === 'replicated' ? action(`Scale ${service}`, { kind: 'scale', service, replicas: wanted }) : []),
+    ...(activity === 'canary' ? action(`Promote ${service}`, { kind: 'promote', service }) : []),
+    ...action(`Change the image of ${service}`, { kind: 'set-image', service, image }),
+    ...action(`Restart ${service}`, { kind: 'restart', service }),
+    ...action(`Roll back ${service}`, { kind: 'roll-back', service }),
   ];
 }
 
-const actionOnNode = ({ name: node, availability }: NodeSummary): Entry =>
+const actionOnNode = ({ name: node, availability }: NodeSummary): Entry[] =>
   availability === 'active'
     ? action(`Drain ${node}`, { kind: 'set-availability', node, availability: 'drain' })
     : action(`Activate ${node}`, { kind: 'set-availability', node, availability: 'active' });

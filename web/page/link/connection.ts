@@ -12,6 +12,8 @@ import {
   type ServerMessage,
   type TabMessage,
 } from '../../protocol/messages.js';
+import { allows } from '../../../model/access/roles.js';
+import type { Role } from '../../protocol/messages.js';
 import { clock, serverTime, setServerTime } from './time.js';
 import { check, onOtherToken, redeem, signOut, storedToken, takeLinkToken } from './token.js';
 
@@ -25,7 +27,7 @@ export type Status =
 export const status = signal<Status>({ is: 'connecting' });
 /** Stays while the connection is lost. */
 export const session = signal<Hello | undefined>(undefined);
-export const mayOperate = computed(() => session.value?.role === 'operate');
+export const hasRole = (needed: Role): boolean => allows(session.value?.role ?? 'view', needed);
 
 export interface Handlers<Item> {
   onItem(item: Item): void;

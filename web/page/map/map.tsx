@@ -4,7 +4,7 @@ import { Rocket, SearchX } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { addressWith, param, setParams, to } from '../address.js';
 import { nodes, services, tasks } from '../link/cluster.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { useNodesUse } from '../nodes/load.js';
 import { textsOfNode } from '../nodes/words.js';
 import { Button, Choice, LinkButton } from '../ui/button.js';
@@ -168,7 +168,7 @@ const FirstSteps = () => (
   <Card>
     <Empty icon={Rocket} title="Nothing runs yet">
       <p>The tasks of each service appear here, on the node that runs them.</p>
-      {mayOperate.value && (
+      {hasRole('deploy') && (
         <LinkButton look="primary" href={to.deploy()}>
           Deploy a stack
         </LinkButton>

@@ -7,7 +7,7 @@ import type { PictureChange, ServiceSummary } from '../../protocol/picture.js';
 import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
 import { health, services, tasksOfService } from '../link/cluster.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { isOld } from '../shell/banner.js';
 import { RecentCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
@@ -157,7 +157,7 @@ const FirstSteps = () => (
   <Card title="Services">
     <Empty icon={Rocket} title="Nothing runs yet">
       <p>Deploy a Compose file, and watch its tasks start.</p>
-      {mayOperate.value && (
+      {hasRole('deploy') && (
         <LinkButton look="primary" href={to.deploy()}>
           Deploy a stack
         </LinkButton>

@@ -4,7 +4,7 @@ import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceSummary } from '../../protocol/picture.js';
 import { param, setParams, to } from '../address.js';
 import { isLoaded, services } from '../link/cluster.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { Button, Choice, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
 import { standingOfService } from '../ui/standing.js';
@@ -63,7 +63,7 @@ export function ServicesView() {
 const FirstService = () => (
   <Empty icon={Boxes} title="There are no services yet">
     <p>A service keeps copies of a container running. Deploy a Compose file, or start a single one.</p>
-    {mayOperate.value && (
+    {hasRole('deploy') && (
       <LinkButton look="primary" href={to.deploy()}>
         Deploy a stack
       </LinkButton>

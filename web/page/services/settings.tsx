@@ -9,7 +9,7 @@ export const Settings = ({ settings }: { settings: readonly Setting[] }) => (
         <dt>{key}</dt>
         <dd>
           {value ?? (
-            <span class="service-hidden soft" title="Only the role operate sees this value">
+            <span class="service-hidden soft" title="Only the role admin sees this value">
               <EyeOff /> hidden
             </span>
           )}

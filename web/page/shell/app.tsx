@@ -5,7 +5,7 @@ import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
 import { ActionHost } from '../actions/act.js';
 import { path } from '../address.js';
 import { isLoaded, outage } from '../link/cluster.js';
-import { mayOperate, session } from '../link/connection.js';
+import { hasRole, session } from '../link/connection.js';
 import { TerminalHost } from '../terminal/terminals.js';
 import { Button, LinkButton } from '../ui/button.js';
 import { View } from '../ui/layout.js';
@@ -55,11 +55,11 @@ function CurrentView() {
       </View>
     );
   const { place, name } = found;
-  if (place.needsOperate && !mayOperate.value)
+  if (place.needs && !hasRole(place.needs))
     return (
       <View title={place.title}>
-        <Empty icon={Lock} title="This needs the role operate">
-          You are signed in with the role view, which changes nothing.
+        <Empty icon={Lock} title={`This needs the role ${place.needs}`}>
+          You are signed in with the role {session.value?.role}.
         </Empty>
       </View>
     );

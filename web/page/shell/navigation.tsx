@@ -4,7 +4,7 @@ import { useRef, useState } from 'preact/hooks';
 import { groupBy } from '../../../lib/group-by.js';
 import { path } from '../address.js';
 import { health } from '../link/cluster.js';
-import { endSignIn, mayOperate, session } from '../link/connection.js';
+import { endSignIn, hasRole, session } from '../link/connection.js';
 import { isDark, switchTheme } from '../style/theme.js';
 import { Button } from '../ui/button.js';
 import { toneOfTrouble } from '../ui/standing.js';
@@ -16,7 +16,7 @@ import { placeAt, PLACES, type Place } from './places.js';
 
 export function Navigation() {
   const side = useRef<HTMLElement>(null);
-  const places = PLACES.filter(({ needsOperate }) => !needsOperate || mayOperate.value);
+  const places = PLACES.filter(({ needs = 'view' }) => hasRole(needs));
   const closeAfterChoice = ({ target }: MouseEvent): void => {
     if (target instanceof Element && target.closest('a, .find')) side.current?.togglePopover(false);
   };

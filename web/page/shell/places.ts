@@ -14,6 +14,7 @@ import {
   Upload,
   type LucideIcon,
 } from 'lucide-preact';
+import type { Role } from '../../protocol/messages.js';
 import type { ComponentType } from 'preact';
 import { lazy } from '../ui/lazy.js';
 import { Now } from '../now/now.js';
@@ -26,7 +27,8 @@ export interface Place {
   group: 'watch' | 'objects' | 'manage';
   /** It is in the bar of a phone. */
   isMain?: true;
-  needsOperate?: true;
+  /** The least role that may open it. Default: any. */
+  needs?: Role;
   view: ComponentType;
   /** For `path/NAME`. */
   detail?: ComponentType<{ name: string }>;
@@ -103,7 +105,7 @@ export const PLACES: readonly Place[] = [
     title: 'Deploy',
     icon: Upload,
     group: 'manage',
-    needsOperate: true,
+    needs: 'deploy',
     view: lazy(async () => (await import('../deploy/deploy.js')).DeployView),
   },
   {
@@ -118,7 +120,7 @@ export const PLACES: readonly Place[] = [
     title: 'Access',
     icon: KeyRound,
     group: 'manage',
-    needsOperate: true,
+    needs: 'admin',
     view: lazy(async () => (await import('../access/access.js')).AccessView),
   },
 ];

@@ -7,7 +7,7 @@ import { to } from '../address.js';
 import { UsageCard } from '../charts/usage.js';
 import { useAnswer } from '../link/calls.js';
 import { isLoaded, services } from '../link/cluster.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { RecentCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
@@ -86,7 +86,7 @@ const Actions = ({ name, members, hasPast }: ActionsProps) => (
         Roll back
       </ActionButton>
     )}
-    {mayOperate.value && (
+    {hasRole('deploy') && (
       <LinkButton icon={Upload} href={to.deploy({ stack: name })}>
         Deploy
       </LinkButton>
@@ -102,6 +102,6 @@ const Actions = ({ name, members, hasPast }: ActionsProps) => (
 const Missing = ({ name }: { name: string }) => (
   <Empty icon={Layers} title="There is no such stack">
     <p>It was removed, or has not been deployed yet.</p>
-    {mayOperate.value && <LinkButton href={to.deploy({ stack: name })}>Deploy it</LinkButton>}
+    {hasRole('deploy') && <LinkButton href={to.deploy({ stack: name })}>Deploy it</LinkButton>}
   </Empty>
 );

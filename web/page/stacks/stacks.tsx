@@ -8,7 +8,7 @@ import type { Revision } from '../../protocol/stacks.js';
 import { param, to } from '../address.js';
 import { useAnswer } from '../link/calls.js';
 import { isLoaded, services, tasksOfService } from '../link/cluster.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { LinkButton } from '../ui/button.js';
 import { Cells } from '../ui/cells.js';
 import { Card, View } from '../ui/layout.js';
@@ -77,7 +77,7 @@ export function StacksView() {
 }
 
 const DeployButton = () =>
-  mayOperate.value ? (
+  hasRole('deploy') ? (
     <LinkButton look="primary" icon={Upload} href={to.deploy()}>
       Deploy a stack
     </LinkButton>

@@ -2,14 +2,14 @@
 import { SquareTerminal } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
 import type { TaskSummary } from '../../protocol/picture.js';
-import { mayOperate } from '../link/connection.js';
+import { hasRole } from '../link/connection.js';
 import { Button, type Look } from '../ui/button.js';
 import { lazy } from '../ui/lazy.js';
 import { mayHaveShell, openShell, shells, targetOf } from './shells.js';
 
 /** Opens a terminal in a task. Shows nothing to a user who may not, or if the task does not run. */
 export function TerminalButton({ task, onOpen, ...look }: Look & { task: TaskSummary; onOpen?: () => void }) {
-  if (!mayOperate.value || !mayHaveShell(task)) return null;
+  if (!hasRole('admin') || !mayHaveShell(task)) return null;
   const children = look.children ?? (look.label === undefined ? 'Terminal' : undefined);
   const open = (): void => {
     onOpen?.();

@@ -1,13 +1,17 @@
-/** Who is signed in, or has a link. */
+/** Who is signed in, or has a link or a certificate. */
 import { parseTime } from '../../../lib/clock.js';
+import { roleOf } from '../../../model/access/roles.js';
 import type { Holder } from '../../protocol/access.js';
 import type { Context } from '../context.js';
 
+const STATES = { link: 'invited', sign_in: 'team', certificate: 'certificate' } as const;
+
 export const localHolders = ({ localSignIns, user }: Context): Holder[] =>
-  (localSignIns?.list() ?? []).map(({ id, name, role, since }) => ({
+  (localSignIns?.list() ?? []).map(({ id, name, role, stacks, since }) => ({
     id,
     name,
     role,
+    stacks,
     state: 'local',
     since,
     until: null,
@@ -17,12 +21,13 @@ export const localHolders = ({ localSignIns, user }: Context): Holder[] =>
 
 /** Reads the manager's own copy, which also decides whom it accepts. */
 export async function teamHolders({ cluster, call, user }: Context): Promise<Holder[]> {
-  const { grants } = await cluster.listGrants({ own_copy: true }, call);
-  return grants.map(({ id, name, role, credential, updated_at, until, author }) => ({
+  const { grants } = await cluster.listGrants({ own_copy: true, with_certificates: true }, call);
+  return grants.map(({ id, name, role, stacks, credential, updated_at, until, author }) => ({
     id,
     name,
-    role,
-    state: credential === 'link' ? 'invited' : 'team',
+    role: roleOf(role),
+    stacks,
+    state: STATES[credential],
     since: parseTime(updated_at),
     until: parseTime(until),
     invitedBy: author,

@@ -3,12 +3,18 @@ import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { hashOf, linkRefused, newToken, signInRefused } from '../../../model/access/sign-ins.js';
-import type { SignIn, SignIns } from '../../../model/access/sign-ins.js';
+import { hashOf } from '../../../model/access/grants.js';
+import type { Holder } from '../../../proto/rpc/caller.js';
+import { linkRefused, newToken, signInRefused } from '../../../model/access/sign-ins.js';
+import type { SignIns } from '../../../model/access/sign-ins.js';
 
-type Holder = Omit<SignIn, 'id'>;
+/** The page's server calls the manager as the user of the command, so it could not hold the role `deploy` to its limits. */
+export interface Invited {
+  name: string;
+  role: Exclude<Holder['role'], 'deploy'>;
+}
 
-export interface LocalSignIn extends SignIn {
+export interface LocalSignIn extends Holder {
   since: Millis;
 }
 
@@ -22,7 +28,7 @@ export class LocalSignIns implements SignIns {
   readonly #clock: Clock;
   readonly #random: Random;
   /** By hash, the oldest first. */
-  readonly #links = new Map<string, { holder: Holder; until: Millis }>();
+  readonly #links = new Map<string, { holder: Invited; until: Millis }>();
   /** By id. */
   readonly #entries = new Map<string, Entry>();
 
@@ -32,7 +38,7 @@ export class LocalSignIns implements SignIns {
   }
 
   /** Returns the token for a link. */
-  invite(holder: Holder): string {
+  invite(holder: Invited): string {
     const [oldest = ''] = this.#links.keys();
     if (this.#links.size >= limits.grants_max) this.#links.delete(oldest);
     const token = newToken(this.#random);
@@ -50,11 +56,15 @@ export class LocalSignIns implements SignIns {
     this.#links.delete(hashOf(linkToken));
     if (!link || link.until <= since) return Promise.reject(linkRefused());
     const [id, token] = [newId(this.#random), newToken(this.#random)];
-    this.#entries.set(id, { signIn: { id, ...link.holder, since }, hash: hashOf(token), listeners: new Set() });
+    this.#entries.set(id, {
+      signIn: { id, ...link.holder, stacks: [], shared: [], since },
+      hash: hashOf(token),
+      listeners: new Set(),
+    });
     return Promise.resolve(token);
   }
 
-  find(token: string): Promise<SignIn> {
+  find(token: string): Promise<Holder> {
     const hash = hashOf(token);
     const found = [...this.#entries.values()].find((entry) => entry.hash === hash);
     return found ? Promise.resolve(found.signIn) : Promise.reject(signInRefused());

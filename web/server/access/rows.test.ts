@@ -11,15 +11,15 @@ test("access: the view lists the sign-ins of swarm ui and the team's, and the ac
   const { visitor, invite } = await testFront(t, backend);
   const tab = await visitor.openTab(await visitor.signIn(invite()));
   const bob = await visitor.openTab(await visitor.signIn(invite('view', 'bob')));
-  await unary(host.control, 'AddGrant', { name: 'cleo', role: 'operate' });
+  await unary(host.control, 'AddGrant', { name: 'cleo', role: 'admin' });
 
   const { holders } = await tab.ask('access', {});
   assert.deepEqual(
     holders.map(({ name, role, state, isOwn }) => [name, role, state, isOwn]),
     [
-      ['ana', 'operate', 'local', true],
+      ['ana', 'admin', 'local', true],
       ['bob', 'view', 'local', false],
-      ['cleo', 'operate', 'invited', false],
+      ['cleo', 'admin', 'invited', false],
     ],
   );
   const actionFor = (at: number) => ({ kind: 'end-sign-in', id: must(holders[at], 'a holder').id }) as const;

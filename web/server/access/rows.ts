@@ -10,7 +10,7 @@ import { localHolders, teamHolders } from './holders.js';
 const PACE = { least: 500, most: 1_000 };
 
 export const accessRows: Rows<AccessCalls> = {
-  access: live('operate', nothing, (_, context) => accessOf(context), PACE),
+  access: live('admin', nothing, (_, context) => accessOf(context), PACE),
 };
 
 async function accessOf(context: Context): Promise<Access> {

@@ -7,6 +7,7 @@ import { shop } from '../../../manager/testing/deploys.js';
 import { VolumeCluster } from '../../../manager/testing/volume-cluster.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode } from '../../../proto/objects.js';
 import { apiOf, DIGEST, linesOf, pageOn, twins } from '../testing/twins.js';
@@ -228,10 +229,26 @@ const restartsIn = (world: AlertWorld): number => world.named('app').spec.task_t
 
 test('actions: the role view gets no plan, and runs none', async (t) => {
   const openTab = pageOn(t, await withApp());
-  const { basis } = await (await openTab('operate')).ask('action.plan', RESTART);
+  const { basis } = await (await openTab('admin')).ask('action.plan', RESTART);
   const tab = await openTab('view');
   await assert.rejects(tab.ask('action.plan', RESTART), { code: 'PAGE_ROLE_REFUSED' });
   await assert.rejects(tab.ask('action.run', { action: RESTART, basis }), { code: 'PAGE_ROLE_REFUSED' });
+});
+
+test('actions: the role deploy acts on its own stacks, within the limits that the managers set', async (t) => {
+  const world = await withApp();
+  await world.deploy([shop('other', 'app:1', { labels: { [STACK_LABEL]: 'bank' } })], { stack: 'bank' });
+  const tab = await pageOn(t, world)('deploy');
+  const { basis } = await tab.ask('action.plan', RESTART);
+  await tab.ask('action.run', { action: RESTART, basis });
+  for (const action of [
+    { kind: 'restart', service: 'other' },
+    { kind: 'roll-back-stack', stack: 'bank' },
+    { kind: 'set-availability', node: 'n1', availability: 'drain' },
+  ] as const)
+    await assert.rejects(tab.ask('action.plan', action), { code: 'PAGE_ROLE_REFUSED' });
+  await world.deploy([shop('app', 'app:2', { endpoint_spec: { ports: [{ published_port: 22, target_port: 22 }] } })]);
+  await assert.rejects(tab.ask('action.plan', RESTART), { code: 'UNCONFINED' });
 });
 
 test('actions: a run is refused after a change of the service, but not after a change of its tasks', async (t) => {

@@ -1,4 +1,7 @@
 import * as v from 'valibot';
+import { swarmError } from '../../../lib/errors.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { mayAct } from '../../protocol/roles.js';
 import type { Action, ActionCalls, Outcome } from '../../protocol/actions.js';
 import { lasting, type Context } from '../context.js';
 import { query, type Rows, type Shape } from '../row.js';
@@ -10,7 +13,14 @@ const kindOf = (name: Action['kind']): Kind<Action> => KINDS[name];
 const withKind = v.object({ kind: v.picklist(Object.keys(KINDS) as Action['kind'][]) });
 const action: Shape<Action> = v.lazy((input) => (v.is(withKind, input) ? kindOf(input.kind).shape : v.never()));
 
-const prepare = (asked: Action, context: Context): Promise<Prepared> => kindOf(asked.kind).prepare(asked, context);
+/** Plans also read the mirror, which hides nothing. So a role gets none for an action that it may not run. */
+async function prepare(asked: Action, context: Context): Promise<Prepared> {
+  const { user, mirror, call } = context;
+  if (user.role !== 'admin') await mirror.loaded(call.signal);
+  const stackOf = (service: string): string => mirror.state.serviceNamed(service).spec.labels[STACK_LABEL] ?? '';
+  if (!mayAct(user, asked, stackOf)) throw swarmError('PAGE_ROLE_REFUSED', { needed: 'admin', role: user.role });
+  return kindOf(asked.kind).prepare(asked, context);
+}
 
 async function run(asked: Action, basis: string, context: Context): Promise<Outcome> {
   const prepared = await prepare(asked, lasting(context));
@@ -19,8 +29,8 @@ async function run(asked: Action, basis: string, context: Context): Promise<Outc
 }
 
 export const actionRows: Rows<ActionCalls> = {
-  'action.plan': query('operate', action, async (asked, context) => (await prepare(asked, context)).plan),
-  'action.run': query('operate', v.object({ action, basis: v.string() }), (asked, context) =>
+  'action.plan': query('deploy', action, async (asked, context) => (await prepare(asked, context)).plan),
+  'action.run': query('deploy', v.object({ action, basis: v.string() }), (asked, context) =>
     run(asked.action, asked.basis, context),
   ),
 };

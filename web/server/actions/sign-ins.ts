@@ -4,6 +4,14 @@ import { localHolders, teamHolders } from '../access/holders.js';
 import { name } from '../row.js';
 import { change, needless, planOf, swarm, type Kinds } from './kind.js';
 
+const SIGN_IN = { kind: 'sign-in of', note: 'its open tabs and terminals close at once', noun: 'ui' };
+const WORDS = {
+  local: SIGN_IN,
+  team: SIGN_IN,
+  invited: { kind: 'link for', note: 'the link will not work', noun: 'ui' },
+  certificate: { kind: 'certificate of', note: 'its connections close at once', noun: 'access' },
+};
+
 export const signInKinds: Kinds<'end-sign-in'> = {
   'end-sign-in': {
     shape: v.object({ kind: v.literal('end-sign-in'), id: name }),
@@ -11,17 +19,16 @@ export const signInKinds: Kinds<'end-sign-in'> = {
       const local = localHolders(context).find((holder) => holder.id === id);
       const holder = local ?? (await teamHolders(context)).find((each) => each.id === id);
       if (!holder) return needless('', 'this sign-in has ended already');
-      const isLink = holder.state === 'invited';
-      const kind = isLink ? 'link for' : 'sign-in of';
+      const { kind, note, noun } = WORDS[holder.state];
       return {
-        plan: planOf(local ? '' : swarm('ui', 'revoke', id), [id, holder.state], {
+        plan: planOf(local ? '' : swarm(noun, 'revoke', id), [id, holder.state], {
           changes: [change('remove', kind, holder.name, { why: `with the role ${holder.role}` })],
-          notes: [isLink ? 'the link will not work' : 'its open tabs and terminals close at once'],
+          notes: [note],
           warnings: holder.isOwn ? ['this browser is signed out, and needs a new link'] : [],
         }),
         async run() {
           if (local) await context.localSignIns?.end(id);
-          else await context.cluster.revokeGrants({ ref: id }, context.call);
+          else await context.cluster.revokeGrants({ ref: id, with_certificates: true }, context.call);
           return { text: `the ${kind} ${holder.name} has ended` };
         },
       };

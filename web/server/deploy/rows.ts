@@ -35,13 +35,13 @@ const deployment = { upload, prune: v.boolean(), rollbackOnFailure: v.boolean() 
 
 export const deployRows: Rows<DeployCalls> = {
   'deploy.check': query(
-    'operate',
+    'deploy',
     upload,
     async (asked, { clock, call }) => (await read(asked, clock, call.signal)).checked,
   ),
-  'deploy.plan': query('operate', v.object(deployment), async (asked, context) => (await prepare(asked, context)).plan),
+  'deploy.plan': query('deploy', v.object(deployment), async (asked, context) => (await prepare(asked, context)).plan),
   'deploy.run': {
-    role: 'operate',
+    role: 'deploy',
     request: v.object({ ...deployment, basis: v.string() }),
     async serve(asked, ofTab, channel) {
       const context = lasting(ofTab);

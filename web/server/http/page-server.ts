@@ -4,7 +4,8 @@ import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import type { SignIn, SignIns } from '../../../model/access/sign-ins.js';
+import type { SignIns } from '../../../model/access/sign-ins.js';
+import type { Holder } from '../../../proto/rpc/caller.js';
 import { SIGN_IN_PATH, SOCKET_PATH, SUBPROTOCOL, TOKEN_PREFIX, type SignedIn } from '../../protocol/messages.js';
 import type { Backend } from '../backend.js';
 import { Tabs } from '../tabs.js';
@@ -46,7 +47,7 @@ export class PageServer {
   }
 
   /** Returns who asks for a WebSocket. Throws SIGN_IN_REFUSED. */
-  async signInOf(request: IncomingMessage): Promise<SignIn> {
+  async signInOf(request: IncomingMessage): Promise<Holder> {
     if (pathOf(request) !== SOCKET_PATH) throw noRoute(request);
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim());
     const token = offered.find((each) => each.startsWith(TOKEN_PREFIX))?.slice(TOKEN_PREFIX.length) ?? '';
@@ -54,7 +55,7 @@ export class PageServer {
   }
 
   /** Serves the WebSocket until it closes, or the sign-in ends. */
-  openTab(signIn: SignIn, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  openTab(signIn: Holder, request: IncomingMessage, socket: Duplex, head: Buffer): void {
     this.#sockets.handleUpgrade(request, socket, head, (tab) => {
       this.#tabs.serve(tab, signIn);
       const cancel = this.#options.signIns.onEnd(signIn.id, () => tab.terminate());

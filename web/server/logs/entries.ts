@@ -5,7 +5,7 @@ import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import { positionAt, type LogEvent, type LogLine, type LogSource, type Position } from '../../protocol/logs.js';
 import type { Context } from '../context.js';
-import { entryFor } from '../hiding.js';
+import { entryFor } from '../../../model/access/open-keys.js';
 
 export const LINE_BYTES_MAX = 32 * 1024;
 const NO_TIME: Position = '1970-01-01T00:00:00.000000000Z';

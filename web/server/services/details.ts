@@ -8,7 +8,7 @@ import { serviceDifferences } from '../../../model/words/differences.js';
 import type { PortConfig, Service, ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { Role } from '../../protocol/messages.js';
 import type { Autoscale, Mount, Port, Schedule, ServiceDetails, Setting } from '../../protocol/services.js';
-import { maySee } from '../hiding.js';
+import { maySee } from '../../../model/access/open-keys.js';
 import type { State } from '../mirror.js';
 
 export function serviceDetails(service: Service, state: State, role: Role): ServiceDetails {

@@ -7,7 +7,7 @@ import { isSameVersion } from '../../../model/revision/version.js';
 import type { ServiceRevision } from '../../../proto/types.js';
 import type { Role } from '../../protocol/messages.js';
 import type { Revision } from '../../protocol/services.js';
-import { differencesFor } from '../hiding.js';
+import { differencesFor } from '../../../model/access/open-keys.js';
 import type { State } from '../mirror.js';
 
 export function revisionsOf(history: readonly ServiceRevision[], state: State, role: Role, now: Millis): Revision[] {

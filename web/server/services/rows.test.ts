@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { unary, web } from '../../../node/testing/hosts.js';
-import { HIDDEN } from '../hiding.js';
+import { HIDDEN } from '../../../model/access/open-keys.js';
 import { testPage } from '../testing/page.js';
 
 test('the calls of a service show values only to an operator, and networks by name', async (t) => {
   const { host, openTab } = await testPage(t);
-  const [viewer, operator] = [await openTab('view'), await openTab('operate')];
+  const [viewer, operator] = [await openTab('view'), await openTab('admin')];
   const request = { service: 'web' };
   await assert.rejects(viewer.ask('service.details', request), { code: 'NOT_FOUND' });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DeployWorld, shop } from '../../../manager/testing/deploys.js';
-import { HIDDEN } from '../hiding.js';
+import { HIDDEN } from '../../../model/access/open-keys.js';
 import { pageOn } from '../testing/twins.js';
 
 const stack = 'shop';

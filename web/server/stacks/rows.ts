@@ -10,7 +10,7 @@ import type { Service } from '../../../proto/types.js';
 import { keptRevisions, readHistory, revisionNumbered } from '../../../stackfiles/deploy/history.js';
 import { changesOfRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
 import type { Member, ServiceChange, StackCalls } from '../../protocol/stacks.js';
-import { differencesFor } from '../hiding.js';
+import { differencesFor } from '../../../model/access/open-keys.js';
 import type { State } from '../mirror.js';
 import { listNetworks } from '../networks.js';
 import { live, name, nothing, query, type Rows } from '../row.js';

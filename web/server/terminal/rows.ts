@@ -9,7 +9,7 @@ const size = v.object({ rows: count(2_000), columns: count(2_000) });
 
 export const terminalRows: Rows<TerminalCalls> = {
   terminal: {
-    role: 'operate',
+    role: 'admin',
     request: v.object({ task: name, size }),
     input: v.variant('is', [
       v.object({ is: v.literal('keys'), data: v.pipe(v.string(), v.nonEmpty(), v.base64()) }),

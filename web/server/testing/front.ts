@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
-import type { Role } from '../../protocol/messages.js';
-import { LocalSignIns } from '../access/local-sign-ins.js';
+import { LocalSignIns, type Invited } from '../access/local-sign-ins.js';
 import type { Backend } from '../backend.js';
 import { Files } from '../http/files.js';
 import { Front } from '../http/front.js';
@@ -25,6 +24,6 @@ export async function testFront(t: TestContext, backend: Backend, entrance: Entr
   await once(front.server.listen(0, '127.0.0.1'), 'listening');
   const { port } = front.server.address() as AddressInfo;
   const visitor = new Visitor(`http://127.0.0.1:${port}`);
-  const invite = (role: Role = 'operate', name = 'ana'): string => signIns.invite({ name, role });
+  const invite = (role: Invited['role'] = 'admin', name = 'ana'): string => signIns.invite({ name, role });
   return { clock, port, visitor, invite };
 }

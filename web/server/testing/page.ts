@@ -27,10 +27,10 @@ export function backendOn(t: TestContext, host: Host): Backend {
 export function tabsOn(t: TestContext, backend: Backend): (role?: Role) => Promise<TestTab> {
   const tabs = new Tabs(backend, { host: 'h1', version: 'test', build: 'test' });
   t.after(() => tabs.close());
-  return async (role = 'operate') => {
+  return async (role = 'admin') => {
     const { client, server } = await socketPair();
     const tab = new TestTab(client);
-    tabs.serve(server, { id: 'test', name: 'ana', role });
+    tabs.serve(server, { id: 'test', name: 'ana', role, stacks: role === 'deploy' ? ['shop'] : [], shared: [] });
     return tab;
   };
 }

@@ -9,7 +9,7 @@ import type { Item } from '../../../model/timeline/story.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { Difference } from '../../../model/words/differences.js';
 import type { Happening } from '../../protocol/timeline.js';
-import { HIDDEN } from '../hiding.js';
+import { HIDDEN } from '../../../model/access/open-keys.js';
 
 const PARTS_MAX = 60;
 const NOTE_WIDTH = 200;

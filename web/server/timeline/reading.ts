@@ -6,7 +6,7 @@ import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { Context } from '../context.js';
-import { entryFor } from '../hiding.js';
+import { entryFor } from '../../../model/access/open-keys.js';
 import { withTerminals } from '../terminal/scripts.js';
 
 export type Query = Partial<TimelineRequest>;

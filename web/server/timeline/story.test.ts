@@ -31,7 +31,7 @@ async function setUp(t: TestContext) {
     return () => clearImmediate(turn);
   };
   const clock = { now: () => world.clock.now(), after };
-  const open = (request: Partial<StoryRequest> = {}, role: Role = 'operate') => {
+  const open = (request: Partial<StoryRequest> = {}, role: Role = 'admin') => {
     const context = { cluster: { timeline: stream }, clock, call: localCall(stop.signal), user: { role } };
     const news = new EventEmitter();
     const changes: StoryChange[] = [];

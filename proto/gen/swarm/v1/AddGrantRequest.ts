@@ -7,10 +7,14 @@ export interface AddGrantRequestInput {
   'name'?: (string);
   'role'?: (_swarm_v1_Grant_RoleInput);
   'lifetime'?: (number | string | Long);
+  'stacks'?: (string)[];
+  'shared'?: (string)[];
 }
 
 export interface AddGrantRequest {
   'name': (string);
   'role': (_swarm_v1_Grant_Role);
   'lifetime': (number);
+  'stacks': (string)[];
+  'shared': (string)[];
 }

@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInput, AddAlertChannelRequest as _swarm_v1_AddAlertChannelRequest } from '../../swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from '../../swarm/v1/AddAlertChannelResponse.js';
+import type { AddCertificateRequestInput as _swarm_v1_AddCertificateRequestInput, AddCertificateRequest as _swarm_v1_AddCertificateRequest } from '../../swarm/v1/AddCertificateRequest.js';
+import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInput, AddCertificateResponse as _swarm_v1_AddCertificateResponse } from '../../swarm/v1/AddCertificateResponse.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from '../../swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from '../../swarm/v1/AddGrantResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
@@ -126,6 +128,15 @@ export interface ControlClient extends grpc.Client {
   addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
   addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
   addAlertChannel(argument: _swarm_v1_AddAlertChannelRequestInput, callback: grpc.requestCallback<_swarm_v1_AddAlertChannelResponse>): grpc.ClientUnaryCall;
+  
+  AddCertificate(argument: _swarm_v1_AddCertificateRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  AddCertificate(argument: _swarm_v1_AddCertificateRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  AddCertificate(argument: _swarm_v1_AddCertificateRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  AddCertificate(argument: _swarm_v1_AddCertificateRequestInput, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  addCertificate(argument: _swarm_v1_AddCertificateRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  addCertificate(argument: _swarm_v1_AddCertificateRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  addCertificate(argument: _swarm_v1_AddCertificateRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  addCertificate(argument: _swarm_v1_AddCertificateRequestInput, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
   
   AddGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
   AddGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
@@ -834,6 +845,8 @@ export interface ControlClient extends grpc.Client {
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   AddAlertChannel: grpc.handleUnaryCall<_swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponseInput>;
   
+  AddCertificate: grpc.handleUnaryCall<_swarm_v1_AddCertificateRequest, _swarm_v1_AddCertificateResponseInput>;
+  
   AddGrant: grpc.handleUnaryCall<_swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponseInput>;
   
   BackupVolume: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
@@ -1002,6 +1015,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
   AddAlertChannel: MethodDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponse>
+  AddCertificate: MethodDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateRequest, _swarm_v1_AddCertificateResponse>
   AddGrant: MethodDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponse>
   BackupVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>

@@ -8,6 +8,7 @@ import type { Long } from '@grpc/proto-loader';
 export const _swarm_v1_Grant_Credential = {
   link: 'link',
   sign_in: 'sign_in',
+  certificate: 'certificate',
 } as const;
 
 export type _swarm_v1_Grant_CredentialInput =
@@ -15,6 +16,8 @@ export type _swarm_v1_Grant_CredentialInput =
   | 0
   | 'sign_in'
   | 1
+  | 'certificate'
+  | 2
 
 export type _swarm_v1_Grant_Credential = typeof _swarm_v1_Grant_Credential[keyof typeof _swarm_v1_Grant_Credential]
 
@@ -23,6 +26,8 @@ export type _swarm_v1_Grant_Credential = typeof _swarm_v1_Grant_Credential[keyof
 export const _swarm_v1_Grant_Role = {
   view: 'view',
   operate: 'operate',
+  deploy: 'deploy',
+  admin: 'admin',
 } as const;
 
 export type _swarm_v1_Grant_RoleInput =
@@ -30,6 +35,10 @@ export type _swarm_v1_Grant_RoleInput =
   | 0
   | 'operate'
   | 1
+  | 'deploy'
+  | 2
+  | 'admin'
+  | 3
 
 export type _swarm_v1_Grant_Role = typeof _swarm_v1_Grant_Role[keyof typeof _swarm_v1_Grant_Role]
 
@@ -46,6 +55,8 @@ export interface GrantInput {
   'lifetime'?: (number | string | Long);
   'author'?: (string);
   'epoch'?: (string);
+  'stacks'?: (string)[];
+  'shared'?: (string)[];
 }
 
 export interface Grant {
@@ -61,4 +72,6 @@ export interface Grant {
   'lifetime': (number);
   'author': (string);
   'epoch': (string);
+  'stacks': (string)[];
+  'shared': (string)[];
 }

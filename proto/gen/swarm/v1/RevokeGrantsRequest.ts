@@ -3,8 +3,11 @@
 
 export interface RevokeGrantsRequestInput {
   'ref'?: (string);
+  'with_certificates'?: (boolean);
+  '_with_certificates'?: "with_certificates";
 }
 
 export interface RevokeGrantsRequest {
   'ref': (string);
+  'with_certificates'?: (boolean);
 }

@@ -1,6 +1,6 @@
-/** What the role `view` may not see. It is removed here, before it leaves the server. */
-import type { TimelineEntry } from '../../model/timeline/types.js';
-import type { Role } from '../protocol/messages.js';
+/** Hides the same values as hiding.ts, where a specification is told as keys with values. */
+import type { TimelineEntry } from '../../proto/gen/swarm/v1/TimelineEntry.js';
+import type { Role } from '../../proto/rpc/caller.js';
 
 /** Stands for a value. No true value looks like this, since one with brackets gets quotes. */
 export const HIDDEN = '(hidden)';
@@ -42,7 +42,7 @@ const OPEN = new RegExp(
   `^(${OPEN_KEYS.map((key) => key.replace(/\.\*?/g, (part) => (part === '.' ? '\\.' : NAME))).join('|')})$`,
 );
 
-export const maySee = (role: Role, key: string): boolean => role === 'operate' || OPEN.test(key);
+export const maySee = (role: Role, key: string): boolean => role === 'admin' || OPEN.test(key);
 
 /** A difference of model/words, or of an entry of the timeline. */
 interface Sides {
@@ -65,8 +65,10 @@ export function differencesFor<Difference extends Sides>(role: Role, all: readon
 }
 
 /** Call it before `sentenceOf`, which quotes the command that somebody has run in a task. */
-export function entryFor(role: Role, entry: TimelineEntry): TimelineEntry {
-  if (role === 'operate') return entry;
+export function hiddenEntry<Entry extends TimelineEntry>(entry: Entry): Entry {
   const facts = Object.fromEntries(Object.entries(entry.facts).filter(([key]) => key !== 'command'));
-  return { ...entry, facts, event: null, differences: differencesFor(role, entry.differences) };
+  return { ...entry, facts, event: null, differences: differencesFor('view', entry.differences) };
 }
+
+export const entryFor = <Entry extends TimelineEntry>(role: Role, entry: Entry): Entry =>
+  role === 'admin' ? entry : hiddenEntry(entry);

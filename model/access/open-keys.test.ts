@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { sentenceOf } from '../../model/timeline/sentences.js';
-import { serviceDifferences } from '../../model/words/differences.js';
+import { sentenceOf } from '../timeline/sentences.js';
+import { serviceDifferences } from '../words/differences.js';
 import { codec } from '../../proto/messages.js';
 import type { TimelineEntry, TimelineEntryInput } from '../../proto/gen/swarm/v1/TimelineEntry.js';
 import { fieldsOf } from '../../proto/messages.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { anyMessage } from '../../proto/testing/arbitrary.js';
-import { differencesFor, entryFor, HIDDEN } from './hiding.js';
+import { differencesFor, entryFor, HIDDEN } from './open-keys.js';
 
 /** The text fields that hold names, paths and the like. A field that is not listed must not reach `view`. */
 // prettier-ignore
@@ -50,7 +50,7 @@ test('of all texts in a specification, view gets only the harmless ones', () => 
   fc.assert(
     fc.property(fc.option(anySpec), anySpec, (old, next) => {
       const all = serviceDifferences(old, next);
-      for (const mark of marksIn(differencesFor('operate', all))) ofOperator.add(mark);
+      for (const mark of marksIn(differencesFor('admin', all))) ofOperator.add(mark);
       const leaks = marksIn(differencesFor('view', all)).filter((mark) => !HARMLESS.has(mark));
       assert.deepEqual(leaks, []);
     }),
@@ -94,5 +94,5 @@ test('an entry of the timeline loses its values and the command of a visit', () 
   });
   assert.doesNotMatch(JSON.stringify(entryFor('view', entry)), /hunter2/);
   assert.equal(sentenceOf(entryFor('view', entry)), 'ana ran a command in db.1');
-  assert.equal(entryFor('operate', entry), entry);
+  assert.equal(entryFor('admin', entry), entry);
 });

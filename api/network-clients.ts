@@ -1,0 +1,79 @@
+/** Knows who each client on the network is, and ends its connections together with its access. */
+import type { X509Certificate } from 'node:crypto';
+import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { parseTime, rfc3339, type Clock, type Millis } from '../lib/clock.js';
+import { swarmError } from '../lib/errors.js';
+import type { Log } from '../lib/log.js';
+import type { ClusterApi } from '../model/cluster-api.js';
+import { asAuthor } from '../proto/rpc/author.js';
+import type { Holder } from '../proto/rpc/caller.js';
+
+const WARN_EVERY: Millis = 3_600_000;
+
+interface Options {
+  /** Throws while this host is not a manager. */
+  cluster: () => ClusterApi;
+  clock: Clock;
+  log: Log;
+}
+
+export class NetworkClients {
+  readonly #options: Options;
+  readonly #holders = new WeakMap<Duplex, Promise<Holder>>();
+  /** The connections whose grants are watched in the store of the present manager. */
+  readonly #watched = new Set<Duplex>();
+  #warnedAt: Millis = -Infinity;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** The answer holds for the whole connection. Rejects with ACCESS_ENDED, or with why this manager cannot tell. */
+  holderOf(socket: TLSSocket): Promise<Holder> {
+    const holder = this.#holders.get(socket) ?? this.#identify(socket);
+    this.#holders.set(socket, holder);
+    return holder;
+  }
+
+  /** Must be called when this host's manager has stopped, since revocations no longer arrive. */
+  forget(): void {
+    for (const socket of this.#watched) socket.destroy();
+  }
+
+  async #identify(socket: TLSSocket): Promise<Holder> {
+    const certificate = socket.getPeerX509Certificate();
+    if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
+    const name = nameIn(certificate);
+    // The root itself has signed only the certificates of versions without roles.
+    if (socket.authorized) return { id: '', name, role: 'admin', stacks: [], shared: [] };
+    const end = parseTime(certificate.validTo);
+    if (end <= this.#options.clock.now()) throw this.#expired(name, end);
+    const { holders } = this.#options.cluster();
+    const holder = await holders.ofCertificate(certificate.raw);
+    if (!holder) throw swarmError('ACCESS_ENDED', { name, why: 'was revoked, or is of another swarm' });
+    if (socket.destroyed) return holder;
+    const cancel = holders.onEnd(holder.id, () => socket.destroy());
+    this.#watched.add(socket);
+    socket.once('close', () => {
+      cancel();
+      this.#watched.delete(socket);
+    });
+    return holder;
+  }
+
+  /** The client may be a pipeline that has worked for a year, and may try again every second. */
+  #expired(name: string, end: Millis): Error {
+    const { clock, log } = this.#options;
+    const error = swarmError('ACCESS_ENDED', { name, why: `expired at ${rfc3339(end)}` });
+    if (clock.monotonic() - this.#warnedAt < WARN_EVERY) return error;
+    this.#warnedAt = clock.monotonic();
+    log.warn({ reason: error.message }, 'a client of the API was refused');
+    return error;
+  }
+}
+
+function nameIn(certificate: X509Certificate): string {
+  const [, name = ''] = /^CN=(.*)$/m.exec(certificate.subject) ?? [];
+  return asAuthor(name).slice(0, 64);
+}

@@ -1,0 +1,50 @@
+/** A client's certificate as the files that Docker's clients read. */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { swarmError } from '../../../lib/errors.js';
+import { ensureFolder } from '../../../lib/files.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import type { Credentials } from '../../../model/access/credentials.js';
+import { writePrivateFile } from '../../private-file.js';
+
+const FILES = { 'ca.pem': 'ca', 'cert.pem': 'cert', 'key.pem': 'key' } as const;
+
+/** Throws FILE_UNWRITABLE. */
+export async function writeCertificate(folder: string, files: Omit<Credentials, 'hosts'>): Promise<void> {
+  ensureFolder(folder);
+  refuseForeign(folder, files.ca);
+  for (const [file, part] of Object.entries(FILES)) await writePrivateFile(join(folder, file), files[part]);
+}
+
+/** Returns the docker command that makes a context of the folder. `manager`: "host:port". */
+export function dockerContextCommand(name: string, manager: string, folder: string): string {
+  const paths = Object.entries(FILES).map(([file, part]) => `${part}=${basename(folder)}/${file}`);
+  // The docker command reads the value as a line of CSV.
+  const line = [`host=tcp://${manager}`, ...paths]
+    .map((field) => (/[",\n]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field))
+    .join();
+  const endpoint = /["$`\\!\p{Cc}]/u.test(line) ? shellQuote(line) : `"${line}"`;
+  return `docker context create ${shellQuote(name)} --docker ${endpoint}`;
+}
+
+/** Refuses to replace files of another swarm: they may be the user's only access to it. */
+function refuseForeign(folder: string, root: string): void {
+  const there = Object.keys(FILES).filter((file) => existsSync(join(folder, file)));
+  const owner = there.includes('ca.pem') ? swarmOf(readFileSync(join(folder, 'ca.pem'))) : undefined;
+  if (there.length === 0 || owner === swarmOf(root)) return;
+  const detail = `${there.join(', ')} in it ${there.length === 1 ? 'is' : 'are'} not of this swarm. Remove what you no longer need, or choose another folder with --out`;
+  throw swarmError('FILE_UNWRITABLE', { path: folder, detail });
+}
+
+/**
+ * Returns the swarm's id, from the subject of the root certificate. "swarm api revoke" does not change it. Returns
+ * undefined if this is not a certificate.
+ */
+function swarmOf(root: Uint8Array | string): string | undefined {
+  try {
+    return new X509Certificate(root).subject;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,21 @@
+import { unary } from '../../call.js';
+import { forEach, type AddCommand } from '../shared.js';
+import { KINDS, SHOWN_BY } from './ls.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<name|id...>')
+    .addHelpText(
+      'after',
+      '\nA name means all of its certificates, sign-ins and links. Their connections close at once.',
+    )
+    .action(
+      app.action((refs) =>
+        forEach(app, refs, async (ref) => {
+          const { grants } = await unary(app.control, 'RevokeGrants', { ref, with_certificates: true }, SHOWN_BY);
+          for (const { id, name, credential } of grants)
+            app.io.out(`The ${KINDS[credential]} ${id} of ${name} has ended.\n`);
+        }),
+      ),
+    );
+};

@@ -1,0 +1,36 @@
+/** Where the managers serve their API over the network. */
+import { servedAt } from '../../../model/node/served-at.js';
+import { storedNode } from '../../../proto/objects.js';
+import { formatAddr, parseAddr } from '../../../proto/rpc/address.js';
+import type { Node } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { howToAddFlag } from '../../daemon.js';
+
+/** Docker's default port with TLS. All examples for --api use it. */
+const USUAL_PORT = 2376;
+
+export interface Served {
+  /** "host:port", the manager that was asked first. If none serves it: where they usually would. */
+  addresses: [string, ...string[]];
+  /** A line for the user if no manager serves it, else "". */
+  warning: string;
+}
+
+export async function whereServed(app: App): Promise<Served> {
+  const { node_id: here, advertise_addr: own } = await unary(app.local, 'GetStatus', {});
+  const nodes = (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode);
+  const [first, ...others] = servedAt(nodes, 'docker_api', here).map(formatAddr);
+  if (first !== undefined) return { addresses: [first, ...others], warning: '' };
+  const usual = (addr: string): string => formatAddr({ ...parseAddr(addr), port: USUAL_PORT });
+  const more = nodes.flatMap(({ id, manager_status: status }) => (status && id !== here ? usual(status.addr) : []));
+  const remedy = howToAddFlag(app.io, app.host, `--api 0.0.0.0:${USUAL_PORT}`);
+  return {
+    addresses: [own ? usual(own) : `MANAGER:${USUAL_PORT}`, ...more],
+    warning: areUpToDate(nodes, app) ? `No manager serves the Docker API over the network yet. ${remedy}\n` : '',
+  };
+}
+
+/** Whether all managers say where they serve the API. Those of earlier versions do not, nor pass it on. */
+const areUpToDate = (nodes: readonly Node[], { io }: App): boolean =>
+  nodes.every(({ manager_status, description }) => !manager_status || description?.swarm_version === io.version);

@@ -1,0 +1,101 @@
+/**
+ * Keeps the role `deploy` within its stacks. The check is on what a call writes, within its transaction, so it does not
+ * depend on the form of the request, and nothing can change between the check and the write.
+ */
+import { swarmError } from '../../lib/errors.js';
+import type { CallsOf } from '../../model/access/table.js';
+import type { ClusterApi } from '../../model/cluster-api.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { rollbackTarget } from '../../model/revision/stack-history.js';
+import { makeNetwork, makeServiceSpec } from '../../proto/objects.js';
+import type { Holder } from '../../proto/rpc/caller.js';
+import type { StackRevision } from '../../proto/types.js';
+import { resolveConfig, resolveSecret, resolveService } from '../resolve.js';
+import type { Store, StoreChange, StoreView } from '../store/types.js';
+import { OwnStacks, type Named } from './own-stacks.js';
+
+/** Returns the same store, which refuses all changes but those of the holder's stacks. */
+export function limitedTo(holder: Holder, store: Store): Store {
+  return {
+    view: store.view,
+    watch: (listener) => store.watch(listener),
+    update: (decide, options) =>
+      store.update((view) => {
+        const changes = decide(view);
+        const own = new OwnStacks(view, holder);
+        for (const change of changes) checkChange(own, view, change, holder);
+        return changes;
+      }, options),
+  };
+}
+
+function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { name, role }: Holder): void {
+  const { action, kind, object } = change;
+  if (kind === 'service_revision') return; // it is only written together with its service
+  if (kind === 'stack_revision') return checkRevision(own, view, object, action);
+  if (kind !== 'service' && kind !== 'secret' && kind !== 'config' && kind !== 'network')
+    throw swarmError('ACCESS_REFUSED', { what: `a change of a ${kind}`, needed: 'admin', name, role });
+  const before: Named | undefined = view[`${kind}s`].get(object.id)?.spec;
+  if (before) own.checkOwn(kind, before);
+  // A secret or config loses its name while it waits for its removal.
+  const isGoing = action === 'remove' || object.spec.name === '';
+  if (!isGoing && kind === 'service') own.checkService(object.spec);
+  else if (!before && kind === 'network') own.checkNetwork(object.spec);
+  else if (!before) own.checkNew(kind, object.spec);
+  else if (!isGoing) own.checkOwn(kind, object.spec);
+  own.checkUntouchedByAdmin(before ?? object.spec);
+}
+
+function checkRevision(own: OwnStacks, view: StoreView, revision: StackRevision, action: StoreChange['action']): void {
+  const { stack, services, rollback_on_failure } = revision;
+  own.checkStack(stack);
+  own.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
+  if (action !== 'create') return;
+  const fallback = rollback_on_failure ? rollbackTarget([...view.stackRevisions.byStack(stack), revision]) : undefined;
+  for (const spec of [...services, ...(fallback?.services ?? [])]) own.checkService(spec);
+}
+
+type Check<Name extends keyof ClusterApi> = ClusterApi[Name] extends (request: infer Request, call: never) => unknown
+  ? (request: Request, own: OwnStacks, view: StoreView) => void
+  : never;
+
+/** All that such a call does is to write. */
+const byItsWrites = (): void => undefined;
+
+/**
+ * The checks of requests. Even a call that writes nothing may tell something, such as whether a secret has the data
+ * that the caller has guessed.
+ */
+export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name> } = {
+  createService: byItsWrites,
+  updateService: ({ ref }, own, view) => own.checkOwn('service', resolveService(view, ref).spec),
+  removeService: byItsWrites,
+  promote: byItsWrites,
+  setStopped: ({ refs }, own, view) => refs.forEach((ref) => own.checkOwn('service', resolveService(view, ref).spec)),
+  deployStack: ({ stack }, own) => own.checkStack(stack),
+
+  // A deploy begins with a preview, so it is refused before its first step.
+  preview: ({ specs, networks, remove_services }, own, view) => {
+    const services = specs.map(makeServiceSpec);
+    for (const spec of services) own.checkService(spec);
+    for (const spec of networks) own.checkNetwork(makeNetwork({ spec }).spec);
+    for (const name of remove_services) own.checkOwn('service', resolveService(view, name).spec);
+    for (const spec of services) own.checkUntouchedByAdmin(spec);
+  },
+  // It uses the logins of these services.
+  resolveImage: ({ services }, own, view) =>
+    services.flatMap((name) => view.services.byName(name) ?? []).forEach(({ spec }) => own.checkOwn('service', spec)),
+
+  createSecret: byItsWrites,
+  updateSecret: ({ ref }, own, view) => own.checkOwn('secret', resolveSecret(view, ref).spec),
+  removeSecret: byItsWrites,
+  matchSecret: ({ ref }, own, view) => own.checkOwn('secret', resolveSecret(view, ref).spec),
+
+  createConfig: byItsWrites,
+  updateConfig: ({ ref }, own, view) => own.checkOwn('config', resolveConfig(view, ref).spec),
+  removeConfig: byItsWrites,
+
+  createNetwork: byItsWrites,
+  removeNetwork: byItsWrites,
+  findListeners: () => undefined, // it only names the programs that a published port would displace
+};

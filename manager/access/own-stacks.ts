@@ -1,0 +1,165 @@
+/** Decides what belongs to the stacks of one holder, and whether their services stay within them. */
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { faultsOfNetwork, findingsOfService, type Finding, type Use } from '../../model/access/confinement.js';
+import { isBuiltFor } from '../../model/image/built.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { lastGood } from '../../model/revision/service-history.js';
+import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { Holder } from '../../proto/rpc/caller.js';
+import type { NetworkSpec, Service, ServiceSpec, Task } from '../../proto/types.js';
+import type { StoreView } from '../store/types.js';
+
+export interface Named {
+  name: string;
+  labels: Record<string, string>;
+}
+
+/** Ids are never used again, so one that is not stored will never mean anything. */
+const ID = /^[0-9a-z]{25}$/;
+const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
+
+/** All checks throw STACK_REFUSED or UNCONFINED. */
+export class OwnStacks {
+  readonly #view: StoreView;
+  readonly #holder: Holder;
+  #known: ReadonlySet<string> | undefined;
+
+  constructor(view: StoreView, holder: Holder) {
+    this.#view = view;
+    this.#holder = holder;
+  }
+
+  has(stack: string | undefined): stack is string {
+    return stack !== undefined && this.#holder.stacks.includes(stack);
+  }
+
+  /** An object without a stack's label belongs to the stack that its name begins with. */
+  owns({ name, labels }: Named): boolean {
+    return this.#holder.stacks.length > 0 && this.has(labels[STACK_LABEL] ?? this.#stackByName(name));
+  }
+
+  checkStack(stack: string): void {
+    if (!this.has(stack)) throw this.#foreign(`the stack ${stack}`);
+  }
+
+  checkOwn(kind: string, object: Named): void {
+    if (!this.owns(object)) throw this.#foreign(`the ${kind} ${object.name}`);
+  }
+
+  /** A new object must not take a name that another stack may need. */
+  checkNew(kind: string, object: Named): void {
+    this.checkOwn(kind, object);
+    if (this.has(this.#stackByName(object.name))) return;
+    const why = `its name does not begin with "${object.labels[STACK_LABEL] ?? ''}_", or is that of another stack`;
+    throw swarmError('UNCONFINED', { what: `the ${kind} ${object.name}`, why, remedy: 'Give it another name' });
+  }
+
+  checkNetwork(spec: NetworkSpec): void {
+    this.checkNew('network', spec);
+    const [fault] = faultsOfNetwork(spec);
+    if (fault === undefined) return;
+    throw swarmError('UNCONFINED', { what: `the network ${spec.name}`, why: `it ${fault}`, remedy: BY_ADMIN });
+  }
+
+  /** For a specification that the holder writes. */
+  checkService(spec: ServiceSpec): void {
+    const stored = this.#view.services.byName(spec.name);
+    if (stored) for (const each of [stored.spec, spec]) this.checkOwn('service', each);
+    else this.checkNew('service', spec);
+    this.#checkConfined(spec, `the service ${spec.name}`, 'it');
+  }
+
+  /**
+   * An administrator may have given a service of these stacks more rights. Its images, volumes and neighbours are in
+   * the holder's hands, so the whole stack is closed then. That includes the versions that an update may return to.
+   */
+  checkUntouchedByAdmin(object: Named): void {
+    const stack = object.labels[STACK_LABEL] ?? this.#stackByName(object.name) ?? '';
+    for (const service of this.#servicesOf(stack))
+      for (const spec of this.#versionsOf(service))
+        this.#checkConfined(spec, `changes of the stack ${stack}`, `its service ${spec.name}`);
+  }
+
+  checkTask(task: Task): void {
+    const service = { name: task.service_name, labels: task.service_labels };
+    this.checkOwn('service', service);
+    const spec = makeServiceSpec({ ...service, task_template: task.spec });
+    this.#checkConfined(spec, `work in the service ${spec.name}`, 'it');
+    this.checkUntouchedByAdmin(service);
+  }
+
+  checkImageName(image: string): void {
+    const stack = this.#holder.stacks.find((each) => isBuiltFor(each, image));
+    if (stack === undefined) throw this.#foreign(`the image ${image}. It may send images with "stack deploy --build"`);
+    this.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
+  }
+
+  #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
+    const finding = findingsOfService(spec).find((each) => typeof each === 'string' || !this.#mayUse(each));
+    if (finding !== undefined) throw swarmError('UNCONFINED', { what, ...this.#inWords(finding, subject) });
+  }
+
+  #inWords(finding: Finding, subject: string): { why: string; remedy: string } {
+    if (typeof finding === 'string') return { why: `${subject} ${finding}`, remedy: BY_ADMIN };
+    const { kind } = finding;
+    const { name } = this.#stored(finding) ?? finding;
+    if (kind === 'service') return { why: `${subject} runs commands in the service ${name}`, remedy: BY_ADMIN };
+    return {
+      why: kind === 'port' ? `${subject} publishes the port ${name}` : `${subject} uses the ${kind} ${name}`,
+      remedy: `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`,
+    };
+  }
+
+  /** An id and a name that disagree must both be allowed. */
+  #mayUse(use: Use): boolean {
+    const [stored, named] = [this.#stored(use), this.#stored({ kind: use.kind, name: use.name })];
+    if (use.kind === 'network' && !stored && ID.test(use.name)) return true;
+    const bare = { name: use.name, labels: {} };
+    return [stored ?? bare, named ?? bare].every(
+      (object) => this.owns(object) || this.#holder.shared.includes(`${use.kind}:${object.name}`),
+    );
+  }
+
+  #stored({ kind, name, id = name }: Use): Named | undefined {
+    if (kind === 'port' || kind === 'volume') return undefined;
+    const table = this.#view[`${kind}s`];
+    return (table.get(id) ?? table.byName(name))?.spec;
+  }
+
+  #versionsOf(service: Service): ServiceSpec[] {
+    const good = lastGood(this.#view.serviceRevisions.byService(service.id))?.spec;
+    const previous = isUpdating(service) || isUpdatePaused(service) ? service.previous_spec : null;
+    return [service.spec, previous, good].flatMap((spec) => spec ?? []);
+  }
+
+  #servicesOf(stack: string): Service[] {
+    return [...this.#view.services.values()].filter(
+      ({ spec }) => (spec.labels[STACK_LABEL] ?? this.#stackByName(spec.name)) === stack,
+    );
+  }
+
+  /** "shop_test_db" belongs to the stack "shop", unless there is a stack "shop_test". */
+  #stackByName(name: string): string | undefined {
+    for (let end = name.lastIndexOf('_'); end > 0; end = name.lastIndexOf('_', end - 1))
+      if (this.#knownStacks.has(name.slice(0, end))) return name.slice(0, end);
+    return undefined;
+  }
+
+  get #knownStacks(): ReadonlySet<string> {
+    const { services, stackRevisions, grants } = this.#view;
+    return (this.#known ??= new Set([
+      ...this.#holder.stacks,
+      ...[...services.values()].flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []),
+      ...[...stackRevisions.values()].map(({ stack }) => stack),
+      ...[...grants.values()].flatMap(({ stacks }) => stacks),
+    ]));
+  }
+
+  #foreign(what: string): SwarmError {
+    const { name, stacks } = this.#holder;
+    const own = `the stack${stacks.length === 1 ? '' : 's'} ${stacks.join(', ')}`;
+    return swarmError('STACK_REFUSED', { name, stacks: own, what });
+  }
+}

@@ -1,0 +1,113 @@
+/** What the roles below `admin` see of each answer. The compiler demands a row for each call that they may make. */
+import { mapListing } from '../../lib/listing.js';
+import {
+  hiddenNetwork,
+  hiddenPayload,
+  hiddenService,
+  hiddenSpec,
+  hiddenTask,
+  hiddenVolume,
+} from '../../model/access/hiding.js';
+import { hiddenEntry } from '../../model/access/open-keys.js';
+import type { CallsOf } from '../../model/access/table.js';
+import type { ClusterApi, Sink } from '../../model/cluster-api.js';
+import type { Config, Network, Secret, Service, StackRevision, Task } from '../../proto/types.js';
+import type { OwnStacks } from './own-stacks.js';
+
+/** The answer of a call, or a message of its stream. */
+type Answer<Name extends keyof ClusterApi> = ClusterApi[Name] extends (request: never, call: never) => infer Result
+  ? Awaited<Result>
+  : ClusterApi[Name] extends (request: never, call: never, sink: Sink<infer Message>) => unknown
+    ? Message
+    : never;
+
+type Shown<Value> = (value: Value, own: OwnStacks) => Value;
+
+const asItIs = <Value>(value: Value): Value => value;
+
+const service: Shown<Service> = (one, own) => (own.owns(one.spec) ? one : hiddenService(one));
+const network: Shown<Network> = (one, own) => (own.owns(one.spec) ? one : hiddenNetwork(one));
+const payload = <One extends Secret | Config>(one: One, own: OwnStacks): One =>
+  own.owns(one.spec) ? one : hiddenPayload(one);
+const task: Shown<Task> = (one, own) =>
+  own.owns({ name: one.service_name, labels: one.service_labels }) ? one : hiddenTask(one);
+const stackRevision: Shown<StackRevision> = (one, own) =>
+  own.has(one.stack) ? one : { ...one, services: one.services.map(hiddenSpec) };
+
+export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<Answer<Name>> } = {
+  getCluster: (cluster) => ({
+    ...cluster,
+    root_ca: { ...cluster.root_ca, worker_join_token: '', manager_join_token: '' },
+    spec: { ...cluster.spec, external_cas: [] }, // an address may have a password in it
+  }),
+  listNodes: asItIs,
+  getNode: asItIs,
+
+  createService: service,
+  listServices: ({ services }, own) => ({
+    services: mapListing(services, (listed) => ({ ...listed, service: service(listed.service, own) })),
+  }),
+  getService: service,
+  updateService: service,
+  removeService: asItIs,
+  promote: asItIs,
+  setStopped: asItIs,
+  getRevisionNeeds: asItIs,
+  listServiceRevisions: ({ revisions }, own) => ({
+    revisions: revisions.map((one) => (own.owns(one.spec) ? one : { ...one, spec: hiddenSpec(one.spec) })),
+  }),
+
+  listStackRevisions: ({ revisions }, own) => ({ revisions: revisions.map((one) => stackRevision(one, own)) }),
+  deployStack: asItIs,
+
+  listTasks: ({ tasks }, own) => ({ tasks: mapListing(tasks, (one) => task(one, own)) }),
+  getTask: task,
+  explainTask: (answer, own) => ({ ...answer, task: answer.task && task(answer.task as Task, own) }),
+  preview: asItIs,
+  resolveImage: asItIs,
+
+  createSecret: payload,
+  listSecrets: ({ secrets }, own) => ({ secrets: mapListing(secrets, (one) => payload(one, own)) }),
+  getSecret: payload,
+  updateSecret: payload,
+  removeSecret: asItIs,
+  matchSecret: asItIs,
+
+  createConfig: payload,
+  listConfigs: ({ configs }, own) => ({ configs: mapListing(configs, (one) => payload(one, own)) }),
+  getConfig: payload,
+  updateConfig: payload,
+  removeConfig: asItIs,
+
+  createNetwork: network,
+  listNetworks: ({ networks }, own) => ({ networks: mapListing(networks, (one) => network(one, own)) }),
+  getNetwork: (answer, own) => ({ ...answer, network: answer.network && network(answer.network as Network, own) }),
+  removeNetwork: asItIs,
+  findListeners: asItIs,
+
+  listAlertChannels: asItIs,
+  getAlertChannel: asItIs,
+  getHealth: asItIs,
+  listSilences: asItIs,
+
+  listBackups: asItIs,
+  listVolumes: ({ volumes }) => ({ volumes: volumes.map(hiddenVolume) }),
+  getVolume: hiddenVolume,
+  measureVolumes: asItIs,
+
+  watch: (event, own) => ({
+    ...event,
+    ...(event.service && { service: service(event.service as Service, own) }),
+    ...(event.task && { task: task(event.task as Task, own) }),
+    ...(event.secret && { secret: payload(event.secret as Secret, own) }),
+    ...(event.config && { config: payload(event.config as Config, own) }),
+    ...(event.network && { network: network(event.network as Network, own) }),
+    ...(event.stack_revision && { stack_revision: stackRevision(event.stack_revision as StackRevision, own) }),
+  }),
+  serviceLogs: asItIs,
+  timeline: (message, own) => ({
+    ...message,
+    entries: message.entries.map((entry) => (own.has(entry.stack) ? entry : hiddenEntry(entry))),
+  }),
+  getUsage: asItIs,
+};

@@ -1,0 +1,178 @@
+/**
+ * What the role `deploy` may put into a specification: nothing that reaches a node's host, or another stack. Each field
+ * has a rule, so the compiler demands a decision for a new one.
+ */
+import type { ContainerSpec, Mount, NetworkSpec, PortConfig, ServiceSpec, TaskSpec } from '../../proto/types.js';
+import { isEngineNetwork } from '../network/needs.js';
+
+export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port'] as const;
+
+/** Something that a specification uses. Only the store knows whose it is. */
+export interface Use {
+  kind: (typeof SHARED_KINDS)[number] | 'service';
+  name: string;
+  /** If it is set, it decides which object is meant. */
+  id?: string;
+}
+
+/** A text says what is never allowed, such as "adds capabilities". */
+export type Finding = string | Use;
+
+type Rule<Value> = (value: Value, spec: ServiceSpec) => readonly Finding[];
+type Rules<Message> = { readonly [Key in keyof Message]-?: Rule<Message[Key]> };
+
+const harmless = (): Finding[] => [];
+const refusedIf = (isSo: boolean, what: string): Finding[] => (isSo ? [what] : []);
+const isSet = (value: object | string | boolean): boolean =>
+  typeof value === 'object' ? Object.keys(value).length > 0 : Boolean(value);
+const refused =
+  (what: string) =>
+  (value: object | string | boolean): Finding[] =>
+    refusedIf(isSet(value), what);
+const oneOf =
+  (key: string, ...allowed: string[]) =>
+  (value: string): Finding[] =>
+    refusedIf(value !== '' && !allowed.includes(value), `has "${key}: ${value}"`);
+
+function findings<Message extends object>(rules: Rules<Message>, message: Message, spec: ServiceSpec): Finding[] {
+  return (Object.keys(rules) as (keyof Message)[]).flatMap((key) => rules[key](message[key], spec));
+}
+
+/** The others can write to any socket of the host, or send its files away. */
+const LOG_DRIVERS = ['json-file', 'local', 'journald', 'none'];
+const TMPFS_OPTION = /^(ro|rw|(no)?exec|nosuid|nodev|noatime|(uid|gid|mode|size|nr_inodes)=\w+%?)$/;
+
+const CONTAINER: Rules<ContainerSpec> = {
+  image: harmless,
+  labels: harmless,
+  command: harmless,
+  args: harmless,
+  hostname: harmless,
+  domainname: harmless,
+  env: harmless,
+  dir: harmless,
+  user: harmless,
+  groups: harmless,
+  tty: harmless,
+  open_stdin: harmless,
+  read_only: harmless,
+  stop_signal: harmless,
+  stop_grace_period: harmless,
+  healthcheck: harmless,
+  init: harmless,
+  hosts: harmless,
+  dns_config: harmless,
+  capability_drop: harmless,
+  ulimits: harmless,
+  shm_size: harmless,
+  pull_options: harmless,
+  never_pull: harmless,
+
+  mounts: (mounts, { name }) => mounts.flatMap((mount) => ofMount(mount, name)),
+  secrets: (all) => all.map(({ secret_id: id, secret_name: name }) => ({ kind: 'secret', id, name })),
+  configs: (all) => all.map(({ config_id: id, config_name: name }) => ({ kind: 'config', id, name })),
+  privileges: (privileges) => {
+    const { se_linux_context: selinux, seccomp, app_armor: apparmor } = privileges ?? {};
+    const isDefault = (!seccomp || seccomp.mode === 'seccomp_default') && apparmor?.mode !== 'apparmor_disabled';
+    return refusedIf(Boolean(selinux) || !isDefault, 'changes seccomp, AppArmor or SELinux');
+  },
+  sysctls: (all) => Object.keys(all).flatMap((key) => refusedIf(!/^net(\.[\w-]+)+$/.test(key), `sets ${key}`)),
+  oom_score_adj: (score) => refusedIf(score < 0, 'has an oom_score_adj below 0'),
+  capability_add: refused('adds capabilities'),
+  privileged: refused('is privileged'),
+  devices: refused('uses devices'),
+  device_cgroup_rules: refused('uses devices'),
+  device_requests: refused('uses devices'),
+  pid_mode: oneOf('pid'),
+  ipc_mode: oneOf('ipc', 'none', 'private', 'shareable'),
+  userns_mode: oneOf('userns_mode'),
+  cgroupns_mode: oneOf('cgroup', 'private'),
+  cgroup_parent: oneOf('cgroup_parent'),
+  runtime: oneOf('runtime'),
+  storage_opt: refused('has storage_opt'),
+  annotations: refused('has annotations, which runtimes take as settings'),
+};
+
+const TASK: Rules<TaskSpec> = {
+  resources: harmless,
+  restart_policy: harmless,
+  placement: harmless,
+  force_update: harmless,
+  ready: harmless,
+
+  container_spec: (container, spec) => findings(CONTAINER, container, spec),
+  log_driver: (driver) => oneOf('logging.driver', ...LOG_DRIVERS)(driver?.name ?? '').concat(ofLogOptions(driver)),
+  networks: (all) =>
+    all.flatMap(({ target, driver_opts }) => [
+      ...ofNetworkTarget(target),
+      ...refusedIf(isSet(driver_opts), 'has driver_opts for a network'),
+    ]),
+};
+
+const SERVICE: Rules<ServiceSpec> = {
+  name: harmless,
+  labels: harmless,
+  mode: harmless,
+  update_config: harmless,
+  rollback_config: harmless,
+  depends_on: harmless,
+  rebalance: harmless,
+  networks_beside: harmless,
+  schedule: harmless,
+  auto_update: harmless,
+  autoscale: harmless,
+  sticky: harmless,
+  canary: harmless,
+
+  task_template: (template, spec) => findings(TASK, template, spec),
+  endpoint_spec: (endpoint) => endpoint?.ports.flatMap(ofPort) ?? [],
+  // The commands of a backup run in the tasks of that service.
+  volumes: (all) => all.flatMap(({ backup }) => (backup?.service ? [{ kind: 'service', name: backup.service }] : [])),
+};
+
+export const findingsOfService = (spec: ServiceSpec): Finding[] => findings(SERVICE, spec, spec);
+
+const NETWORK_OPTIONS = ['encrypted', 'com.docker.network.driver.mtu'];
+
+/** Every node routes a network's subnet into it, so a chosen one could take the hosts' traffic to any address. */
+export function faultsOfNetwork({ ingress, ipam, driver_config: driver }: NetworkSpec): string[] {
+  const options = Object.keys(driver?.options ?? {}).filter((key) => !NETWORK_OPTIONS.includes(key));
+  return [
+    ...(ingress ? ['is an ingress network'] : []),
+    ...(ipam?.configs.some((config) => Object.values(config).some(Boolean)) ? ['chooses its subnet'] : []),
+    ...options.map((key) => `has the option ${key}`),
+  ];
+}
+
+/** Without a name, the options go to the engine's default driver, which may be any. */
+const ofLogOptions = (driver: TaskSpec['log_driver']): Finding[] =>
+  Object.keys(driver?.name === '' ? driver.options : {}).flatMap((key) =>
+    refusedIf(!['max-size', 'max-file', 'compress', 'tag'].includes(key), `has the option ${key} for its logs`),
+  );
+
+function ofNetworkTarget(target: string): Finding[] {
+  if (!isEngineNetwork(target)) return [{ kind: 'network', name: target }];
+  return refusedIf(target !== 'none', `is in the network "${target}" of its node`);
+}
+
+/** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
+function ofPort({ published_port: port }: PortConfig): Finding[] {
+  return port === 0 || port === 80 || port === 443 || port >= 1024 ? [] : [{ kind: 'port', name: String(port) }];
+}
+
+function ofMount({ type, source, volume_options: volume, tmpfs_options: tmpfs }: Mount, service: string): Finding[] {
+  const unknown = (tmpfs?.options ?? []).map(({ values }) => values.join('=')).filter((one) => !TMPFS_OPTION.test(one));
+  if (unknown.length > 0) return unknown.map((option) => `mounts a tmpfs with the option ${option}`);
+  if (type === 'tmpfs') return [];
+  if (type !== 'volume') return [`mounts ${source} of its node`];
+  // With options, even the local driver mounts any folder of the host.
+  const { name = '', options = {} } = volume?.driver_config ?? {};
+  if (isSet(options) || !['', 'local'].includes(name)) return [`mounts the volume ${source} with a driver or options`];
+  if (source === '') return [];
+  const example = source
+    .replace(/\{\{ *\.Service\.Name *\}\}/g, () => service)
+    .replace(/\{\{ *\.(Task\.Slot|Node\.ID) *\}\}/g, '1');
+  return /^\w[\w.-]*$/.test(example)
+    ? [{ kind: 'volume', name: example }]
+    : [`names the volume ${source} by a template other than .Service.Name, .Task.Slot or .Node.ID`];
+}

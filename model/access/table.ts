@@ -1,0 +1,181 @@
+/**
+ * The least role for each call. The command, the Docker API and the page all end in these calls.
+ *
+ * A role below `admin` gets answers without the values that people put passwords into (hiding.ts). `deploy` reaches
+ * only its own stacks, and only while their services cannot reach beyond them (confinement.ts).
+ */
+import type { LocalNodeHandlers } from '../../proto/gen/swarm/v1/LocalNode.js';
+import type { Role } from '../../proto/rpc/caller.js';
+import type { ClusterMethod } from '../cluster-api.js';
+
+/** The calls of the cluster. */
+export const CLUSTER_CALLS = {
+  getCluster: 'view',
+  updateCluster: 'admin',
+  getUnlockKey: 'admin',
+  issueApiCertificate: 'admin',
+
+  listNodes: 'view',
+  getNode: 'view',
+  updateNode: 'admin',
+  removeNode: 'admin',
+
+  createService: 'deploy',
+  listServices: 'view',
+  getService: 'view',
+  updateService: 'deploy',
+  removeService: 'deploy',
+  promote: 'deploy',
+  setStopped: 'deploy',
+  getRevisionNeeds: 'view',
+  listServiceRevisions: 'view',
+
+  listStackRevisions: 'view',
+  deployStack: 'deploy',
+
+  listTasks: 'view',
+  getTask: 'view',
+  explainTask: 'view',
+  preview: 'deploy',
+  previewDrain: 'admin',
+  previewMove: 'admin',
+  rebalance: 'admin',
+  resolveImage: 'deploy',
+
+  createSecret: 'deploy',
+  listSecrets: 'view',
+  getSecret: 'view',
+  updateSecret: 'deploy',
+  removeSecret: 'deploy',
+  matchSecret: 'deploy',
+
+  createConfig: 'deploy',
+  listConfigs: 'view',
+  getConfig: 'view',
+  updateConfig: 'deploy',
+  removeConfig: 'deploy',
+
+  createNetwork: 'deploy',
+  listNetworks: 'view',
+  getNetwork: 'view',
+  removeNetwork: 'deploy',
+  verifyNetworks: 'admin',
+  findListeners: 'deploy',
+
+  addAlertChannel: 'admin',
+  listAlertChannels: 'view',
+  getAlertChannel: 'view',
+  testAlertChannel: 'admin',
+  removeAlertChannel: 'admin',
+  getHealth: 'view',
+  setSilence: 'admin',
+  listSilences: 'view',
+  endSilence: 'admin',
+
+  addGrant: 'admin',
+  addCertificate: 'admin',
+  listGrants: 'admin',
+  revokeGrants: 'admin',
+
+  createBackupTarget: 'admin',
+  listBackupTargets: 'admin',
+  getBackupTarget: 'admin',
+  updateBackupTarget: 'admin',
+  checkBackupTarget: 'admin',
+  removeBackupTarget: 'admin',
+  backupVolume: 'admin',
+  restoreVolume: 'admin',
+  listBackups: 'view',
+
+  listVolumes: 'view',
+  getVolume: 'view',
+  measureVolumes: 'view',
+  useVolume: 'admin',
+  noteVolumeCopy: 'admin',
+  removeVolumeCopy: 'admin',
+  moveVolume: 'admin',
+  cancelVolumeOperation: 'admin',
+
+  watch: 'view',
+  serviceLogs: 'view',
+  timeline: 'view',
+  getUsage: 'view',
+} as const satisfies Record<ClusterMethod, Role>;
+
+/** The calls whose least role is one of these. */
+export type CallsOf<Least extends Role> = {
+  [Name in ClusterMethod]: (typeof CLUSTER_CALLS)[Name] extends Least ? Name : never;
+}[ClusterMethod];
+
+/** The generated type also allows any other key. */
+type NodeMethod = keyof { [Name in keyof LocalNodeHandlers as string extends Name ? never : Name]: true };
+
+/** The calls about the host that answers. */
+export const NODE_CALLS: Readonly<Record<NodeMethod, Role>> = {
+  GetStatus: 'view',
+  Init: 'admin',
+  Join: 'admin',
+  Leave: 'admin',
+  Backup: 'admin',
+  Restore: 'admin',
+  Unlock: 'admin',
+};
+
+/**
+ * The requests of the Docker API. All others need `admin`: whoever may use an engine is root on its host. `{task}` is
+ * the container of a task, and `{exec}` a command in one. A request about the cluster also needs the role of the call
+ * that answers it.
+ */
+export const DOCKER_REQUESTS = {
+  'GET /_ping': 'view',
+  'HEAD /_ping': 'view',
+  'GET /version': 'view',
+  'GET /info': 'view',
+  'GET /swarm': 'view',
+  'POST /swarm/control': 'view',
+
+  'GET /nodes': 'view',
+  'GET /nodes/{id}': 'view',
+
+  'GET /services': 'view',
+  'GET /services/{id}': 'view',
+  'GET /services/{id}/logs': 'view',
+  'POST /services/create': 'deploy',
+  'POST /services/{id}/update': 'deploy',
+  'DELETE /services/{id}': 'deploy',
+
+  'GET /tasks': 'view',
+  'GET /tasks/{id}': 'view',
+  'GET /tasks/{id}/logs': 'view',
+
+  'GET /secrets': 'view',
+  'GET /secrets/{id}': 'view',
+  'POST /secrets/create': 'deploy',
+  'POST /secrets/{id}/update': 'deploy',
+  'DELETE /secrets/{id}': 'deploy',
+
+  'GET /configs': 'view',
+  'GET /configs/{id}': 'view',
+  'POST /configs/create': 'deploy',
+  'POST /configs/{id}/update': 'deploy',
+  'DELETE /configs/{id}': 'deploy',
+
+  'GET /networks': 'view',
+  'GET /networks/{id}': 'view',
+  'POST /networks/create': 'deploy',
+  'DELETE /networks/{id}': 'deploy',
+
+  'GET /containers/where': 'view',
+  'GET /containers/{task}/stats': 'view',
+  'GET /containers/{task}/top': 'deploy',
+  'POST /containers/{task}/port/{port}': 'deploy',
+  'POST /containers/{task}/exec': 'deploy',
+  'POST /exec/{exec}/start': 'deploy',
+  'POST /exec/{exec}/resize': 'deploy',
+  'GET /exec/{exec}/json': 'deploy',
+
+  'GET /images/{image}/json': 'deploy',
+  'POST /images/load': 'deploy',
+} as const satisfies Record<string, Role>;
+
+export type DockerRequest = keyof typeof DOCKER_REQUESTS;
