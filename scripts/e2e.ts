@@ -76,6 +76,7 @@ const LONG = [
   'recipes-traefik',
   'registry',
   'releases-load',
+  'remote',
   'repairs',
   'restart-and-leave',
   'restic',
