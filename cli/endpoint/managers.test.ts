@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach, type TestContext } from 'node:test';
+import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { PATIENCE } from '../connect.js';
@@ -65,7 +66,13 @@ test('managers: a command passes over a daemon that is down, and one without a m
 test('managers: a read goes on to the next when one falls silent', async (t) => {
   const hosts = `${await silentAt(t, 'ListServices')},${second.host}`;
   second.put(web);
-  const { code, out, err } = await first.swarm(['-H', hosts, 'service', 'ls', '--format', '{{.Name}}']);
+  const clock = new (class extends SystemClock {
+    override after(_: Millis, fn: () => void): Cancel {
+      setImmediate(fn); // `setTimeout` stands still
+      return () => undefined;
+    }
+  })();
+  const { code, out, err } = await first.swarm(['-H', hosts, 'service', 'ls', '--format', '{{.Name}}'], { clock });
   t.mock.timers.tick(1); // the command closes its connections
   t.mock.timers.reset();
   assert.deepEqual([code, out], [0, 'web\n'], err);

@@ -22,7 +22,7 @@ services:
   web:
     image: busybox
     command: [sh, -c, 'mkdir -p /www; cp /motd /www/index.html; httpd -p 80 -h /www; i=0; while :; do echo $$((i+=1)); sleep 0.2; done']
-    environment: [GREETING=\${GREETING}]
+    environment: ['GREETING=\${GREETING}']
     configs: [motd]
     volumes: ['data:/data']
     stop_signal: SIGKILL
@@ -35,7 +35,7 @@ const FROM_FILES = '--resolve-image never -c shop/compose.yml shop';
 /** What a user does on a manager, whichever way the laptop reaches it. */
 async function work(laptop: Laptop, word: string): Promise<void> {
   await laptop.run(`echo GREETING=${word} >shop/.env`);
-  assert.match((await laptop.try(`swarm stack plan ${FROM_FILES}`)).stdout, /shop_web/);
+  assert.match(await laptop.run(`swarm stack plan ${FROM_FILES}`), /shop_web/);
   await laptop.run(`swarm stack deploy ${FROM_FILES}`);
   assert.equal(await laptop.run(`swarm exec shop_web sh -c 'echo $GREETING; cat /motd'`), `${word}\nfrom the laptop`);
   assert.match(await laptop.run('swarm logs --raw --tail 1 shop_web'), /^\d+/);
@@ -48,7 +48,7 @@ async function work(laptop: Laptop, word: string): Promise<void> {
   await laptop.run(`head -c 5000000 /dev/urandom >bytes; rm -rf back data.tar
     swarm exec -i shop_web cat <bytes | cmp - bytes
     swarm cp -q bytes shop_web:/data/bytes; swarm cp -q shop_web:/data/bytes back; cmp bytes back
-    swarm volume cp h3:shop_data data.tar; tar xOf data.tar --wildcards '*bytes' | cmp - bytes
+    swarm volume cp --live h3:shop_data data.tar; tar xOf data.tar --wildcards '*bytes' | cmp - bytes
     swarm volume cp data.tar h2:copy_${word}
     swarm backup saved; swarm restore --verify saved`);
 
@@ -125,8 +125,9 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
 
   await chapter('a manager loses its power: logs continue without a gap, and the next command works', async () => {
     const laptops = [laptop, byTls.with({ SWARM_HOST: 'tcp://h1,tcp://h2,tcp://h3' })];
-    const followers = laptops.map((each) => each.start('swarm logs -f --raw --tail 1 shop_web'));
-    await Promise.all(followers.map((logs) => logs.line(/\d/).then(() => logs.line(/\d/))));
+    const task = await laptop.run('swarm service ps -q -f desired-state=running shop_web');
+    const followers = laptops.map((each) => each.start(`swarm logs -f --raw --tail 1 ${task}`));
+    await Promise.all(followers.map((logs) => logs.line(/\d/)));
     const exec = laptop.start(`swarm exec shop_web sh -c 'echo begun; sleep 1d'`);
     await exec.line(/begun/);
     await lab.powerOff('h1');
@@ -136,12 +137,10 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
       assert.match(stderr, /^Warning: .*h1[^]*Continuing at/);
     }
     assert.equal(await patiently('exec notices the loss', exec.ended), 125, exec.errors);
-    const newest = await lab.swarm('h3', ['logs', '--raw', '--tail', '1', 'shop_web']);
-    const last = Math.max(...newest.split('\n').map(Number).slice(-2));
+    const last = Number(await lab.swarm('h3', ['logs', '--raw', '--tail', '1', task]));
     for (const logs of followers) {
       await logs.line(new RegExp(`^${last + 5}$`));
-      // The first lines may be the last ones of earlier tasks.
-      const numbers = logs.lines.slice(logs.lines.findLastIndex((_, at) => at < 2)).map(Number);
+      const numbers = logs.lines.map(Number);
       assert.deepEqual(
         numbers,
         numbers.map((_, at) => (numbers[0] ?? 0) + at),
