@@ -47,9 +47,9 @@ export function notRunning(host: string, cause: unknown): SwarmError {
     return new SwarmError('UNREACHABLE', closed, { cause });
   }
   const hint = `Cannot connect to swarmd at ${host}. Is it running? "swarm init" and "swarm join" start it. On a host that is already in a swarm, run "swarm restart-daemon", or "swarmd" where there is no systemd.`;
-  const elsewhere =
+  const ofRemote =
     host === DEFAULT_HOST ? '\nFor a swarm on other hosts, use --host ssh://USER@HOST or "swarm context".' : '';
-  if (isUnserved(cause)) return new SwarmError('UNREACHABLE', hint + elsewhere, { cause });
+  if (isUnserved(cause)) return new SwarmError('UNREACHABLE', hint + ofRemote, { cause });
   const wasAccepted = (cause as NodeJS.ErrnoException | undefined)?.syscall !== 'connect';
   return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${messageOf(cause)}`, { cause });
 }

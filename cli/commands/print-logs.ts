@@ -88,8 +88,9 @@ export async function printLogs(app: App, source: LogSource, flags: LogFlags): P
     if (interrupt.signal.aborted) return exitCodes.interrupted;
     await print(past?.rest() ?? []);
   } catch (error) {
-    // The same problem may prevent the lookup of task names.
-    await print(past?.rest() ?? []).catch(() => undefined);
+    await print(past?.rest() ?? []).catch(() => {
+      throw error; // the same problem may prevent the lookup of task names
+    });
     throw error;
   } finally {
     forget();

@@ -5,7 +5,7 @@
 import type { Duplex } from 'node:stream';
 import { must } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
-import { messageOf, swarmError, type ErrorCode, type SwarmError } from '../../lib/errors.js';
+import { messageOf, SwarmError, swarmError, type ErrorCode } from '../../lib/errors.js';
 import type { Dialer, Verdict } from '../../proto/rpc/local-connection.js';
 import type { Env } from '../author.js';
 import { PATIENCE, type Patience } from '../connect.js';
@@ -77,9 +77,13 @@ export class Endpoint {
 
   /** Whether a daemon accepts connections. */
   async answers(): Promise<boolean> {
-    const connection = await this.open('control').catch(() => undefined);
-    connection?.destroy();
-    return connection !== undefined;
+    try {
+      (await this.open('control')).destroy();
+      return true;
+    } catch (error) {
+      if (error instanceof SwarmError) return false;
+      throw error;
+    }
   }
 
   /** Returns what a client of gRPC needs. Each client takes its own. */

@@ -18,9 +18,10 @@ const SOCKET_PATH_MAX = 104 - 1 - 17;
 
 const asOptions = (settings: readonly string[]): string[] => settings.flatMap((setting) => ['-o', setting]);
 
-/** A host that does not answer is given up after 5 s, and one that falls silent after about 10 s. */
+/** For a host that does not answer. A user with a slow proxy can configure another limit. */
+const CONNECT_TIMEOUT = 'ConnectTimeout=5';
+/** A host that falls silent is given up after about 10 s. */
 const COMMON = asOptions([
-  'ConnectTimeout=5',
   'ServerAliveInterval=2',
   'ServerAliveCountMax=4',
   // The user's settings for work at a terminal would be in the way.
@@ -33,16 +34,17 @@ const COMMON = asOptions([
 const OF_LOGIN = ['-N', ...asOptions(['ControlMaster=yes', 'PermitLocalCommand=yes', 'LocalCommand=echo'])];
 const NO_QUESTIONS = asOptions(['BatchMode=yes']);
 /** If the server allows no more sessions for one login, ssh logs in again. It cannot ask the user then. */
-const OF_SESSION = [...asOptions(['ControlMaster=no', 'PermitLocalCommand=no']), ...NO_QUESTIONS];
+const OF_SESSION = [...asOptions([CONNECT_TIMEOUT, 'ControlMaster=no', 'PermitLocalCommand=no']), ...NO_QUESTIONS];
 
 /**
  * Runs ssh until stdin ends, so that nothing is left even if this process is killed. ssh keeps the terminal for its
  * questions, but ignores Ctrl-C, because commands may need the connection to clean up.
  */
-const KEEPER = `folder=$1; shift
+const WRAPPER = `folder=$1; shift
 exec 3<&0
 trap '' INT HUP
 trap : TERM
+case $(ssh -G "$@" </dev/null 2>&1) in *'connecttimeout none'*) set -- -o ${CONNECT_TIMEOUT} "$@" ;; esac
 ssh "$@" & ssh=$!
 { read -r _ <&3; kill $ssh; } >/dev/null 2>&1 &
 wait $ssh; code=$?
@@ -62,7 +64,7 @@ export class SshLogin {
   readonly #address: SshAddress;
   readonly #env: Env;
   readonly #socket: string;
-  readonly #keeper: ChildProcessWithoutNullStreams;
+  readonly #wrapper: ChildProcessWithoutNullStreams;
   #said = '';
 
   constructor(address: SshAddress, env: Env, mayAsk: boolean) {
@@ -71,21 +73,21 @@ export class SshLogin {
     this.#env = env;
     this.#socket = join(folder, SOCKET);
     const options = [...OF_LOGIN, ...(mayAsk ? [] : NO_QUESTIONS)];
-    const keeper = spawn('/bin/sh', ['-c', KEEPER, 'sh', folder, ...this.#arguments(options)], { env });
-    this.#keeper = keeper;
-    keeper.stdin.on('error', () => undefined); // the exit code tells more
-    keeper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
+    const wrapper = spawn('/bin/sh', ['-c', WRAPPER, 'sh', folder, ...this.#arguments(options)], { env });
+    this.#wrapper = wrapper;
+    wrapper.stdin.on('error', () => undefined); // the exit code tells more
+    wrapper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
     this.ready = new Promise((resolve, reject) => {
-      keeper.stdout.once('data', () => {
+      wrapper.stdout.once('data', () => {
         this.#said = ''; // a banner explains no later error
         resolve();
       });
-      keeper.once('error', reject).once('close', (code) => reject(this.#failure(code)));
+      wrapper.once('error', reject).once('close', (code) => reject(this.#failure(code)));
     });
   }
 
   get isOver(): boolean {
-    return this.#keeper.exitCode !== null || this.#keeper.signalCode !== null;
+    return this.#wrapper.exitCode !== null || this.#wrapper.signalCode !== null;
   }
   /** What ssh has printed since the login, such as why the connection broke. */
   get said(): string {
@@ -99,7 +101,7 @@ export class SshLogin {
 
   close(): void {
     // A program that ssh has started, such as a proxy, may keep the pipes open.
-    for (const pipe of [this.#keeper.stdin, this.#keeper.stdout, this.#keeper.stderr]) pipe.destroy();
+    for (const pipe of [this.#wrapper.stdin, this.#wrapper.stdout, this.#wrapper.stderr]) pipe.destroy();
   }
 
   #arguments(options: readonly string[]): string[] {

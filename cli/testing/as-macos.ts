@@ -11,8 +11,8 @@ process.dlopen = (_, file) => {
 };
 for (const name of ['existsSync', 'openSync', 'readFileSync', 'readdirSync', 'readlinkSync', 'statSync'] as const) {
   const real = fs[name] as (path: unknown, ...rest: unknown[]) => unknown;
-  const elsewhere = (path: unknown): unknown =>
+  const hidden = (path: unknown): unknown =>
     typeof path === 'string' ? path.replace(/^\/(proc|sys)\b/, '/absent$&') : path;
-  Object.assign(fs, { [name]: (path: unknown, ...rest: unknown[]) => real(elsewhere(path), ...rest) });
+  Object.assign(fs, { [name]: (path: unknown, ...rest: unknown[]) => real(hidden(path), ...rest) });
 }
 syncBuiltinESMExports();

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 
 /** A login lasts until it is killed. A session prints text, as some shells do, and runs its command on this machine. */
 const SSH = `#!/bin/sh
+[ "$1" != -G ] || exit 0
 echo "$@" >>"$0.log"
 case " $* " in *" -N "*) echo; exec /bin/sleep 1000 ;; esac
 for command; do :; done

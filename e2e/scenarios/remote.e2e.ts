@@ -88,6 +88,8 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
     assert.match(await at('nobody@h1'), /accepts the login, but runs no command/);
     assert.match(await at('127.0.0.1'), /Host key verification failed/);
     assert.doesNotMatch(await laptop.run('cat .ssh/known_hosts'), /127\.0\.0\.1/);
+    const asked = await laptop.try(`script -qec 'swarm -H ssh://127.0.0.1 node ls' /dev/null`, 'yes\n');
+    assert.match(asked.stdout, /authenticity of host[^]*No swarmd runs at/, 'at a terminal, ssh asks');
   });
 
   await chapter('init and join act on the hosts that they name', async () => {
@@ -128,15 +130,15 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
     const task = await laptop.run('swarm service ps -q -f desired-state=running shop_web');
     const followers = laptops.map((each) => each.start(`swarm logs -f --raw --tail 1 ${task}`));
     await Promise.all(followers.map((logs) => logs.line(/\d/)));
-    const exec = laptop.start(`swarm exec shop_web sh -c 'echo begun; sleep 1d'`);
-    await exec.line(/begun/);
+    const execs = laptops.map((each) => each.start(`swarm exec shop_web sh -c 'echo begun; sleep 1d'`));
+    await Promise.all(execs.map((exec) => exec.line(/begun/)));
     await lab.powerOff('h1');
     for (const [i, each] of laptops.entries()) {
       const { code, stderr } = await each.try(`swarm service update --label-add after=${i} shop_web`);
       assert.equal(code, 0, stderr);
       assert.match(stderr, /^Warning: .*h1[^]*Continuing at/);
     }
-    assert.equal(await patiently('exec notices the loss', exec.ended), 125, exec.errors);
+    for (const exec of execs) assert.equal(await patiently('exec notices the loss', exec.ended), 125, exec.errors);
     const last = Number(await lab.swarm('h3', ['logs', '--raw', '--tail', '1', task]));
     for (const logs of followers) {
       await logs.line(new RegExp(`^${last + 5}$`));
