@@ -51,6 +51,8 @@ export interface LoadInput {
   toBuild?: boolean;
   /** The files are in no folder that a node could have, so a mount cannot name a path relative to them. */
   isUploaded?: boolean;
+  /** The files are on a machine that is no node. A mount of a path relative to them gets a warning. */
+  isRemote?: boolean;
 }
 
 export interface LoadedStack {
@@ -92,6 +94,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     fileExists,
     skipInterpolation: input.skipInterpolation === true,
     isUploaded: input.isUploaded === true,
+    isRemote: input.isRemote === true,
     itemPlaces: new WeakMap(),
     variables: new Map(),
     profiles: new Map(),

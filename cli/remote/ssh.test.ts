@@ -75,6 +75,15 @@ test('ssh: join starts the daemon on the other host, and its token is in no comm
   assert.doesNotMatch(calls, /secret/);
 });
 
+test('ssh: a deploy warns that the files of a relative bind mount stay on this machine', async () => {
+  const readStdin = () => Promise.resolve('services: {web: {image: nginx, volumes: ["./conf:/a", "/srv:/b"]}}');
+  const plan = async (host: string): Promise<string[]> => {
+    const { err } = await fake.swarm(['-H', host, 'stack', 'plan', '-c', '-', 'shop'], { env: ssh.env, readStdin });
+    return err.match(/".*" is on this machine/g) ?? [];
+  };
+  assert.deepEqual([await plan(there), await plan(fake.host)], [['"./conf" is on this machine'], []]);
+});
+
 test('macOS: every command loads without native code and /proc, and one works through ssh', async () => {
   const url = (path: string): string => new URL(path, import.meta.url).href;
   const node = async (...argv: string[]): Promise<string> => {

@@ -21,6 +21,7 @@ export interface ReadContext {
   skipInterpolation: boolean;
   /** As in `LoadInput`. */
   isUploaded: boolean;
+  isRemote: boolean;
   /** Positions of list items that are checked after everything is read. */
   itemPlaces: WeakMap<object, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
@@ -54,8 +55,14 @@ export function absolute(path: string, { origin }: StackNode, { skipInterpolatio
 export function mountedPath(path: string, node: StackNode, context: ReadContext): string | undefined {
   const resolved = absolute(path, node, context);
   const start = /^~(\/|$)/.test(path) ? variable(node.origin.env, 'HOME') : path;
-  if (!context.isUploaded || isAbsolute(start ?? '')) return resolved;
   const advice = 'write an absolute path on the nodes, or use a config for a single file';
+  if (context.isRemote && !isAbsolute(path))
+    warnAt(
+      node.at,
+      context,
+      `"${path}" is on this machine, and is not copied. The nodes mount their own ${resolved}: ${advice}`,
+    );
+  if (!context.isUploaded || isAbsolute(start ?? '')) return resolved;
   return invalid(node, context, `"${path}" is relative, but uploaded files have no folder on the nodes: ${advice}`);
 }
 

@@ -118,7 +118,7 @@ function fileExists(io: Io, path: string): boolean {
 export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
-  options: FileOptions & { build?: boolean },
+  options: FileOptions & { build?: boolean; isRemote: boolean },
 ): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string }> {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {
@@ -128,6 +128,7 @@ export async function loadToDeploy(
   const { project, builds, name } = await readStack(io, options, {
     toDeploy: true,
     toBuild: options.build === true,
+    isRemote: options.isRemote,
     ...(operand !== undefined && { name: operand }),
   });
   if (name === undefined) {

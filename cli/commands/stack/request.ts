@@ -16,7 +16,7 @@ export async function readRequest(
   options: PlanOptions & { dryRun?: boolean; quiet?: boolean },
 ): Promise<DeployRequest> {
   const { io } = app;
-  const { stack, project, builds } = await loadToDeploy(io, operand, options);
+  const { stack, project, builds } = await loadToDeploy(io, operand, { ...options, isRemote: !app.endpoint.isLocal });
   const images =
     builds.length > 0 ? await (await import('../../build/build-stack.js')).buildStack(app, stack, builds, options) : [];
   return {
