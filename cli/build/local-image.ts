@@ -31,7 +31,7 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
   try {
     return await findIn(ofDocker, image);
   } catch (error) {
-    if (!app.endpoint.isLocal || !MAY_BE_ELSEWHERE.some((code) => hasCode(error, code))) throw error;
+    if (!app.endpoint.isLocal || !NOT_IN_DOCKER.some((code) => hasCode(error, code))) throw error;
   }
   const swarmd = new NodeEngine(app);
   return findIn(
@@ -40,7 +40,7 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
   );
 }
 
-const MAY_BE_ELSEWHERE = ['NOT_FOUND', 'DOCKER_MISSING', 'DOCKER_UNREACHABLE'] as const;
+const NOT_IN_DOCKER = ['NOT_FOUND', 'DOCKER_MISSING', 'DOCKER_UNREACHABLE'] as const;
 
 async function findIn(source: Source, image: string): Promise<LocalImage> {
   const inspected = await source.get(`${imagePath(image)}/json`, { manifests: 1 }).catch((error: unknown) => {
