@@ -77,6 +77,7 @@ export async function addNode(app: App, host: Host, { role, token, manager, flag
   if (runs !== build) {
     const why = await host.switchTo({ from: { build: runs, level: 0 }, to: build, mayGoBack: false, unlockKey: '' });
     if (why !== '') throw swarmError('INSTALLER_FAILED', { host: host.name, why });
+    await host.finish();
   }
   const bin = await host.adopt(build);
 

@@ -57,6 +57,7 @@ export class Host implements Installer {
   readonly switchTo = this.#method('switchTo', CHANGE);
   readonly goBack = this.#method('goBack', CHANGE);
   readonly adopt = this.#method('adopt', CHANGE);
+  readonly finish = this.#method('finish', CHANGE);
 
   #method<M extends keyof Installer>(method: M, script: string): Installer[M] {
     const call = async (argument: unknown): Promise<unknown> => {

@@ -13,8 +13,7 @@ import { collect } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
 import type { Host } from '../../hosts/host.js';
 import { Hosts } from '../../hosts/hosts.js';
-import { ownPackage, readPackage, type Package } from '../../hosts/packages.js';
-import type { Release } from '../../hosts/release.js';
+import { ownPackage, readPackage } from '../../hosts/packages.js';
 import { carryOut } from '../../hosts/upgrade/carry-out.js';
 import { olderThanSwarm, planUpgrade, type Visit } from '../../hosts/upgrade/plan.js';
 import { renderPlan } from '../../hosts/upgrade/render.js';
@@ -34,8 +33,8 @@ interface Options {
   timeout: string;
 }
 
-/** An interrupted run may have left the manager in its restart. */
-const RESTART_MS: Millis = 10_000;
+/** An interrupted run may just have restarted a manager. */
+const ELECTION_MS: Millis = 15_000;
 
 const HELP = `
 Upgrades followers, the leader, and then workers. Containers keep running. It stops at the first node that is not well,
@@ -59,59 +58,40 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--skip <node>', 'Leave this node as it is', collect)
     .option('--timeout <duration>', 'How long a node may take to be well after its restart', '1m')
     .addHelpText('after', HELP)
-    .action(
-      app.action<Options>(async ([file], options) => {
-        const timeout = nanosToMillis(parseDuration('--timeout', options.timeout));
-        const { release: target, ...content } = await (file === undefined
-          ? ownPackage(app.io)
-          : readPackage(app.io, file));
-        if (!target) throw refused([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
-        const first = await firstView(app, options);
-        const older = olderThanSwarm(target, first);
-        if (older !== undefined) throw refused([older]);
-        return Hosts.during(app, (pool) => upgrade(app, pool, first, { ...options, ...content, target, timeout }));
-      }),
-    );
+    .action(app.action<Options>(([file], options) => upgrade(app, file, options)));
 };
 
-type Order = Omit<Options, 'timeout'> & Omit<Package, 'release'> & { target: Release; timeout: Millis };
-
-async function upgrade(app: App, pool: Hosts, first: SwarmView, options: Order): Promise<ExitCode> {
+async function upgrade(app: App, file: string | undefined, options: Options): Promise<ExitCode> {
   const { io } = app;
-  const { archive, bytes, target, timeout } = options;
-  const { hosts, visits } = await visitNodes(app, pool, first, options.skip ?? []);
-  const managers = managersOf(first).flatMap(({ id }) => hosts.get(id) ?? []);
-  const view = firstOf([() => viewOf(app.control, unary), ...managers.map((host) => () => host.view())]);
-  const plan = planUpgrade({ view: await view(), visits, target, bytes });
-  if (plan.obstacles.length > 0) throw refused(plan.obstacles);
-  const done = `${options.skip ? 'All other nodes' : 'All nodes'} run ${target.build}.\n`;
-  if (plan.steps.length > 0) {
-    const backup = options.backup === undefined ? backupFile(io) : resolve(io.cwd, options.backup);
-    io.out(renderPlan(plan, (id) => hosts.get(id)?.name ?? '', backup));
-    if (options.dryRun) return exitCodes.done;
-    if (!options.yes && !(await confirm(app, 'Upgrade?'))) {
-      io.err('Nothing was changed. To upgrade without the question, add --yes.\n');
-      return exitCodes.failed;
+  const timeout = nanosToMillis(parseDuration('--timeout', options.timeout));
+  const { archive, bytes, release: target } = await (file === undefined ? ownPackage(io) : readPackage(io, file));
+  if (!target) throw refused([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
+  const first = await firstView(app, options);
+  const older = olderThanSwarm(target, first);
+  if (older !== undefined) throw refused([older]);
+
+  return Hosts.during(app, async (pool) => {
+    const { hosts, visits } = await visitNodes(app, pool, first, options.skip ?? []);
+    const managers = managersOf(first).flatMap(({ id }) => hosts.get(id) ?? []);
+    const view = firstOf([() => viewOf(app.control, unary), ...managers.map((host) => () => host.view())]);
+    const plan = planUpgrade({ view: await view(), visits, target, bytes });
+    if (plan.obstacles.length > 0) throw refused(plan.obstacles);
+    if (plan.steps.length > 0) {
+      const backup = backupFile(io, options.backup);
+      io.out(renderPlan(plan, (id) => hosts.get(id)?.name ?? '', backup));
+      if (options.dryRun) return exitCodes.done;
+      if (!options.yes && !(await confirm(app, 'Upgrade?'))) {
+        io.err('Nothing was changed. To upgrade without the question, add --yes.\n');
+        return exitCodes.failed;
+      }
+      const { unlock_key: unlockKey } = await unary(app.control, 'GetUnlockKey', {});
+      await saveBackup(app, backup);
+      const say = (line: string): void => io.err(`${line}\n`);
+      await carryOut({ plan, archive, hosts, view, unlockKey, timeout, clock: io.clock, say });
     }
-    const { unlock_key: unlockKey } = await unary(app.control, 'GetUnlockKey', {});
-    if (options.backup === undefined) ensureFolder(dirname(backup));
-    // An upgrade that continues must not replace the backup that leads back.
-    else if (existsSync(backup))
-      throw swarmError('FILE_UNWRITABLE', { path: backup, detail: 'it exists: name a new file' });
-    await saveBackup(app, backup);
-    await carryOut({
-      plan,
-      archive,
-      hosts,
-      view,
-      unlockKey,
-      timeout,
-      clock: io.clock,
-      say: (line) => io.err(`${line}\n`),
-    });
-  }
-  io.out(done);
-  return exitCodes.done;
+    io.out(`${options.skip ? 'All other nodes' : 'All nodes'} run ${target.build}.\n`);
+    return exitCodes.done;
+  });
 }
 
 const refused = (obstacles: readonly string[]): SwarmError =>
@@ -119,15 +99,11 @@ const refused = (obstacles: readonly string[]): SwarmError =>
 
 /** Asks for the unlock key only if the manager cannot tell it. */
 async function firstView(app: App, { dryRun }: Options): Promise<SwarmView> {
-  const answers = async (): Promise<undefined> => {
-    const { state, manager } = await unary(app.local, 'GetStatus', {});
-    if (state === 'active' && manager) await viewOf(app.control, unary);
-  };
-  await untilWell(app.io.clock, answers, { timeout: RESTART_MS });
-  if (!dryRun && (await unary(app.local, 'GetStatus', {})).state === 'locked') {
-    await unlock(app);
-    await untilWell(app.io.clock, answers, { timeout: RESTART_MS });
-  }
+  const { state, manager } = await unary(app.local, 'GetStatus', {});
+  const unlocks = state === 'locked' && !dryRun;
+  if (unlocks) await unlock(app);
+  if (unlocks || manager?.quorum === false)
+    await untilWell(app.io.clock, async () => void (await viewOf(app.control, unary)), { timeout: ELECTION_MS });
   return viewOf(app.control, unary);
 }
 
@@ -164,16 +140,22 @@ function firstOf<T>(sources: readonly (() => Promise<T>)[]): () => Promise<T> {
   return () => ask(sources.length - 1);
 }
 
-/** Not in the working folder, which may be a checkout: the file has all secrets. No run replaces that of another. */
-function backupFile({ env: { XDG_STATE_HOME: state = '', HOME: home }, clock }: Io): string {
+/**
+ * By default not in the working folder, which may be a checkout: the file has all secrets. A run that continues an
+ * upgrade must not replace the backup that leads back, so a name that is taken gets the time.
+ */
+function backupFile({ env: { XDG_STATE_HOME: state = '', HOME: home }, clock, cwd }: Io, given?: string): string {
+  const time = rfc3339(clock.now()).slice(0, 19).replaceAll(':', '');
+  if (given !== undefined) return resolve(cwd, existsSync(resolve(cwd, given)) ? `${given}-${time}` : given);
   const folder = isAbsolute(state) ? state : home && join(home, '.local/state');
   if (!folder) throw swarmError('MISSING_FIELD', { field: '--backup', expected: 'a file, because $HOME is not set' });
-  return join(folder, 'swarm/backups', `upgrade-${rfc3339(clock.now()).slice(0, 19).replaceAll(':', '')}`);
+  return join(folder, 'swarm/backups', `upgrade-${time}`);
 }
 
 async function saveBackup({ io, local }: App, file: string): Promise<void> {
   const bytes = await fetchBackup(local);
   const backup = decodeBackup(bytes, file); // checks that it arrived complete
+  ensureFolder(dirname(file));
   await writePrivateFile(file, bytes);
   io.err(`Backup written to ${file}. ${secrecyOf(backup)}\n`);
 }

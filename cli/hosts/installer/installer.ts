@@ -1,5 +1,6 @@
 /** Installs swarm-ts on the host where this runs, and replaces its daemon. */
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { DAEMON_FLAGS } from '../../../host/daemon-flags.js';
 import { freeBytes } from '../../../lib/disk.js';
@@ -96,13 +97,16 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view'> {
   async adopt(build: string): Promise<string> {
     await this.#folderOf(build);
     await this.#shelf.install(build);
-    rmSync(this.#place.noteFile, { force: true });
     return this.#shelf.bin;
+  }
+
+  finish(): Promise<void> {
+    return rm(this.#place.noteFile, { force: true });
   }
 
   async #returnTo({ build }: Release, unlockKey: string): Promise<void> {
     await this.#restart(await this.#folderOf(build), unlockKey);
-    rmSync(this.#place.noteFile);
+    await this.finish();
   }
 
   async #restart(folder: string, unlockKey: string): Promise<void> {

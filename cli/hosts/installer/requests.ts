@@ -43,8 +43,10 @@ export interface Installer {
   switchTo(request: Switch): Promise<string>;
   /** Undoes `switchTo`. */
   goBack(request: Restart): Promise<void>;
-  /** Makes a build the host's `swarm` and `swarmd`, which finishes an upgrade. Returns the folder of the two. */
+  /** Makes a build the host's `swarm` and `swarmd`. Returns the folder of the two. */
   adopt(build: string): Promise<string>;
+  /** Forgets what ran before `switchTo`. */
+  finish(): Promise<void>;
 }
 
 export interface Request {

@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -57,6 +66,14 @@ test('a package that does not start, or whose version is a path, leaves nothing 
   await assert.rejects(shelf.add(packageOf('1.0.0/../../x')), { code: 'PACKAGE_INVALID' });
   assert.deepEqual(kept(), []);
   assert.ok(!existsSync(shelf.bin));
+});
+
+test('another program of the same name is not replaced', async (t) => {
+  const { shelf, installed } = setUp(t);
+  mkdirSync(shelf.bin);
+  writeFileSync(join(shelf.bin, 'swarm'), 'other');
+  await assert.rejects(shelf.install(await shelf.add(packageOf('0.7.0'))), /bin\/swarm is another program/);
+  assert.equal(installed(), 'other');
 });
 
 test('an archive is refused if it is cut off, is another package, or leads out of its folder', async () => {

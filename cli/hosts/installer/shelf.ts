@@ -32,15 +32,10 @@ export class Shelf {
     this.#run = run;
   }
 
-  /** Returns the build that `swarm` is, or undefined if none starts. */
-  async installed(): Promise<string | undefined> {
-    return existsSync(this.#installed) ? this.#buildIn(this.#installed).catch(() => undefined) : undefined;
-  }
-
   /** Returns the folder of each build. */
   async folders(): Promise<Map<string, string>> {
     const folders = new Map(this.#kept().map((build) => [build, join(this.versions, build)]));
-    const ofNpm = await this.#ofNpm();
+    const ofNpm = isLink(this.#installed) ? undefined : await this.#installedBuild();
     return ofNpm === undefined || folders.has(ofNpm) ? folders : folders.set(ofNpm, this.#installed);
   }
 
@@ -64,24 +59,25 @@ export class Shelf {
 
   /** Makes a version the installed one. Keeps the one before it, and removes the others. */
   async install(build: string): Promise<void> {
-    const before = await this.installed();
-    if (!this.#isLinked() && before !== undefined && !this.#kept().includes(before))
+    for (const path of Object.keys(PROGRAMS).map((name) => join(this.bin, name)))
+      if (existsSync(path) && !isLink(path)) throw new Error(`${path} is another program: move it away`);
+    const before = await this.#installedBuild();
+    if (!isLink(this.#installed) && before !== undefined && !this.#kept().includes(before))
       this.#place(this.#installed, before);
-    if (!this.#isLinked()) remove(this.#installed);
+    if (!isLink(this.#installed)) remove(this.#installed);
     link(this.#installed, join(this.versions, build));
     for (const [name, main] of Object.entries(PROGRAMS)) link(join(this.bin, name), join(this.#installed, main));
     if (before === build) return;
     for (const other of this.#kept()) if (other !== build && other !== before) remove(join(this.versions, other));
   }
 
+  /** Returns the build that `swarm` is, or undefined if none starts. */
+  async #installedBuild(): Promise<string | undefined> {
+    return existsSync(this.#installed) ? this.#buildIn(this.#installed).catch(() => undefined) : undefined;
+  }
+
   #kept(): string[] {
     return existsSync(this.versions) ? readdirSync(this.versions).filter(isBuild) : [];
-  }
-  #isLinked(): boolean {
-    return lstatSync(this.#installed, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  }
-  async #ofNpm(): Promise<string | undefined> {
-    return this.#isLinked() ? undefined : this.installed();
   }
 
   #place(folder: string, build: string): void {
@@ -103,6 +99,7 @@ export class Shelf {
   }
 }
 
+const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
 
 /** Creates or replaces a link in one step. */

@@ -110,9 +110,10 @@ export class FakeHost implements Installer {
   goBack = () => this.#fleet.call(() => this.#return());
   adopt = (build: string) =>
     this.#fleet.call(() => {
-      [this.installed, this.note] = [build, undefined];
+      this.installed = build;
       return '/usr/bin';
     });
+  finish = () => this.#fleet.call(() => (this.note = undefined));
 
   #return(): void {
     if (!this.builds.has(OLD.build)) throw new Error(`${this.name} lacks the old files`);

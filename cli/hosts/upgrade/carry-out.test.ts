@@ -66,7 +66,7 @@ test('the last manager goes back only if it has not raised the level', async () 
   await assert.rejects(fleet.upgrade(), /back on 0.1.0, and well/);
   fleet.host('m1').fault = 'sick';
   await assert.rejects(fleet.upgrade(), /stays on 0.7.0\+abc, because .* feature level[^]*restore the backup/);
-  assert.equal(fleet.host('m1').runs, NEW);
+  assert.deepEqual([fleet.host('m1').runs, fleet.host('m1').installed], [NEW, NEW.build]);
   fleet.host('m1').fault = undefined;
   await fleet.upgrade();
   assertDone(fleet);

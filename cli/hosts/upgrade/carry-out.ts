@@ -40,12 +40,23 @@ const AGAIN = 'Run this command again to continue.';
 export async function carryOut(upgrade: Upgrade): Promise<void> {
   let left = upgrade.plan.steps;
   for (let [next] = left; next; [next] = left) {
-    const view = await new NodeUpgrade(upgrade, next).begin();
+    const view = await patientView(upgrade);
+    if (!view) throw stopped(next, 'no manager answers', `It was not changed. ${AGAIN}`);
     const [step = next, ...rest] = inOrder(left, view);
     await new NodeUpgrade(upgrade, step).run(view);
     left = rest;
   }
 }
+
+/** Waits for an election. Returns undefined if no manager answers. */
+async function patientView({ clock, view }: Upgrade): Promise<SwarmView | undefined> {
+  let seen: SwarmView | undefined;
+  await untilWell(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
+  return seen;
+}
+
+const stopped = ({ node }: Step, why: string, left: string): SwarmError =>
+  swarmError('UPGRADE_STOPPED', { node: nodeName(node), why, left });
 
 class NodeUpgrade {
   readonly #upgrade: Upgrade;
@@ -59,31 +70,27 @@ class NodeUpgrade {
     this.#step = step;
     this.#target = upgrade.plan.target;
     this.#host = must(upgrade.hosts.get(step.node.id), 'the host of a step');
-    this.#unlockKey = step.node.spec.role === 'manager' ? upgrade.unlockKey : '';
+    this.#unlockKey = step.node.manager_status ? upgrade.unlockKey : '';
   }
 
-  /** Returns the swarm as it is before the step. */
-  async begin(): Promise<SwarmView> {
-    const view = await this.#view();
-    if (view) return view;
-    throw this.#stopped('no manager answers', `It was not changed. ${AGAIN}`);
-  }
-
+  /** `view`: the swarm as it is before the step. */
   async run(view: SwarmView): Promise<void> {
     const obstacle = this.#step.isBegun ? undefined : majorityObstacle(view, this.#step.node);
-    if (obstacle !== undefined) throw this.#stopped(obstacle, `It was not changed. ${AGAIN}`);
+    if (obstacle !== undefined) throw stopped(this.#step, obstacle, `It was not changed. ${AGAIN}`);
     const needsRestart = await this.#prepare().catch((error: unknown) => {
-      throw this.#stopped(expected(error), `Its swarmd was not restarted. ${AGAIN}`);
+      throw stopped(this.#step, expected(error), `Its swarmd was not restarted. ${AGAIN}`);
     });
     try {
       if (needsRestart) await this.#restart(view);
       const trouble = await this.#troubleWith(this.#target.build, this.#upgrade.timeout);
-      if (trouble !== undefined) throw this.#stopped(`with ${this.#target.build}, ${trouble}`, await this.#undo(view));
+      if (trouble !== undefined)
+        throw stopped(this.#step, `with ${this.#target.build}, ${trouble}`, await this.#undo(view));
       await this.#host.adopt(this.#target.build);
+      await this.#host.finish();
       this.#say(`well with ${this.#target.build}`);
     } catch (error) {
       if (hasCode(error, 'UPGRADE_STOPPED')) throw error;
-      throw this.#stopped(expected(error), `"swarm node ls" shows how it is. ${AGAIN}`);
+      throw stopped(this.#step, expected(error), `"swarm node ls" shows how it is. ${AGAIN}`);
     }
   }
 
@@ -108,14 +115,14 @@ class NodeUpgrade {
     this.#say('restarting swarmd');
     const request = { from, to: this.#target.build, mayGoBack: goesBack, unlockKey: this.#unlockKey };
     const failure = await this.#host.switchTo(request);
-    if (failure !== '') throw this.#stopped(failure, goesBack ? await this.#afterReturn() : this.#whyItStays());
+    if (failure !== '') throw stopped(this.#step, failure, await (goesBack ? this.#afterReturn() : this.#stay()));
   }
 
   /** Puts the old version back if it may. Returns what to tell the user. */
   async #undo(before: SwarmView): Promise<string> {
-    const now = await this.#view();
+    const now = await patientView(this.#upgrade);
     const may = now ? mayGoBack(this.#step, this.#target, now) : mayGoBackUnseen(this.#step, this.#target, before);
-    if (!may || this.#step.oldFilesOn === undefined) return this.#whyItStays();
+    if (!may || this.#step.oldFilesOn === undefined) return this.#stay();
     this.#say(`going back to ${this.#step.from.build}`);
     await this.#host.goBack({ unlockKey: this.#unlockKey });
     return this.#afterReturn();
@@ -124,18 +131,20 @@ class NodeUpgrade {
   async #afterReturn(): Promise<string> {
     const { node, from } = this.#step;
     // The new daemon may have reported in its last moment.
-    const level = node.spec.role === 'manager' ? ((await this.#view())?.level ?? 0) : 0;
+    const level = node.manager_status ? ((await patientView(this.#upgrade))?.level ?? 0) : 0;
     if (level > from.level) {
       const request = { from, to: this.#target.build, mayGoBack: false, unlockKey: this.#unlockKey };
       await this.#host.switchTo(request);
-      return this.#whyItStays();
+      return this.#stay();
     }
     const trouble = await this.#troubleWith(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
     if (trouble !== undefined) return `It is back on ${from.build}, but ${trouble}. "swarm check" there shows more.`;
     return `It is back on ${from.build}, and well. Fix the cause, and run this command again to continue.`;
   }
 
-  #whyItStays(): string {
+  /** Also replaces `swarm` on the host, whose `restart-daemon` would put the old version back. */
+  async #stay(): Promise<string> {
+    await this.#host.adopt(this.#target.build);
     const { from, oldFilesOn } = this.#step;
     const why =
       oldFilesOn === undefined
@@ -143,6 +152,7 @@ class NodeUpgrade {
         : `it is a manager, and the swarm's feature level may have risen above that of ${from.build}`;
     return `It stays on ${this.#target.build}, because ${why}. Its containers keep running.
 The log of its swarmd shows the cause. Fix that, or take a package without the fault, and run this command again.
+While no manager answers, install that package there by hand, and run "swarm restart-daemon".
 To take the whole swarm back, restore the backup from before the upgrade: see "Going back" in docs/guides/upgrades.md.`;
   }
 
@@ -160,19 +170,8 @@ To take the whole swarm back, restore the backup from before the upgrade: see "G
     return untilWell(clock, look, { timeout, steady: STEADY_MS });
   }
 
-  /** Waits for an election. Returns undefined if no manager answers. */
-  async #view(): Promise<SwarmView | undefined> {
-    const { clock, view } = this.#upgrade;
-    let seen: SwarmView | undefined;
-    await untilWell(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
-    return seen;
-  }
-
   #say(text: string): void {
     this.#upgrade.say(`${nodeName(this.#step.node)}: ${text}`);
-  }
-  #stopped(why: string, left: string): SwarmError {
-    return swarmError('UPGRADE_STOPPED', { node: nodeName(this.#step.node), why, left });
   }
 }
 

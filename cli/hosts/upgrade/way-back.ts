@@ -14,8 +14,8 @@ function levelOf(view: SwarmView, target: Release, upgraded?: string): number {
 
 /** Judges by the swarm as it is in `view`. */
 export const mayGoBack = ({ node, from }: Step, target: Release, view: SwarmView): boolean =>
-  node.spec.role === 'worker' || levelOf(view, target) <= from.level;
+  !node.manager_status || levelOf(view, target) <= from.level;
 
 /** For when no manager answers. `view` is from before the restart, and the node may have reported since. */
 export const mayGoBackUnseen = ({ node, from }: Step, target: Release, view: SwarmView): boolean =>
-  node.spec.role === 'worker' || levelOf(view, target, node.id) <= from.level;
+  !node.manager_status || levelOf(view, target, node.id) <= from.level;
