@@ -1,4 +1,4 @@
-/** The hosts that one command works on. */
+/** The hosts that one command logs in to. */
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { unary } from '../call.js';

@@ -42,7 +42,7 @@ const ADVICE = new Map<string, Advice>([
     },
   ],
 ]);
-const ELSEWHERE: Advice = { docker: fromDocker(''), node: FROM_NODEJS };
+const FOR_OTHERS: Advice = { docker: fromDocker(''), node: FROM_NODEJS };
 
 /**
  * Returns a sentence for each thing that the host lacks. `output`: of FACTS_SCRIPT. `hasOwnEngine`: the user has named
@@ -52,7 +52,7 @@ export function lacksOf(output: string, hasOwnEngine: boolean): string[] {
   const fact = (name: string): string => new RegExp(`^${name}=(.*)$`, 'm').exec(output)?.[1]?.trim() ?? '';
   const versionIn = (name: string): string | undefined => /\d+\.\d+[.\d]*/.exec(fact(name))?.[0];
   if (fact('system') !== 'Linux') return [`It runs ${fact('system')}, and a node needs Linux.`];
-  const [advice = ELSEWHERE] = fact('family')
+  const [advice = FOR_OTHERS] = fact('family')
     .split(' ')
     .flatMap((id) => ADVICE.get(id) ?? []);
 

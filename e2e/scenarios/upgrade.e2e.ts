@@ -24,6 +24,7 @@ const MANAGERS = ['h1', 'h2', 'h3'];
 const WORKER = 'h4';
 const NODES = [...MANAGERS, WORKER];
 const LAPTOP = 'h5';
+const SHELF = '/usr/local/lib/swarm-ts';
 const RATE = 50;
 /** Enough for a busy machine. */
 const PATIENT = ['--yes', '--timeout', '5m'];
@@ -100,13 +101,16 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
       assert.equal((await cluster.swarm('node', 'ls')).match(/ Ready {2}/g)?.length, NODES.length);
     });
 
-  await chapter('the plan changes nothing, nor does a host that cannot be reached, or a missing answer', async () => {
+  await chapter('the plan changes nothing, nor do a missing answer, a host that refuses, and a full disk', async () => {
     const { stdout } = await fromLaptop('upgrade', '--dry-run');
     assert.match(stdout, /manager +0.1.0 +ssh.*\n.* manager .*\n.* leader .*\nh4 +worker +0.1.0 +ssh:\/\/root@h4\n/);
     assert.match((await fromLaptop('upgrade')).stderr, /Nothing was changed/);
     await cluster.swarm('node', 'update', '--label-add', 'swarm-ts.ssh=ssh://root@h4:23', WORKER);
     assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin[^]*\nh4: [^]*refused[^]*--skip/);
     await cluster.swarm('node', 'update', '--label-rm', 'swarm-ts.ssh', WORKER);
+    await asRoot('h1', ['sh', '-c', `mkdir ${SHELF} && mount -t tmpfs -o size=1m tmpfs ${SHELF}`]);
+    assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin.*\nh1: only 1MiB are free/);
+    await asRoot('h1', ['umount', SHELF]);
     assert.match(await upgradeTo(old), /before 0.7.0/);
     assert.deepEqual(
       await versions(),

@@ -6,13 +6,14 @@ import { existsSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
 import { runHelper } from '../../../host/run-program.js';
 import { SystemClock } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { messageOf, SwarmError } from '../../../lib/errors.js';
 import type { ControlClient } from '../../../proto/gen/swarm/v1/Control.js';
 import type { LocalNodeClient } from '../../../proto/gen/swarm/v1/LocalNode.js';
+import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { Control, LocalNode } from '../../../proto/load.js';
 import { connect, unary } from '../../../proto/rpc/client.js';
 import { socketPath } from '../../connect.js';
-import { ANSWER_MS, viewOf } from '../view.js';
+import { ANSWER_MS, viewOf, type SwarmView } from '../view.js';
 import { HostInstaller, type Place } from './installer.js';
 import type { Answer, Request } from './requests.js';
 
@@ -27,13 +28,27 @@ const io: Place['io'] = {
 };
 
 async function serve({ socket, method, argument }: Request): Promise<unknown> {
-  const unix = socketPath(socket);
-  if (method === 'view') return viewOf(connect<ControlClient>(Control, { unix }), unary);
-  if (method !== 'status')
-    return (await HostInstaller.open({ io, socket, noteFile: NOTE_FILE }))[method](argument as never);
-  return unary(connect<LocalNodeClient>(LocalNode, { unix }), 'GetStatus', {}, { timeoutMs: ANSWER_MS }).catch(
-    () => undefined,
-  );
+  if (method === 'status') return status(socket);
+  if (method === 'view') return view(socket);
+  const installer = await HostInstaller.open({ io, socket, noteFile: NOTE_FILE });
+  return installer[method](argument as never);
+}
+
+async function status(socket: string): Promise<LocalStatus | undefined> {
+  const client = connect<LocalNodeClient>(LocalNode, { unix: socketPath(socket) });
+  try {
+    return await unary(client, 'GetStatus', {}, { timeoutMs: ANSWER_MS });
+  } catch (error) {
+    if (error instanceof SwarmError) return undefined;
+    throw error;
+  } finally {
+    client.close();
+  }
+}
+
+function view(socket: string): Promise<SwarmView> {
+  const client = connect<ControlClient>(Control, { unix: socketPath(socket) });
+  return viewOf(client, unary).finally(() => client.close());
 }
 
 // A request that has begun is carried out, also without its command: a host must not be left without a daemon.
@@ -47,4 +62,4 @@ void json(process.stdin)
     (value): Answer => ({ value }),
     (error: unknown): Answer => ({ error: messageOf(error) }),
   )
-  .then((answer) => process.stdout.write(JSON.stringify(answer), () => process.exit()));
+  .then((answer) => process.stdout.write(JSON.stringify(answer)));

@@ -48,7 +48,9 @@ export class Shelf {
         mkdirSync(dirname(join(draft, path)), { recursive: true });
         writeFileSync(join(draft, path), data, { mode: path.endsWith('/main.js') ? 0o755 : 0o644 });
       }
-      const build = await this.#buildIn(draft);
+      const trial = await this.#try(draft);
+      if ('failure' in trial) throw swarmError('PACKAGE_INVALID', { what: 'this', why: trial.failure });
+      const { build } = trial;
       await this.#run('sync', ['-f', draft], ''); // after a power failure, the unit must not name empty files
       this.#place(draft, build);
       return build;
@@ -73,7 +75,9 @@ export class Shelf {
 
   /** Returns the build that `swarm` is, or undefined if none starts. */
   async #installedBuild(): Promise<string | undefined> {
-    return existsSync(this.#installed) ? this.#buildIn(this.#installed).catch(() => undefined) : undefined;
+    if (!existsSync(this.#installed)) return undefined;
+    const trial = await this.#try(this.#installed);
+    return 'build' in trial ? trial.build : undefined;
   }
 
   #kept(): string[] {
@@ -87,15 +91,15 @@ export class Shelf {
   }
 
   /** Starts both programs of a package. swarmd loads its native code even for `--version`. */
-  async #buildIn(folder: string): Promise<string> {
+  async #try(folder: string): Promise<{ build: string } | { failure: string }> {
     const start = (main: string) => this.#run(process.execPath, ['--', join(folder, main), '--version'], '');
     const [swarm, swarmd] = await Promise.all([start(PROGRAMS.swarm), start(PROGRAMS.swarmd)]);
     const build = swarmd.output.trim();
-    if (swarm.code === 0 && swarmd.code === 0 && isBuild(build)) return build;
+    if (swarm.code === 0 && swarmd.code === 0 && isBuild(build)) return { build };
     const [name, { output }] = swarm.code === 0 ? ['swarmd', swarmd] : ['swarm', swarm];
     // Node.js prints the line of code first, which is a whole file in a bundle.
     const said = /^\w*Error\b.*/m.exec(output)?.[0] ?? ellipsis(output.trim(), 300);
-    throw swarmError('PACKAGE_INVALID', { what: 'this', why: `its ${name} does not start (${said})` });
+    return { failure: `its ${name} does not start (${said})` };
   }
 }
 
