@@ -94,7 +94,7 @@ test('a manager returns to the new version if the level rises while it goes back
   assert.equal(fleet.host('m1').runs, NEW);
 });
 
-test('a worker goes back at any level, with the old files of another host', async () => {
+test('a worker goes back at any level, with the old files of a manager', async () => {
   const fleet = new FakeFleet('m1 w1');
   fleet.host('w1').builds.clear();
   fleet.host('w1').fault = 'sick';

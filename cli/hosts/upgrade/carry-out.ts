@@ -148,7 +148,7 @@ class NodeUpgrade {
     const { from, oldFilesOn } = this.#step;
     const why =
       oldFilesOn === undefined
-        ? `no host has the files of ${from.build}`
+        ? `neither it nor a manager has the files of ${from.build}`
         : `it is a manager, and the swarm's feature level may have risen above that of ${from.build}`;
     return `It stays on ${this.#target.build}, because ${why}. Its containers keep running.
 The log of its swarmd shows the cause. Fix that, or take a package without the fault, and run this command again.

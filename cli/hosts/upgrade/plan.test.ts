@@ -71,8 +71,8 @@ test('a host that cannot be reached, is another node, or has a service of its ow
   assert.match(await obstaclesOf((fleet) => visit(fleet, 'w1', { obstacle: 'own' })), /own. Upgrade it by hand/);
 });
 
-test('the plan says which node has no way back', async () => {
-  const fleet = new FakeFleet('m1');
+test('the plan says which node has no way back, and takes no files from a worker', async () => {
+  const fleet = new FakeFleet('m1 w1');
   fleet.host('m1').builds.clear();
   assert.match((await fleet.plan()).warnings.join(), /m1 cannot go back to 0.1.0/);
 });

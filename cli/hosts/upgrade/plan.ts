@@ -20,7 +20,7 @@ export interface Step {
   from: Release;
   /** An earlier run has begun this step. */
   isBegun: boolean;
-  /** The id of a node that has the files of `from`: this one, if it can be. Undefined: there is no way back. */
+  /** The id of the node that has the files of `from`: this one, or else a manager. Undefined: there is no way back. */
   oldFilesOn: string | undefined;
 }
 
@@ -71,7 +71,7 @@ export function olderThanSwarm(target: Release, { nodes, level }: SwarmView): st
 }
 
 /** Returns the node's step, an obstacle, or undefined if there is nothing to do. */
-function stepFor(node: Node, visit: Visit, { target, bytes, visits }: Findings): Step | string | undefined {
+function stepFor(node: Node, visit: Visit, { view, target, bytes, visits }: Findings): Step | string | undefined {
   const relabel = `swarm node update --label-add ${SSH_LABEL}=ssh://USER@HOST ${node.id}`;
   if ('failure' in visit) return `${visit.failure}\nIf it has another address, run: ${relabel}`;
   const { survey, status } = visit;
@@ -93,7 +93,9 @@ function stepFor(node: Node, visit: Visit, { target, bytes, visits }: Findings):
     const there = visits.get(id);
     return there !== undefined && 'survey' in there && there.survey.builds.includes(from.build);
   };
-  return { node, from, isBegun: begunFrom !== undefined, oldFilesOn: [node.id, ...visits.keys()].find(hasOld) };
+  // A worker must never supply the programs of another host.
+  const oldFilesOn = [node, ...managersOf(view)].map(({ id }) => id).find(hasOld);
+  return { node, from, isBegun: begunFrom !== undefined, oldFilesOn };
 }
 
 function lackOfRoom({ room }: Survey, bytes: number): string | undefined {
@@ -132,7 +134,7 @@ function warningsOf(steps: readonly Step[], { view, target }: Findings): string[
   }
   for (const { node, from, oldFilesOn } of steps) {
     if (oldFilesOn !== undefined) continue;
-    warnings.push(`${nodeName(node)} cannot go back to ${from.build}: no host has its files any more.`);
+    warnings.push(`${nodeName(node)} cannot go back to ${from.build}: neither it nor a manager has those files.`);
   }
   return warnings;
 }
