@@ -108,7 +108,7 @@ class NodeUpgrade {
     return true;
   }
 
-  /** A daemon that never opens its socket has had no session with a manager, so it has not raised the level. */
+  /** A daemon that ends before it opens its socket has hardly had time to report. `#afterReturn` checks the level. */
   async #restart(view: SwarmView): Promise<void> {
     const { from, oldFilesOn } = this.#step;
     const goesBack = oldFilesOn !== undefined && mayGoBack(this.#step, this.#target, view);
