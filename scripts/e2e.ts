@@ -80,6 +80,7 @@ const LONG = [
   'repairs',
   'restart-and-leave',
   'restic',
+  'roles',
   'root-rotation',
   'samples',
   'schedule',
