@@ -9,7 +9,6 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { parseForEngine, readBytes } from '../engine/http/body.js';
 import type { Target } from '../engine/http/target.js';
-import { confineArchive } from '../engine/images/confined-archive.js';
 import { pass } from '../engine/proxy/translated.js';
 import { versionText } from '../engine/versions.js';
 import type { Log } from '../lib/log.js';
@@ -17,7 +16,6 @@ import { limitedHolder } from '../model/access/roles.js';
 import type { TaskContainer } from '../model/cluster-api.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import { formatAddr } from '../proto/rpc/address.js';
-import type { Holder } from '../proto/rpc/caller.js';
 import type { Node } from '../proto/types.js';
 import type { EventFeed } from './events.js';
 import type { Backend } from './exchange.js';
@@ -29,6 +27,7 @@ import { namedNode, nodeOf, type Asked, type Destination } from './routing/desti
 import { Engines, type EnginesOptions } from './routing/engines.js';
 import { ExecNodes } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
+import { LIMITED_ANSWERS } from './routing/limited-answers.js';
 
 interface Options extends EnginesOptions {
   events: EventFeed;
@@ -63,7 +62,11 @@ export class NodeRouter {
     if (subject?.kind === 'container' && subject.call.action === 'exec')
       return this.#createExec(asked, response, destination, subject.container);
     const holder = limitedHolder(asked.call.caller);
-    if (holder && target.path === '/images/load') return this.#loadImages(asked, response, destination, holder);
+    const limited = LIMITED_ANSWERS.get(target.path);
+    if (holder && limited) {
+      const engine = this.#engines.of(tunnel).client;
+      return pass({ response }, await limited(asked, { holder, engine, holders: () => this.#cluster().holders }));
+    }
     this.#auditor.record(asked, subject);
     if (tunnel) return this.#engines.of(tunnel).forward(asked.request, response, await this.#urlFor(destination));
     return locally(target, other && { engine: this.#engines.of(namedNode(other)), nodeStatus: () => statusOf(other) });
@@ -117,31 +120,6 @@ export class NodeRouter {
     const { Id: id } = (parseForEngine(answer.bytes) ?? {}) as { Id?: unknown };
     if (typeof id === 'string') this.#execs.remember(id, nodeOf(container));
     pass({ response }, answer);
-  }
-
-  /** An archive gives its images any names, also those that the services of other stacks run. */
-  async #loadImages(
-    { request, target, call }: Asked,
-    response: ServerResponse,
-    { tunnel }: Destination,
-    holder: Holder,
-  ): Promise<void> {
-    const { holders } = this.#cluster();
-    const upload = confineArchive(request, (image) => holders.checkImageName(holder, image));
-    const options = {
-      asked: target.asked,
-      upload,
-      headers: { 'Content-Type': 'application/x-tar' },
-      signal: call.signal,
-    };
-    try {
-      pass({ response }, await this.#engines.of(tunnel).client.ask('POST', '/images/load?quiet=1', options));
-    } catch (error) {
-      throw upload.errored ?? error;
-    } finally {
-      upload.destroy();
-      request.resume(); // clients read the answer only after they have sent everything
-    }
   }
 
   /** A node gets the version that the client names, and chooses one for its own engine. */

@@ -80,7 +80,7 @@ test('access: every request of the Docker API, and every call about the host, wi
   const ofEngine = [
     ...['POST /build', 'POST /images/create', 'POST /images/x/tag', 'GET /images/x/get', 'POST /images/prune'],
     ...['POST /containers/x/kill', 'PUT /containers/x/archive', 'GET /containers/x/export', 'POST /commit'],
-    ...['GET /containers/x/top?ps_args=e', 'GET /volumes', 'POST /plugins/pull', 'POST /session', 'GET /unheard-of'],
+    ...['GET /containers/x/top?ps_args=e', 'GET /volumes/x', 'POST /plugins/pull', 'POST /session', 'GET /unheard-of'],
     ...['POST /node/self/containers/create', 'GET /node/self/volumes/x/archive', 'GET /services/../containers/json'],
   ];
   const lines = [
@@ -90,7 +90,7 @@ test('access: every request of the Docker API, and every call about the host, wi
   ];
   // These repeat the table on purpose.
   const forView =
-    /^(GET|HEAD) \/(_ping|version|info|swarm|containers\/where|(nodes|services|tasks|secrets|configs|networks)(\/\{id\}(\/logs)?)?)$|stats$|control$/;
+    /^(GET|HEAD) \/(_ping|version|info|swarm|volumes|containers\/where|(nodes|services|tasks|secrets|configs|networks)(\/\{id\}(\/logs)?)?)$|stats$|control$/;
   const forDeploy =
     /^(POST|DELETE) \/((services|secrets|configs)\/.*|networks\/(create|\{id\}))$|\{(task|exec|image)\}|load$/;
   const skipped = ['GET /events', 'POST /swarm/leave', 'POST /swarm/init']; // for admin, they do not end, or end all

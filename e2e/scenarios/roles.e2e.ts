@@ -34,6 +34,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
   const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
   await lab.swarm('h2', ['join', '--token', token, `${lab.address('h1')}:2377`]);
   await lab.swarm('h1', ['stack', 'deploy', '-c', file, 'bank']);
+  await lab.must('h1', ['docker', 'volume', 'create', '-o', 'type=cifs', '-o', 'device=//x', '-o', 'o=password=hunter2', 'nas']);
 
   /** Returns what runs a line of the shell on h3, which is no member. */
   const holder = async (name: string, ...rights: string[]) => {
@@ -103,7 +104,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
       ...['service inspect bank_web', 'service inspect --pretty bank_web', 'service history bank_web', 'logs bank_web'],
       ...['task why bank_web.1', 'timeline', 'stats --no-stream', 'secret ls', 'network ls', 'volume ls', 'alert ls'],
     ].map((words) => `swarm ${words}`);
-    for (const line of [...reads, 'docker service inspect bank_web', 'docker stack ps bank', 'docker info'])
+    for (const line of [...reads, 'docker service inspect bank_web', 'docker stack ps bank', 'docker info', 'curl -fsS --cacert vera/ca.pem --cert vera/cert.pem --key vera/key.pem ${DOCKER_HOST/tcp/https}/volumes | grep nas'])
       assert.doesNotMatch(await vera.does(line), /hunter2|SWMTKN/, line);
     for (const line of ['swarm service scale bank_web=0', 'swarm exec bank_web id', 'docker service rm bank_web'])
       await vera.isRefused(line, /needs the role deploy, and vera has the role view/);

@@ -24,17 +24,17 @@ type Texts = Record<string, string>;
 /** Lists and filters rely on these. */
 const OPEN_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL];
 
-const values = (texts: Texts, open: readonly string[] = OPEN_LABELS): Texts =>
-  Object.fromEntries(Object.entries(texts).map(([key, value]) => [key, open.includes(key) ? value : HIDDEN]));
+export const hiddenValues = (texts: Texts): Texts =>
+  Object.fromEntries(Object.entries(texts).map(([key, value]) => [key, OPEN_LABELS.includes(key) ? value : HIDDEN]));
 const words = (command: readonly string[]): string[] => (command.length > 0 ? [HIDDEN] : []);
-const driver = (one: Driver | null): Driver | null => one && { ...one, options: values(one.options) };
+const driver = (one: Driver | null): Driver | null => one && { ...one, options: hiddenValues(one.options) };
 
 function hiddenContainer(spec: ContainerSpec): ContainerSpec {
   const { healthcheck: check } = spec;
   return {
     ...spec,
-    labels: values(spec.labels),
-    annotations: values(spec.annotations),
+    labels: hiddenValues(spec.labels),
+    annotations: hiddenValues(spec.annotations),
     command: words(spec.command),
     args: words(spec.args),
     env: spec.env.map((variable) => variable.replace(/=.*/s, `=${HIDDEN}`)),
@@ -43,7 +43,7 @@ function hiddenContainer(spec: ContainerSpec): ContainerSpec {
       ...mount,
       volume_options: volume && {
         ...volume,
-        labels: values(volume.labels),
+        labels: hiddenValues(volume.labels),
         driver_config: driver(volume.driver_config),
       },
     })),
@@ -54,7 +54,7 @@ const hiddenTemplate = (spec: TaskSpec): TaskSpec => ({
   ...spec,
   container_spec: hiddenContainer(spec.container_spec),
   log_driver: driver(spec.log_driver),
-  networks: spec.networks.map((network) => ({ ...network, driver_opts: values(network.driver_opts) })),
+  networks: spec.networks.map((network) => ({ ...network, driver_opts: hiddenValues(network.driver_opts) })),
   ready: spec.ready && { ...spec.ready, path: spec.ready.path && HIDDEN, command: words(spec.ready.command) },
 });
 
@@ -74,7 +74,7 @@ const hiddenPolicy = (policy: VolumePolicy): VolumePolicy => ({
 
 export const hiddenSpec = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
-  labels: values(spec.labels),
+  labels: hiddenValues(spec.labels),
   task_template: hiddenTemplate(spec.task_template),
   volumes: spec.volumes.map(hiddenPolicy),
 });
@@ -88,19 +88,19 @@ export const hiddenService = (service: Service): Service => ({
 export const hiddenTask = (task: Task): Task => ({
   ...task,
   spec: hiddenTemplate(task.spec),
-  service_labels: values(task.service_labels),
-  networks: task.networks.map((network) => ({ ...network, driver_opts: values(network.driver_opts) })),
+  service_labels: hiddenValues(task.service_labels),
+  networks: task.networks.map((network) => ({ ...network, driver_opts: hiddenValues(network.driver_opts) })),
 });
 
 export const hiddenPayload = <Payload extends Secret | Config>(payload: Payload): Payload => ({
   ...payload,
-  spec: { ...payload.spec, labels: values(payload.spec.labels), data: Buffer.alloc(0) },
+  spec: { ...payload.spec, labels: hiddenValues(payload.spec.labels), data: Buffer.alloc(0) },
 });
 
 /** An overlay's options are only those of a short list, and none is secret. */
 export const hiddenNetwork = (network: Network): Network => ({
   ...network,
-  spec: { ...network.spec, labels: values(network.spec.labels) },
+  spec: { ...network.spec, labels: hiddenValues(network.spec.labels) },
 });
 
 export const hiddenVolume = (volume: Volume): Volume => ({ ...volume, policy: hiddenPolicy(volume.policy) });

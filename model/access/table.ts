@@ -165,6 +165,8 @@ export const DOCKER_REQUESTS = {
   'POST /networks/create': 'deploy',
   'DELETE /networks/{id}': 'deploy',
 
+  'GET /volumes': 'view',
+
   'GET /containers/where': 'view',
   'GET /containers/{task}/stats': 'view',
   'GET /containers/{task}/top': 'deploy',

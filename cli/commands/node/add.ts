@@ -15,6 +15,7 @@ import { managersOf, viewOf } from '../../hosts/view.js';
 import { parseSshAddress } from '../../remote/ssh.js';
 import type { AddCommand } from '../shared.js';
 import { addAddressOptions, addDaemonOptions, addressesOf, type AddressFlags } from '../swarm/options.js';
+import { joinTokenOf } from '../swarm/token.js';
 
 interface Options extends AddressFlags {
   role: NodeRole;
@@ -69,7 +70,7 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   const self = managersOf(view).find(({ id }) => id === hosts.entry);
   const manager = must(self?.manager_status, 'the manager that has answered').addr;
   for (const host of strangers) {
-    const joining = { role, token: cluster.root_ca[`${role}_join_token`], manager, flags, archive };
+    const joining = { role, token: joinTokenOf(cluster, role), manager, flags, archive };
     const node = await addNode(app, host, joining);
     io.out(`${host.name} has joined as the ${role} ${nodeName(node)}, and is ready.\n`);
     const runs = node.description?.swarm_version ?? '';

@@ -4,6 +4,7 @@ import { unary } from '../../call.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
 import { joinInstructions } from './options.js';
+import { joinTokenOf } from './token.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -25,7 +26,7 @@ export const addCommand: AddCommand = (command, app) => {
           cluster = makeCluster(await unary(app.control, 'UpdateCluster', request, options));
           if (!quiet) app.io.out(`Successfully rotated ${role} join token.\n\n`);
         }
-        const token = cluster.root_ca[`${role}_join_token`];
+        const token = joinTokenOf(cluster, role);
         if (quiet) {
           app.io.out(`${token}\n`);
         } else {
