@@ -38,9 +38,9 @@ export class Cluster {
     return new Map(this.managers.running.map((host) => [host, at(host)]));
   }
 
-  async lacksSessions(): Promise<string[]> {
+  async lacksSessions(goal = this.nodes.live): Promise<string[]> {
     this.managers.check();
-    return unless(sum((await this.sessions()).values()), this.nodes.live, 'nodes have a session');
+    return unless(sum((await this.sessions()).values()), goal, 'nodes have a session');
   }
   /** By what the nodes say. */
   async lacksTasks(): Promise<string[]> {

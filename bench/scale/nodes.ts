@@ -50,10 +50,13 @@ export class Nodes {
     return sum([...this.#layout.values()].map((names) => names.length));
   }
 
-  /** The nodes begin to join. */
-  async launch(nodeFlag: string): Promise<void> {
-    for (const [host, names] of this.#layout)
+  /** The nodes of one host after the other begin to join. Yields how many have begun so far. */
+  async *launch(nodeFlag: string): AsyncGenerator<number> {
+    let begun = 0;
+    for (const [host, names] of this.#layout) {
       this.#fleets.set(host, await launchFleet(this.#lab, host, names, [nodeFlag]));
+      yield (begun += names.length);
+    }
   }
 
   /** Cuts the power of the last host. Its connections are not closed. */

@@ -52,8 +52,8 @@ export function stepsOf(names: readonly string[]): Step[] {
 
 async function join(cluster: Cluster, stopwatch: Stopwatch): Promise<void> {
   const { lab, nodes, probes, size } = cluster;
-  await nodes.launch(probes.flag);
-  await stopwatch.until(() => cluster.lacksSessions());
+  // All processes at once would leave the leader no core to sign their certificates in time.
+  for await (const begun of nodes.launch(probes.flag)) await stopwatch.until(() => cluster.lacksSessions(begun));
   stopwatch.mark('all have a session');
   await nodes.ask('sample');
   if (size.cores !== undefined) for (const host of MANAGERS) limitProcessor(lab.name, host, size.cores);
