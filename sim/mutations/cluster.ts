@@ -131,6 +131,6 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/sessions/uplink.ts',
     find: 'RELAY_PATIENCE + 2 * delay()',
     replace: 'Infinity',
-    seed: 42,
+    seed: 109,
   },
 ];
