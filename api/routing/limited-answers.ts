@@ -19,11 +19,19 @@ export const LIMITED_ANSWERS: ReadonlyMap<string, (asked: Asked, context: Contex
 ]);
 
 /** An archive gives its images any names, also those that the services of other stacks run. */
-async function loadImages({ request, target, call }: Asked, { holder, holders, engine }: Context): Promise<EngineReply> {
+async function loadImages(
+  { request, target, call }: Asked,
+  { holder, holders, engine }: Context,
+): Promise<EngineReply> {
   const upload = confineArchive(request, (image) => holders().checkImageName(holder, image));
   const headers = { 'Content-Type': 'application/x-tar' };
   try {
-    return await engine.ask('POST', '/images/load?quiet=1', { asked: target.asked, upload, headers, signal: call.signal });
+    return await engine.ask('POST', '/images/load?quiet=1', {
+      asked: target.asked,
+      upload,
+      headers,
+      signal: call.signal,
+    });
   } catch (error) {
     throw upload.errored ?? error;
   } finally {
@@ -38,7 +46,9 @@ type Texts = Record<string, string> | null;
 async function listVolumes({ target: { url, asked }, call }: Asked, { engine }: Context): Promise<EngineReply> {
   const answer = await engine.ask('GET', url, { asked, signal: call.signal });
   if (answer.status !== 200) return answer;
-  const { Volumes: all } = JSON.parse(answer.bytes.toString()) as { Volumes?: { Labels: Texts; Options: Texts }[] | null };
+  const { Volumes: all } = JSON.parse(answer.bytes.toString()) as {
+    Volumes?: { Labels: Texts; Options: Texts }[] | null;
+  };
   const Volumes = (all ?? []).map(({ Labels, Options, ...volume }) => ({
     ...volume,
     Labels: Labels && hiddenValues(Labels),

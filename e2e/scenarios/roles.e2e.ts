@@ -34,7 +34,18 @@ test('roles: swarm and the docker command get what their certificates allow, on 
   const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
   await lab.swarm('h2', ['join', '--token', token, `${lab.address('h1')}:2377`]);
   await lab.swarm('h1', ['stack', 'deploy', '-c', file, 'bank']);
-  await lab.must('h1', ['docker', 'volume', 'create', '-o', 'type=cifs', '-o', 'device=//x', '-o', 'o=password=hunter2', 'nas']);
+  await lab.must('h1', [
+    'docker',
+    'volume',
+    'create',
+    '-o',
+    'type=cifs',
+    '-o',
+    'device=//x',
+    '-o',
+    'o=password=hunter2',
+    'nas',
+  ]);
 
   /** Returns what runs a line of the shell on h3, which is no member. */
   const holder = async (name: string, ...rights: string[]) => {
@@ -81,7 +92,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await ci.isRefused('docker stack deploy -c root.yml blog', /blog_web: it mounts \/ of its node/);
     for (const line of ['swarm stack deploy -c stack.yml bank', 'swarm stack rm bank', 'swarm exec bank_web id'])
       await ci.isRefused(line, /ci may change only the stacks shop, blog/);
-    await ci.isRefused('docker exec bank_web.1 id', /ci may change only|needs the role admin/);
+    await ci.isRefused('docker exec bank_web.1 id', /ci may change only/);
     for (const line of [
       'swarm exec --privileged shop_web id',
       'docker run --rm busybox id',
@@ -104,7 +115,13 @@ test('roles: swarm and the docker command get what their certificates allow, on 
       ...['service inspect bank_web', 'service inspect --pretty bank_web', 'service history bank_web', 'logs bank_web'],
       ...['task why bank_web.1', 'timeline', 'stats --no-stream', 'secret ls', 'network ls', 'volume ls', 'alert ls'],
     ].map((words) => `swarm ${words}`);
-    for (const line of [...reads, 'docker service inspect bank_web', 'docker stack ps bank', 'docker info', 'curl -fsS --cacert vera/ca.pem --cert vera/cert.pem --key vera/key.pem ${DOCKER_HOST/tcp/https}/volumes | grep nas'])
+    for (const line of [
+      ...reads,
+      'docker service inspect bank_web',
+      'docker stack ps bank',
+      'docker info',
+      'curl -fsS --cacert vera/ca.pem --cert vera/cert.pem --key vera/key.pem ${DOCKER_HOST/tcp/https}/volumes | grep nas',
+    ])
       assert.doesNotMatch(await vera.does(line), /hunter2|SWMTKN/, line);
     for (const line of ['swarm service scale bank_web=0', 'swarm exec bank_web id', 'docker service rm bank_web'])
       await vera.isRefused(line, /needs the role deploy, and vera has the role view/);

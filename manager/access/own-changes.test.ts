@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeTask } from '../../proto/objects.js';
+import { makeNode, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { callAs, labelsOf, PASSWORD, serviceOf, twoStacks } from '../testing/roles.js';
 import { bytesOf } from '../testing/store.js';
@@ -37,6 +37,13 @@ async function setUp() {
 test('role deploy: no way of writing a service lets it reach a host or another stack', async () => {
   const { store, ask, secret, config, update } = await setUp();
   const bankNet = store.view.networks.byName('bank_net')?.id ?? '';
+  const manager = {
+    id: 'n1',
+    status: { state: 'ready' as const },
+    manager_status: { addr: '10.0.0.1:2377' },
+    description: { docker_api: '0.0.0.0:2376' },
+  };
+  await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(manager) }]);
   const options = { type: 'none', o: 'bind', device: '/' };
   const backup = { target: 'any', method: 'live', service: 'bank_db', before: ['id'] } as const;
   const refused: [RegExp, ServiceSpecInput][] = [
@@ -74,6 +81,7 @@ test('role deploy: no way of writing a service lets it reach a host or another s
     [/uses the secret bank_key/, secret('bank_key')],
     [/uses the config bank_conf/, config('bank_conf')],
     [/publishes the port 22/, port(22)],
+    [/publishes the port 2376/, port(2376)],
   ];
   const before = bytesOf(store);
   for (const [message, more] of refused) {
@@ -87,6 +95,7 @@ test('role deploy: no way of writing a service lets it reach a host or another s
   // The checks of specifications refuse some of these too, but a preview asks the role first.
   for (const [message, more] of [
     [/option rbind/, mount({ type: 'tmpfs', tmpfs_options: { options: [{ values: ['rbind'] }] } })],
+    [/mounts \/run\/docker.sock/, mount({ type: 'tmpfs', source: '/run/docker.sock' })],
     [/driver_opts/, network('shop_net', { 'com.docker.network.endpoint.sysctls': 'x' })],
     [/option syslog-address/, { task_template: { log_driver: { options: { 'syslog-address': 'unix:///x' } } } }],
     [/commands in the service bank_db/, { volumes: [{ source: 'shop_x', backup }] }],

@@ -4,6 +4,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { faultsOfNetwork, findingsOfService, type Finding, type Use } from '../../model/access/confinement.js';
 import { isBuiltFor } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import { servedAt } from '../../model/node/served-at.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { makeServiceSpec } from '../../proto/objects.js';
@@ -114,12 +115,20 @@ export class OwnStacks {
 
   /** An id and a name that disagree must both be allowed. */
   #mayUse(use: Use): boolean {
+    if (use.kind === 'port' && this.#isOpen(Number(use.name))) return true;
     const [stored, named] = [this.#stored(use), this.#stored({ kind: use.kind, name: use.name })];
     if (use.kind === 'network' && !stored && ID.test(use.name)) return true;
     const bare = { name: use.name, labels: {} };
     return [stored ?? bare, named ?? bare].every(
       (object) => this.owns(object) || this.#holder.shared.includes(`${use.kind}:${object.name}`),
     );
+  }
+
+  /** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
+  #isOpen(port: number): boolean {
+    const isServed = (what: 'docker_api' | 'page'): boolean =>
+      servedAt(this.#view.nodes.values(), what).some((address) => address.port === port);
+    return (port === 80 || port === 443 || port >= 1024) && !isServed('docker_api') && !isServed('page');
   }
 
   #stored({ kind, name, id = name }: Use): Named | undefined {

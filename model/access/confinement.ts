@@ -155,15 +155,13 @@ function ofNetworkTarget(target: string): Finding[] {
   return refusedIf(target !== 'none', `is in the network "${target}" of its node`);
 }
 
-/** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
-function ofPort({ published_port: port }: PortConfig): Finding[] {
-  return port === 0 || port === 80 || port === 443 || port >= 1024 ? [] : [{ kind: 'port', name: String(port) }];
-}
+const ofPort = ({ published_port: port }: PortConfig): Finding[] =>
+  port === 0 ? [] : [{ kind: 'port', name: String(port) }];
 
 function ofMount({ type, source, volume_options: volume, tmpfs_options: tmpfs }: Mount, service: string): Finding[] {
   const unknown = (tmpfs?.options ?? []).map(({ values }) => values.join('=')).filter((one) => !TMPFS_OPTION.test(one));
   if (unknown.length > 0) return unknown.map((option) => `mounts a tmpfs with the option ${option}`);
-  if (type === 'tmpfs') return [];
+  if (type === 'tmpfs' && source === '') return [];
   if (type !== 'volume') return [`mounts ${source} of its node`];
   // With options, even the local driver mounts any folder of the host.
   const { name = '', options = {} } = volume?.driver_config ?? {};

@@ -169,6 +169,7 @@ export const DOCKER_REQUESTS = {
 
   'GET /containers/where': 'view',
   'GET /containers/{task}/stats': 'view',
+  'GET /containers/{task}/json': 'deploy',
   'GET /containers/{task}/top': 'deploy',
   'POST /containers/{task}/port/{port}': 'deploy',
   'POST /containers/{task}/exec': 'deploy',

@@ -96,7 +96,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/dispatcher/withdrawal-rounds.ts',
     find: 'new Set(this.#options.relays.values())',
     replace: 'new Set([round.asker])',
-    seed: 19,
+    seed: 50,
   },
   {
     title: 'leaves demoted managers in the raft group',

@@ -68,7 +68,8 @@ export class ReleaseRules {
     if (event.action === 'update' && releaseOf(event.old.spec.task_template) === release) return;
     const isNew = release > this.#newest && status?.state !== 'rollback_started';
     // If all tasks of a version have failed soon after their start, nothing is left to keep beside canaries.
-    const isStable = (task: Task): boolean => isWanted(task) && !task.canary && (task.running_since !== '' || task.ran_well);
+    const isStable = (task: Task): boolean =>
+      isWanted(task) && !task.canary && (task.running_since !== '' || task.ran_well);
     const serves = [...view.tasks.byService(id)].some(isStable);
     this.#newest = Math.max(this.#newest, release);
     this.#unpromoted =
