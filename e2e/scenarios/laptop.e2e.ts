@@ -14,6 +14,8 @@ import { printedIn } from './printed.js';
 const SERVERS = ['h1', 'h2', 'h3'];
 const LAPTOP = 'h4';
 const REPOSITORY = '/var/lib/shop';
+/** Saves each command the wait for the manager that has died. */
+const AT_SURVIVOR = 'export SWARM_HOST=ssh://root@h2';
 const API = '--api 0.0.0.0:2376';
 
 const DOCKERFILE = `FROM busybox
@@ -59,7 +61,7 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
   const type = (script: string, input?: string | Buffer): Promise<string> =>
     lab.must(LAPTOP, shell(script), { env: user, input });
   const served = async (): Promise<string> => (await lab.fetch(LAPTOP, 'http://h2:8080/')).trim();
-  const tasks = (): Promise<string> => type('swarm stack ps --quiet shop | sort');
+  const tasks = (): Promise<string> => type(`${AT_SURVIVOR}; swarm stack ps --quiet shop`);
   const forgetBuilds = (): Promise<string> => type('docker image prune --all --force --filter label=swarm-ts.built');
 
   await type('mkdir web ci; cat >web/Dockerfile; echo 1 >web/version', DOCKERFILE);
@@ -87,6 +89,11 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
     const before = await tasks();
     assert.doesNotMatch(await type('swarm stack deploy --build'), /Copied/);
     assert.equal(await tasks(), before);
+  });
+
+  await chapter('an image of this machine can be pushed by itself', async () => {
+    const said = await type('docker tag busybox tool:1; swarm image push --node h2 tool:1');
+    assert.equal(said, 'Copied tool:1 to h2\n');
   });
 
   await chapter('a changed file reaches the tasks, whose logs can be followed', async () => {
@@ -118,13 +125,13 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
   };
 
   await chapter('the workflow for GitHub deploys a change, with the role deploy', async () => {
-    credentials = (await type(printed('## 2. Make the credentials'))).trim();
+    credentials = (await type(`${AT_SURVIVOR}; ${printed('## 2. Make the credentials')}`)).trim();
     await type('echo 3 >web/version');
     const { jobs } = parse(printed('### GitHub Actions', 'yaml')) as { jobs: { deploy: { steps: Step[] } } };
     const known = { 'secrets.SWARM_CREDENTIALS': credentials, 'github.actor': 'ana', 'github.sha': 'c0ffee' };
     await runJob(jobs.deploy.steps.map(({ env = {}, ...step }) => ({ ...step, env: filledIn(env, known) })));
     assert.equal(await served(), '3');
-    assert.match(await type('swarm stack history shop'), /ana at c0ffee/);
+    assert.match(await type(`${AT_SURVIVOR}; swarm stack history shop`), /ci \(ana at c0ffee\)/);
   });
 
   await chapter('the one for GitLab builds the same files without a cache, and restarts nothing', async () => {
