@@ -88,7 +88,8 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
     assert.match(await at('nobody@h1'), /accepts the login, but runs no command/);
     assert.match(await at('127.0.0.1'), /Host key verification failed/);
     assert.doesNotMatch(await laptop.run('cat .ssh/known_hosts'), /127\.0\.0\.1/);
-    const asked = await laptop.try(`script -qec 'swarm -H ssh://127.0.0.1 node ls' /dev/null`, 'yes\n');
+    const answer = `{ until grep -qs 'continue connecting' screen; do sleep 0.05; done; echo yes; }`;
+    const asked = await laptop.try(`${answer} | script -qfec 'swarm -H ssh://127.0.0.1 node ls' screen`);
     assert.match(asked.stdout, /authenticity of host[^]*No swarmd runs at/, 'at a terminal, ssh asks');
   });
 
@@ -121,6 +122,11 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
     assert.match(await one.refusal('swarm leave --force'), /names only the API at tcp:\/\/h2/);
     assert.match(await byTls.refusal('swarm -H tcp://h2:2375 node ls'), /nothing listens at that port/);
     await laptop.run('swarm access add ben --role view --out ben; swarm context create ben tcp://h1 --credentials ben');
+    await laptop.run(
+      `echo '${lab.address('h2')} alias' >>/run/lab/hosts; cp -r ben foreign; cp ben/cert.pem foreign/ca.pem`,
+    );
+    assert.match(await byTls.refusal('swarm -H tcp://alias node ls'), /its certificate is for other names/);
+    assert.match(await laptop.refusal('SWARM_CREDENTIALS=foreign swarm -H tcp://h2 node ls'), /are for another swarm/);
     assert.equal(await laptop.run('swarm --context ben service ls -q | wc -l; swarm access revoke ben >&2'), '1');
     assert.match(await laptop.refusal('swarm --context ben service ls'), /revoked/);
   });
