@@ -42,7 +42,7 @@ const OF_SESSION = [...asOptions([CONNECT_TIMEOUT, 'ControlMaster=no', 'PermitLo
  */
 const WRAPPER = `folder=$1; shift
 exec 3<&0
-trap '' INT HUP
+trap '' INT HUP PIPE
 trap : TERM
 case $(ssh -G "$@" </dev/null 2>&1) in *'connecttimeout none'*) set -- -o ${CONNECT_TIMEOUT} "$@" ;; esac
 ssh "$@" & ssh=$!
