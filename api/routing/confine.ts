@@ -45,7 +45,7 @@ const EXEC_OPTIONS = [
 ];
 
 /**
- * Returns the body for a new exec instance with only the harmless options. It is written anew, since an engine also
+ * Returns the body for a new exec instance with only the harmless options. It is written again, since an engine also
  * takes keys in other cases. Throws ACCESS_REFUSED, BODY_UNREADABLE.
  */
 export function confinedExec(holder: Holder, body: Buffer): Buffer {

@@ -32,7 +32,7 @@ export async function apiRoot({ store, clock, random }: Options, isReplaced = fa
 
 /**
  * Returns a client's certificate that only its grant makes valid. Versions before 0.7.0 give root to whatever the root
- * has signed, so the key that signs here is thrown away. The issuer has the root's name all the same: Docker's clients
+ * has signed, so the key that signs here is thrown away. The issuer has the root's name anyway: Docker's clients
  * present no certificate of an issuer that the server has not named.
  */
 export async function issueUnvouched(
