@@ -5,7 +5,7 @@
  * Owns: the tunnels to other nodes, and the node of each exec instance that was created through this host.
  * Never: passes on a request before it is authorized and audited.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { parseForEngine, readBytes } from '../engine/http/body.js';
 import type { Target } from '../engine/http/target.js';

@@ -139,10 +139,16 @@ test('access: the control API works over the network, and the history has the ve
   const tls = await grant('ci', 'deploy');
   const far = connect(Control, await relay(tls, 'ci'));
   t.after(() => far.close());
-  const spec = { name: 'shop_web', task_template: { container_spec: { image: 'busybox:latest' } } };
+  const spec = {
+    name: 'shop_web',
+    task_template: { container_spec: { image: 'busybox:latest' }, networks: [{ target: 'none' }] },
+  };
   await unary(far, 'CreateService', { spec });
   await assert.rejects(unary(far, 'GetUnlockKey', {}), { code: 'ACCESS_REFUSED' });
-  const body = JSON.stringify({ Name: 'shop_db', TaskTemplate: { ContainerSpec: { Image: 'busybox:latest' } } });
+  const body = JSON.stringify({
+    Name: 'shop_db',
+    TaskTemplate: { ContainerSpec: { Image: 'busybox:latest' }, Networks: [{ Target: 'none' }] },
+  });
   assert.equal((await ask(tls, 'POST /services/create', {}, body)).status, 201);
   for (const [ref, author] of [
     ['shop_web', 'ci'],

@@ -135,6 +135,15 @@ test('volumes: if a copy ended with the node, its remains are removed and the ol
   assert.deepEqual([engine.volumes(), engine.content('db'), engine.containers.size], [['db'], ['table: old'], 0]);
 });
 
+test('volumes: a task whose image has the labels of a copy is not taken for its remains', async (t) => {
+  const engine = new FakeEngine(t);
+  engine.make('db', { table: 'row' });
+  const ofImage = { 'com.docker.swarm.half-volume': 'db', 'com.docker.swarm.copied-volume': '' };
+  engine.leave('c1', { ...ofImage, 'com.docker.swarm.task.id': 't1' });
+  await engine.removeLeft();
+  assert.deepEqual([engine.volumes(), engine.containers.size], [['db'], 1]);
+});
+
 test('volumes: if the engine fails while remains are removed, the next attempt finds them', async (t) => {
   const engine = new FakeEngine(t);
   engine.make('db', { table: 'half' });

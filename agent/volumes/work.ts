@@ -211,10 +211,8 @@ export class VolumeWork {
    */
   async #idleUsersOf(volume: string): Promise<Container[]> {
     const users = await this.engine.containers({ volume }, true);
-    const others = users.filter(({ State: state, Labels: labels }) => {
-      const isWaiting = state === 'created' && labels[TASK_LABEL] !== undefined;
-      return labels[HALF_LABEL] === undefined && !isWaiting;
-    });
+    const isWaiting = ({ State, Labels }: Container): boolean => State === 'created' && TASK_LABEL in Labels;
+    const others = users.filter((user) => !isPlaceholder(user) && !isWaiting(user));
     if (others.length > 0) throw inUse(volume, others);
     return users;
   }
@@ -246,7 +244,7 @@ export class VolumeWork {
     return this.#looked;
   }
   async #look(): Promise<void> {
-    const left = await this.engine.containers({ label: HALF_LABEL }, true);
+    const left = (await this.engine.containers({ label: HALF_LABEL }, true)).filter(isPlaceholder);
     const [complete, others] = [left.filter(isComplete), left.filter((placeholder) => !isComplete(placeholder))];
     this.#partial.clear();
     for (const { Labels: labels } of complete) this.#partial.add(labels[TARGET_LABEL] ?? '');
@@ -317,5 +315,7 @@ export class VolumeWork {
 
 const labelsIn = ({ [LABELS_LABEL]: labels = '{}' }: Record<string, string>): Record<string, string> =>
   JSON.parse(labels) as Record<string, string>;
+/** A task's container has the labels of its image, which may be any. */
+const isPlaceholder = ({ Labels: labels }: Container): boolean => HALF_LABEL in labels && !(TASK_LABEL in labels);
 const isReader = ({ Labels: labels }: Container): boolean => labels[HALF_LABEL] === '';
 const isComplete = ({ Names: names }: Container): boolean => names.some((name) => name.endsWith(COMPLETE));

@@ -14,6 +14,7 @@ import { describeNetwork } from '../../model/json/network.js';
 import { asOverlay, findNetwork, overlayOf, type EngineNetwork, type Overlay } from '../../engine/overlays.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { filters, flag, filtersText } from '../../engine/http/query.js';
+import { limitedHolder } from '../../model/access/roles.js';
 import { checkAdmin } from '../roles.js';
 import { sendList } from '../send-list.js';
 import { pass } from '../../engine/proxy/translated.js';
@@ -24,6 +25,7 @@ const OF_EVERY_NODE: ReadonlySet<string> = new Set(['host', 'bridge', 'none']);
 export const listNetworks: Route = async (exchange) => {
   const { query, call, engine, asked, url } = exchange;
   const wanted = filters(query);
+  if (limitedHolder(call.caller)) return sendList(exchange, await overlaysOf(exchange, wanted), (network) => network);
   const answer = await engine.client.ask('GET', url, { asked, signal: call.signal });
   if (answer.status !== 200) return pass(exchange, answer);
   const own = (JSON.parse(answer.bytes.toString()) as EngineNetwork[]).filter((network) => !overlayOf(network));
@@ -49,6 +51,7 @@ async function overlaysOf(exchange: Exchange, wanted: ListRequest['filters']): P
   } catch (error) {
     if (!cannotSay(error)) throw error;
   }
+  checkAdmin(call, 'the list of the networks of an engine');
   // The filters are for the names that clients see. So the engine lists all of its networks, which are few.
   const all = (await engine.client.find<EngineNetwork[]>('/networks', { signal: call.signal })) ?? [];
   return all
@@ -102,6 +105,7 @@ export const inspectNetwork: Route = async (exchange) => {
   if (!found && scope === 'swarm' && OF_EVERY_NODE.has(id)) return ok(ofEveryNode(id));
   if (!found) return missing(exchange, id);
   if ('stored' in found) return ok(await described(exchange, found.stored.id));
+  checkAdmin(call, `the engine's network ${id}`);
   const engineId = 'own' in found ? found.own.Id : found.overlay.engineId;
   const verbose = flag(query, 'verbose') ? '?verbose=true' : '';
   const answer = await engine.client.ask('GET', `/networks/${engineId}${verbose}`, { asked, signal: call.signal });

@@ -38,7 +38,7 @@ test('roles: every call, with every role', async () => {
 
 async function asText(answer: unknown): Promise<string> {
   const isLazy = (value: unknown) => Symbol.asyncIterator in Object(value) || Symbol.iterator in Object(value);
-  const parts = Object.values(answer as object).map((value) =>
+  const parts = Object.values(answer as object).map((value: unknown) =>
     typeof value === 'object' && isLazy(value) && !Buffer.isBuffer(value) ? collect(value as Listing<unknown>) : value,
   );
   const text = inspect(await Promise.all(parts), { depth: null });

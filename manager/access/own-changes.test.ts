@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { BASE_LABEL } from '../../model/stack/payload-versions.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -39,9 +40,9 @@ test('role deploy: no way of writing a service lets it reach a host or another s
   const bankNet = store.view.networks.byName('bank_net')?.id ?? '';
   const manager = {
     id: 'n1',
-    status: { state: 'ready' as const },
+
     manager_status: { addr: '10.0.0.1:2377' },
-    description: { docker_api: '0.0.0.0:2376' },
+    description: { docker_api: '127.0.0.1:2376' },
   };
   await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(manager) }]);
   const options = { type: 'none', o: 'bind', device: '/' };
@@ -52,6 +53,13 @@ test('role deploy: no way of writing a service lets it reach a host or another s
     [/with a driver or options/, mount({ volume_options: { driver_config: { name: 'rexray' } } })],
     [/uses the volume bank_data.*--share volume:bank_data/, mount({ source: 'bank_data' })],
     [/by a template/, mount({ source: '{{index .Service.Labels "x"}}' })],
+    [/volumes that begin with "sho"/, mount({ source: 'sho{{.Node.ID}}_data' })],
+    [
+      /has the label com.docker.swarm.half-volume/,
+      container({ labels: { 'com.docker.swarm.half-volume': 'bank_data' } }),
+    ],
+    [/has the label/, mount({ source: 'shop_x', volume_options: { labels: { 'com.docker.swarm.staging-for': 'x' } } })],
+    [/has no network/, { task_template: { networks: [] } }],
     [/capabilities/, container({ capability_add: ['CAP_SYS_ADMIN'] })],
     [/is privileged/, container({ privileged: true })],
     [/seccomp/, container({ privileges: { seccomp: { mode: 'seccomp_unconfined' } } })],
@@ -105,7 +113,7 @@ test('role deploy: no way of writing a service lets it reach a host or another s
 });
 
 test('role deploy: it may use its own objects, and those that are shared with it', async () => {
-  const { ask, secret, config, update } = await setUp();
+  const { ask, asAdmin, secret, config, update } = await setUp();
   const own = [
     ...[secret('shop_key'), config('shop_conf'), network('shop_net'), network('none'), port(443), port(8080)],
     ...['', 'shop_data', '{{.Service.Name}}-{{.Task.Slot}}'].map((source) => mount({ source })),
@@ -116,6 +124,13 @@ test('role deploy: it may use its own objects, and those that are shared with it
   const sharing = callAs('deploy', ['network:bank_net', 'secret:bank_key', 'volume:bank_data', 'port:25']);
   for (const more of [network('bank_net'), secret('bank_key'), mount({ source: 'bank_data' }), port(25)])
     await update(sharing, serviceOf('shop', 'web', more));
+  const withPolicy = {
+    ...mount({ source: 'bank_data' }),
+    volumes: [{ source: 'bank_data', on_loss: 'empty' as const }],
+  };
+  await assert.rejects(update(sharing, serviceOf('shop', 'web', withPolicy)), { message: /sets a policy/ });
+  await asAdmin('createSecret', { spec: { name: 'bank_key.v2', labels: labelsOf('bank'), data: Buffer.from('x') } });
+  await update(sharing, serviceOf('shop', 'web', secret('bank_key.v2')));
   await assert.rejects(ask(sharing, 'removeNetwork', { ref: 'bank_net' }), { code: 'STACK_REFUSED' });
   await ask(sharing, 'createSecret', { spec: { name: 'shop_token', data: Buffer.from('x') } });
   await ask(sharing, 'removeSecret', { ref: 'shop_token' });
@@ -150,6 +165,7 @@ test('role deploy: it neither changes the objects of others, nor learns whether 
     ['removeNetwork', { ref: 'bank_net' }],
     ['createSecret', { spec: { name: 'bank_other', data } }],
     ['createConfig', { spec: { name: 'other', data } }],
+    ['createConfig', { spec: { name: 'shop_x', labels: { [BASE_LABEL]: 'proxy_conf' }, data } }],
   ];
   const before = bytesOf(store);
   for (const [method, request] of refused)
@@ -174,6 +190,7 @@ test('role deploy: a longer name of a stack takes its objects away from the shor
   const spec = serviceOf('shop', 'web', mount({ source: 'shop_test_data' }));
   await asAdmin('createService', { spec: serviceOf('shop_test', 'db') });
   await assert.rejects(update(CI, spec), { code: 'UNCONFINED', message: /uses the volume shop_test_data/ });
+  await assert.rejects(update(CI, serviceOf('shop', 'web', mount({ source: 'shop_{{.Node.ID}}' }))), /another stack/);
   await asAdmin('removeService', { ref: 'shop_test_db' });
   await update(CI, spec);
 });

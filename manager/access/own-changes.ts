@@ -39,10 +39,11 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { nam
   if (before) own.checkOwn(kind, before);
   // A secret or config loses its name while it waits for its removal.
   const isGoing = action === 'remove' || object.spec.name === '';
-  if (!isGoing && kind === 'service') own.checkService(object.spec);
-  else if (!before && kind === 'network') own.checkNetwork(object.spec);
-  else if (!before) own.checkNew(kind, object.spec);
-  else if (!isGoing) own.checkOwn(kind, object.spec);
+  if (!isGoing) {
+    if (kind === 'service') own.checkService(object.spec);
+    else if (kind !== 'network') own.checkPayload(kind, object.spec, before);
+    else if (!before) own.checkNetwork(object.spec);
+  }
   own.checkUntouchedByAdmin(before ?? object.spec);
 }
 

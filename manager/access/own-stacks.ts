@@ -4,12 +4,13 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { faultsOfNetwork, findingsOfService, type Finding, type Use } from '../../model/access/confinement.js';
 import { isBuiltFor } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { servedAt } from '../../model/node/served-at.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
+import { BASE_LABEL, isVersionOf } from '../../model/stack/payload-versions.js';
 import { makeServiceSpec } from '../../proto/objects.js';
+import { parseListenAddr } from '../../proto/rpc/address.js';
 import type { Holder } from '../../proto/rpc/caller.js';
-import type { NetworkSpec, Service, ServiceSpec, Task } from '../../proto/types.js';
+import type { NetworkSpec, Node, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 
 export interface Named {
@@ -32,7 +33,7 @@ export class OwnStacks {
     this.#holder = holder;
   }
 
-  has(stack: string | undefined): stack is string {
+  has(stack: string | undefined): boolean {
     return stack !== undefined && this.#holder.stacks.includes(stack);
   }
 
@@ -55,6 +56,14 @@ export class OwnStacks {
     if (this.has(this.#stackByName(object.name))) return;
     const why = `its name does not begin with "${object.labels[STACK_LABEL] ?? ''}_", or is that of another stack`;
     throw swarmError('UNCONFINED', { what: `the ${kind} ${object.name}`, why, remedy: 'Give it another name' });
+  }
+
+  /** Deploys take the label for the name whose newest version this is, also the deploys of other stacks. */
+  checkPayload(kind: string, spec: Named, before: Named | undefined): void {
+    if (before) this.checkOwn(kind, spec);
+    else this.checkNew(kind, spec);
+    const base = spec.labels[BASE_LABEL];
+    if (base !== undefined && base !== before?.labels[BASE_LABEL]) this.checkOwn(kind, { name: base, labels: {} });
   }
 
   checkNetwork(spec: NetworkSpec): void {
@@ -107,28 +116,51 @@ export class OwnStacks {
     const { kind } = finding;
     const { name } = this.#stored(finding) ?? finding;
     if (kind === 'service') return { why: `${subject} runs commands in the service ${name}`, remedy: BY_ADMIN };
+    if (finding.isPrefix) {
+      const why = `${subject} uses volumes that begin with "${name}", which may be those of another stack`;
+      return { why, remedy: 'Begin their names with {{.Service.Name}}' };
+    }
+    if (finding.isChanged)
+      return { why: `${subject} sets a policy for the volume ${name} of others`, remedy: BY_ADMIN };
     return {
       why: kind === 'port' ? `${subject} publishes the port ${name}` : `${subject} uses the ${kind} ${name}`,
       remedy: `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`,
     };
   }
 
-  /** An id and a name that disagree must both be allowed. */
   #mayUse(use: Use): boolean {
-    if (use.kind === 'port' && this.#isOpen(Number(use.name))) return true;
-    const [stored, named] = [this.#stored(use), this.#stored({ kind: use.kind, name: use.name })];
-    if (use.kind === 'network' && !stored && ID.test(use.name)) return true;
-    const bare = { name: use.name, labels: {} };
-    return [stored ?? bare, named ?? bare].every(
-      (object) => this.owns(object) || this.#holder.shared.includes(`${use.kind}:${object.name}`),
+    const { kind, name } = use;
+    if (kind === 'port' && this.#isOpen(Number(name))) return true;
+    if (use.isPrefix) return this.has(this.#stackByName(name)) && !this.#beginsOtherStack(name);
+    const [stored, named] = [this.#stored(use), this.#stored({ kind, name })];
+    if (kind === 'network' && !stored && ID.test(name)) return true;
+    // An id and a name that disagree must both be allowed. A secret that waits for its removal has lost its name.
+    const bare = { name, labels: {} };
+    return [{ name: stored?.name || name, labels: stored?.labels ?? {} }, named ?? bare].every(
+      (object) => this.owns(object) || (!use.isChanged && this.#isShared(kind, object.name)),
     );
+  }
+
+  #isShared(kind: Use['kind'], name: string): boolean {
+    const names = this.#holder.shared.flatMap((each) =>
+      each.startsWith(`${kind}:`) ? each.slice(kind.length + 1) : [],
+    );
+    return kind === 'secret' || kind === 'config'
+      ? names.some((base) => isVersionOf(name, base))
+      : names.includes(name);
+  }
+
+  #beginsOtherStack(prefix: string): boolean {
+    return [...this.#knownStacks].some((stack) => !this.has(stack) && `${stack}_`.startsWith(prefix));
   }
 
   /** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
   #isOpen(port: number): boolean {
-    const isServed = (what: 'docker_api' | 'page'): boolean =>
-      servedAt(this.#view.nodes.values(), what).some((address) => address.port === port);
-    return (port === 80 || port === 443 || port >= 1024) && !isServed('docker_api') && !isServed('page');
+    const isServed = ({ description }: Node): boolean =>
+      [description?.docker_api, description?.page].some(
+        (addr) => addr && parseListenAddr(addr, 'address', 443).port === port,
+      );
+    return (port === 80 || port === 443 || port >= 1024) && ![...this.#view.nodes.values()].some(isServed);
   }
 
   #stored({ kind, name, id = name }: Use): Named | undefined {

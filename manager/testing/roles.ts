@@ -34,7 +34,7 @@ export function serviceOf(stack: string, name: string, more: ServiceSpecInput = 
     name: `${stack}_${name}`,
     labels: labelsOf(stack),
     ...more,
-    task_template: { ...more.task_template, container_spec },
+    task_template: { networks: [{ target: 'none' }], ...more.task_template, container_spec },
   });
 }
 

@@ -2,7 +2,15 @@
  * What the role `deploy` may put into a specification: nothing that reaches a node's host, or another stack. Each field
  * has a rule, so the compiler demands a decision for a new one.
  */
-import type { ContainerSpec, Mount, NetworkSpec, PortConfig, ServiceSpec, TaskSpec } from '../../proto/types.js';
+import type {
+  ContainerSpec,
+  Mount,
+  NetworkSpec,
+  PortConfig,
+  ServiceSpec,
+  TaskSpec,
+  VolumePolicy,
+} from '../../proto/types.js';
 import { isEngineNetwork } from '../network/needs.js';
 
 export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port'] as const;
@@ -13,6 +21,10 @@ export interface Use {
   name: string;
   /** If it is set, it decides which object is meant. */
   id?: string;
+  /** It stands for all names that begin with `name`. */
+  isPrefix?: boolean;
+  /** It is not enough that the object is shared. */
+  isChanged?: boolean;
 }
 
 /** A text says what is never allowed, such as "adds capabilities". */
@@ -44,7 +56,6 @@ const TMPFS_OPTION = /^(ro|rw|(no)?exec|nosuid|nodev|noatime|(uid|gid|mode|size|
 
 const CONTAINER: Rules<ContainerSpec> = {
   image: harmless,
-  labels: harmless,
   command: harmless,
   args: harmless,
   hostname: harmless,
@@ -68,6 +79,7 @@ const CONTAINER: Rules<ContainerSpec> = {
   pull_options: harmless,
   never_pull: harmless,
 
+  labels: (labels) => ofLabels(labels),
   mounts: (mounts, { name }) => mounts.flatMap((mount) => ofMount(mount, name)),
   secrets: (all) => all.map(({ secret_id: id, secret_name: name }) => ({ kind: 'secret', id, name })),
   configs: (all) => all.map(({ config_id: id, config_name: name }) => ({ kind: 'config', id, name })),
@@ -103,10 +115,12 @@ const TASK: Rules<TaskSpec> = {
   container_spec: (container, spec) => findings(CONTAINER, container, spec),
   log_driver: (driver) => oneOf('logging.driver', ...LOG_DRIVERS)(driver?.name ?? '').concat(ofLogOptions(driver)),
   networks: (all) =>
-    all.flatMap(({ target, driver_opts }) => [
-      ...ofNetworkTarget(target),
-      ...refusedIf(isSet(driver_opts), 'has driver_opts for a network'),
-    ]),
+    all.length === 0
+      ? ['has no network, and so would be in the network "bridge" of its node']
+      : all.flatMap(({ target, driver_opts }) => [
+          ...ofNetworkTarget(target),
+          ...refusedIf(isSet(driver_opts), 'has driver_opts for a network'),
+        ]),
 };
 
 const SERVICE: Rules<ServiceSpec> = {
@@ -126,8 +140,7 @@ const SERVICE: Rules<ServiceSpec> = {
 
   task_template: (template, spec) => findings(TASK, template, spec),
   endpoint_spec: (endpoint) => endpoint?.ports.flatMap(ofPort) ?? [],
-  // The commands of a backup run in the tasks of that service.
-  volumes: (all) => all.flatMap(({ backup }) => (backup?.service ? [{ kind: 'service', name: backup.service }] : [])),
+  volumes: (all, { name }) => all.flatMap((policy) => ofPolicy(policy, name)),
 };
 
 export const findingsOfService = (spec: ServiceSpec): Finding[] => findings(SERVICE, spec, spec);
@@ -135,14 +148,19 @@ export const findingsOfService = (spec: ServiceSpec): Finding[] => findings(SERV
 const NETWORK_OPTIONS = ['encrypted', 'com.docker.network.driver.mtu'];
 
 /** Every node routes a network's subnet into it, so a chosen one could take the hosts' traffic to any address. */
-export function faultsOfNetwork({ ingress, ipam, driver_config: driver }: NetworkSpec): string[] {
+export function faultsOfNetwork({ labels, ingress, ipam, driver_config: driver }: NetworkSpec): string[] {
   const options = Object.keys(driver?.options ?? {}).filter((key) => !NETWORK_OPTIONS.includes(key));
   return [
+    ...ofLabels(labels),
     ...(ingress ? ['is an ingress network'] : []),
     ...(ipam?.configs.some((config) => Object.values(config).some(Boolean)) ? ['chooses its subnet'] : []),
     ...options.map((key) => `has the option ${key}`),
   ];
 }
+
+/** Agents take these as notes of their own, such as that a volume is left over and must be removed. */
+const ofLabels = (labels: Record<string, string>): string[] =>
+  Object.keys(labels).flatMap((key) => (key.startsWith('com.docker.swarm.') ? [`has the label ${key}`] : []));
 
 /** Without a name, the options go to the engine's default driver, which may be any. */
 const ofLogOptions = (driver: TaskSpec['log_driver']): Finding[] =>
@@ -166,11 +184,23 @@ function ofMount({ type, source, volume_options: volume, tmpfs_options: tmpfs }:
   // With options, even the local driver mounts any folder of the host.
   const { name = '', options = {} } = volume?.driver_config ?? {};
   if (isSet(options) || !['', 'local'].includes(name)) return [`mounts the volume ${source} with a driver or options`];
-  if (source === '') return [];
-  const example = source
+  return [...ofLabels(volume?.labels ?? {}), ...(source === '' ? [] : [ofVolume(source, service)])];
+}
+
+function ofVolume(source: string, service: string): Finding {
+  const [name = '', ...rest] = source
     .replace(/\{\{ *\.Service\.Name *\}\}/g, () => service)
-    .replace(/\{\{ *\.(Task\.Slot|Node\.ID) *\}\}/g, '1');
-  return /^\w[\w.-]*$/.test(example)
-    ? [{ kind: 'volume', name: example }]
-    : [`names the volume ${source} by a template other than .Service.Name, .Task.Slot or .Node.ID`];
+    .split(/\{\{ *\.(?:Task\.Slot|Node\.ID) *\}\}/);
+  return /^\w[\w.-]*$/.test([name, ...rest].join('1'))
+    ? { kind: 'volume', name, isPrefix: rest.length > 0 }
+    : `names the volume ${source} by a template other than .Service.Name, .Task.Slot or .Node.ID`;
+}
+
+/** A policy may delete the volume's backups, and its commands run in the tasks of the service that it names. */
+function ofPolicy({ source, backup }: VolumePolicy, service: string): Finding[] {
+  const volume = ofVolume(source, service);
+  return [
+    typeof volume === 'string' ? volume : { ...volume, isChanged: true },
+    ...(backup?.service ? [{ kind: 'service', name: backup.service } as const] : []),
+  ];
 }

@@ -4,7 +4,8 @@ import { limits } from '../../lib/limits.js';
 import { makeConfig, makeSecret, makeService, makeTask } from '../../proto/objects.js';
 import type { Config, Secret, Service, Task } from '../../proto/types.js';
 import type { Plan } from './operations.js';
-import { isVersionOf, secretsToMatch } from './objects.js';
+import { isVersionOf } from '../../model/stack/payload-versions.js';
+import { secretsToMatch } from './objects.js';
 import { plan } from './plan.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 

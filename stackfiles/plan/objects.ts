@@ -4,8 +4,8 @@
  * version, `<name>.v2`. The services that use it switch to that by their own update policy.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import { limits } from '../../lib/limits.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
+import { BASE_LABEL, VERSION_LABEL, versionName } from '../../model/stack/payload-versions.js';
 import { makeConfig, makeSecret, sameMessage } from '../../proto/objects.js';
 import type { Config, Secret } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
@@ -15,19 +15,15 @@ import { differences } from '../../model/words/differences.js';
 import { at, mapping, type Row } from '../../model/words/rows.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
-/** Labels of every version: the name of the first version, and the version's number. */
-const baseLabel = 'swarm-ts.stack.object';
-const versionLabel = 'swarm-ts.stack.version';
-
 const labels: Row<Record<string, string>> = (all) => [
-  ...at('labels', mapping(STACK_LABEL, baseLabel, versionLabel))(all),
+  ...at('labels', mapping(STACK_LABEL, BASE_LABEL, VERSION_LABEL))(all),
   ...at('stack')(all[STACK_LABEL]),
-  ...at('version')(all[versionLabel]),
+  ...at('version')(all[VERSION_LABEL]),
 ];
 
 /** Returns the name of the first version. */
-export const baseOf = ({ spec }: Pick<Secret | Config, 'spec'>): string => spec.labels[baseLabel] ?? spec.name;
-export const versionOf = ({ spec }: Pick<Secret | Config, 'spec'>): number => Number(spec.labels[versionLabel] ?? 1);
+export const baseOf = ({ spec }: Pick<Secret | Config, 'spec'>): string => spec.labels[BASE_LABEL] ?? spec.name;
+export const versionOf = ({ spec }: Pick<Secret | Config, 'spec'>): number => Number(spec.labels[VERSION_LABEL] ?? 1);
 
 /** Returns the secrets whose data the managers must compare, because they never reveal it. */
 export function secretsToMatch({ secrets }: StackSpecs, stack: string, stored: readonly Secret[]) {
@@ -58,24 +54,13 @@ function versionsOf<Stored extends Secret | Config>(
  */
 function presentVersion<Stored extends Secret | Config>(name: string, stored: readonly Stored[]): Stored | undefined {
   const exact = stored.find(({ spec }) => spec.name === name);
-  const versions = stored.filter(({ spec }) => spec.labels[baseLabel] === name);
+  const versions = stored.filter(({ spec }) => spec.labels[BASE_LABEL] === name);
   const owner = (exact ?? versions[0])?.spec.labels[STACK_LABEL];
   const newest = versions
     .filter(({ spec }) => spec.labels[STACK_LABEL] === owner)
     .sort((one, other) => versionOf(other) - versionOf(one))[0];
   return exact && baseOf(exact) !== name ? exact : (newest ?? exact);
 }
-
-/** Shortens the name of a later version if necessary, because managers limit its length. */
-function versionName(base: string, version: number): string {
-  if (version === 1) return base;
-  const suffix = `.v${version}`;
-  return base.slice(0, limits.payload_name_length_max - suffix.length) + suffix;
-}
-
-/** Whether `name` is the name of a version of `base`. */
-export const isVersionOf = (name: string, base: string): boolean =>
-  name === base || name === versionName(base, Number(/\.v(\d+)$/.exec(name)?.[1] ?? 1));
 
 /** Plans the secrets or the configs of a stack. */
 export class ObjectPlanner<K extends ObjectKind> {
@@ -156,7 +141,7 @@ export class ObjectPlanner<K extends ObjectKind> {
   }
 
   #spec(name: string, version: number, wanted: StackObject): Objects[K]['spec'] {
-    const marks = { [STACK_LABEL]: this.#stack, [baseLabel]: wanted.name, [versionLabel]: String(version) };
+    const marks = { [STACK_LABEL]: this.#stack, [BASE_LABEL]: wanted.name, [VERSION_LABEL]: String(version) };
     const spec = { name, labels: { ...wanted.labels, ...marks }, data: wanted.data, templating: wanted.templating };
     return (this.#kind === 'secret' ? makeSecret({ spec }) : makeConfig({ spec })).spec;
   }

@@ -4,7 +4,8 @@ import { joinsStoppedStack, stoppedNote } from '../../model/service/stopped.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
 import type { NetworkOperation, Operation, Plan } from './operations.js';
-import { baseOf, isVersionOf, versionOf } from './objects.js';
+import { isVersionOf } from '../../model/stack/payload-versions.js';
+import { baseOf, versionOf } from './objects.js';
 
 /** `services`: all current services of the cluster. */
 export function planWarnings(plan: Plan, services: readonly Service[]): string[] {

@@ -1,5 +1,5 @@
 /** The tab's one connection to the server. It signs in, carries all calls, and comes back by itself. */
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import type { CallName, InputOf, ItemOf, RequestOf } from '../../protocol/calls.js';
 import {

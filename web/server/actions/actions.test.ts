@@ -236,8 +236,12 @@ test('actions: the role view gets no plan, and runs none', async (t) => {
 });
 
 test('actions: the role deploy acts on its own stacks, within the limits that the managers set', async (t) => {
-  const world = await withApp();
-  await world.deploy([shop('other', 'app:1', { labels: { [STACK_LABEL]: 'bank' } })], { stack: 'bank' });
+  const alone = (image: string): ServiceSpecInput => ({
+    task_template: { container_spec: { image }, networks: [{ target: 'none' }] },
+  });
+  const world = await AlertWorld.start();
+  await world.deploy([shop('app', 'app:1', alone('app:1'))]);
+  await world.deploy([{ ...shop('other', 'app:1'), labels: { [STACK_LABEL]: 'bank' } }], { stack: 'bank' });
   const tab = await pageOn(t, world)('deploy');
   const { basis } = await tab.ask('action.plan', RESTART);
   await tab.ask('action.run', { action: RESTART, basis });
@@ -247,7 +251,9 @@ test('actions: the role deploy acts on its own stacks, within the limits that th
     { kind: 'set-availability', node: 'n1', availability: 'drain' },
   ] as const)
     await assert.rejects(tab.ask('action.plan', action), { code: 'PAGE_ROLE_REFUSED' });
-  await world.deploy([shop('app', 'app:2', { endpoint_spec: { ports: [{ published_port: 22, target_port: 22 }] } })]);
+  await world.deploy([
+    shop('app', 'app:2', { ...alone('app:2'), endpoint_spec: { ports: [{ published_port: 22, target_port: 22 }] } }),
+  ]);
   await assert.rejects(tab.ask('action.plan', RESTART), { code: 'UNCONFINED' });
 });
 

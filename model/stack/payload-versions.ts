@@ -1,0 +1,17 @@
+/** The names and labels of the versions of a stack's secrets and configs. stackfiles/plan/objects.ts makes them. */
+import { limits } from '../../lib/limits.js';
+
+/** Labels of every version: the name of the first version, and the version's number. */
+export const BASE_LABEL = 'swarm-ts.stack.object';
+export const VERSION_LABEL = 'swarm-ts.stack.version';
+
+/** Shortens the name of a later version if necessary, because managers limit its length. */
+export function versionName(base: string, version: number): string {
+  if (version === 1) return base;
+  const suffix = `.v${version}`;
+  return base.slice(0, limits.payload_name_length_max - suffix.length) + suffix;
+}
+
+/** Whether `name` is the name of a version of `base`. */
+export const isVersionOf = (name: string, base: string): boolean =>
+  name === base || name === versionName(base, Number(/\.v(\d+)$/.exec(name)?.[1] ?? 1));
