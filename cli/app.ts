@@ -9,7 +9,7 @@ import type * as Clients from './clients.js';
 import type { Finding } from '../host/check.js';
 import type { Patience } from './connect.js';
 import { Endpoint } from './endpoint/endpoint.js';
-import { targetOf, type Target, type TargetFlags } from './endpoint/target.js';
+import { targetOf, unusedCredentials, type Target, type TargetFlags } from './endpoint/target.js';
 import type { HelperResult } from '../host/run-program.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
 import type { Size, Terminal } from './terminal.js';
@@ -89,7 +89,10 @@ export class App {
     return (this.#target ??= targetOf(this.#flags, this.io));
   }
   get endpoint(): Endpoint {
-    return (this.#endpoint ??= new Endpoint(this.target, { ...this.io, isUnattended: this.#isUnattended }));
+    if (this.#endpoint) return this.#endpoint;
+    const warning = this.#isUnattended ? undefined : unusedCredentials(this.target, this.io.env);
+    if (warning !== undefined) this.io.err(`Warning: ${warning}\n`);
+    return (this.#endpoint = new Endpoint(this.target, { ...this.io, isUnattended: this.#isUnattended }));
   }
   /** The daemon's address, for messages. */
   get host(): string {

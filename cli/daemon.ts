@@ -24,6 +24,7 @@ import {
   unitOf,
   withdrawService,
   type DaemonIo,
+  type NewFlags,
   type Unit,
 } from './system-service.js';
 
@@ -133,18 +134,30 @@ export const canRestartDaemon = (io: Io, host: string): boolean =>
   (unitAt(io, host) ?? backgroundDaemonAt(host)) !== undefined;
 
 /**
- * Replaces the daemon at `host` by the installed version, with the same flags, and returns once that answers. `last`:
+ * Replaces the daemon at `host` by the installed version, with the same flags except for `changed`, and returns once that answers. `last`:
  * how it was started in the background, in case it has ended. Throws NO_SERVICE, DAEMON_FAILED.
  */
-export async function restartDaemon(io: DaemonIo, host: string, last?: Launch): Promise<void> {
+export async function restartDaemon(
+  io: DaemonIo,
+  host: string,
+  { last, changed = [] }: { last?: Launch | undefined; changed?: NewFlags } = {},
+): Promise<void> {
   // This comes first, because a host may still have the unit of an earlier membership.
   const daemon = backgroundDaemonAt(host);
-  if (daemon) return restartInBackground(io, daemon);
+  if (daemon) return restartInBackground(io, { ...daemon, flags: withFlags(daemon.flags, changed) });
   if (last) return startInBackground(io, last);
   const unit = unitAt(io, host);
   if (!unit) throw swarmError('NO_SERVICE', { host });
-  await restartService(io, unit, io.swarmd);
+  await restartService(io, unit, io.swarmd, changed);
   await untilServes(io, unit, host);
+}
+
+function withFlags(flags: readonly string[], changed: NewFlags): string[] {
+  const isChanged = (word = ''): boolean => changed.some(([flag]) => flag === word);
+  return [
+    ...flags.filter((word, at) => !isChanged(word.split('=')[0]) && !isChanged(flags[at - 1])),
+    ...changed.flat(),
+  ];
 }
 
 async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Promise<void> {

@@ -131,6 +131,10 @@ test('service: restart starts the installed version, with the flags of the old o
   assert.ok(text.includes(`\nExecStart=/new/node --flag=32 /new/$$x/node/main.js ${flags}\n`), text);
   assert.deepEqual(ran, ['daemon-reload', 'restart swarmd']);
 
+  await fake.swarm(['restart-daemon', '--api', ':1', '--api-name', 'swarm.example.com'], on);
+  await fake.swarm(['restart-daemon', '--api', ':2376'], on);
+  assert.ok((await readFile(path, 'utf8')).includes(`main.js --api :2376 --api-name swarm.example.com ${flags}\n`));
+
   await writeFile(path, text.replace(/^ExecStart=.*$/m, `ExecStart=/my/wrapper --host ${fake.host}`));
   await fake.swarm(['restart-daemon'], on);
   assert.match(await readFile(path, 'utf8'), /^ExecStart=\/my\/wrapper --host/m);

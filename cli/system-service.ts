@@ -22,6 +22,9 @@ export const START_MS: Millis = 300_000;
  */
 export const NOTICE_MS: Millis = 15_000;
 
+/** Flags of swarmd that replace its present ones of these names. */
+export type NewFlags = readonly (readonly [flag: string, value: string])[];
+
 export interface Unit {
   name: string;
   path: string;
@@ -98,13 +101,20 @@ export async function startService(io: DaemonIo, unit: Unit, command: readonly s
 }
 
 /**
- * Lets the unit start `command`, with its old flags, and restarts it. The programs may have moved since the unit was
+ * Lets the unit start `command`, with its old flags except for `changed`, and restarts it. The programs may have moved since the unit was
  * written: version managers install each version of Node.js into its own folder, so the unit names an old version, or
  * one that is gone.
  */
-export async function restartService(io: DaemonIo, unit: Unit, command: readonly string[]): Promise<void> {
+export async function restartService(
+  io: DaemonIo,
+  unit: Unit,
+  command: readonly string[],
+  changed: NewFlags = [],
+): Promise<void> {
   const text = readFileSync(unit.path, 'utf8');
-  const renewed = text.replace(/^ExecStart=.*?\/node\/main\.js"?(?= |$)/m, () => `ExecStart=${inUnit(command)}`);
+  const renewed = changed
+    .reduce((rest, [flag]) => rest.replace(new RegExp(String.raw`[ \t]${flag}(=|[ \t]+)("[^"]*"|\S+)`, 'g'), ''), text)
+    .replace(/^ExecStart=.*?\/node\/main\.js"?(?= |$)/m, () => `ExecStart=${inUnit([...command, ...changed.flat()])}`);
   if (renewed !== text) writeFileSync(unit.path, renewed);
   await systemctl(io, unit, ['daemon-reload']);
   await systemctl(io, unit, ['restart', unit.name]);

@@ -9,6 +9,9 @@ import { Builder } from './builder.js';
 import { localEngine } from './local-engine.js';
 import { meetsConstraints, platformsFor } from './platforms.js';
 import { sendImage } from './send-image.js';
+import { spotOf } from '../containers/node-engines.js';
+import { EngineFailure } from '../../engine/client.js';
+import { builtRepository } from '../../model/image/built.js';
 
 interface Options {
   /** Sends nothing. */
@@ -25,6 +28,8 @@ export async function buildStack(
 ): Promise<NamedBuild[]> {
   const { io } = app;
   const nodes = await listNodes(app);
+  const nodeImages = new NodeImages(app, { quiet });
+  await checkAllowed(nodeImages, nodes, stack);
   const tools = { builder: await Builder.find(io, { quiet }), engine: localEngine(io), random: io.random };
   const images: BuiltImage[] = [];
   for (const build of builds) {
@@ -33,7 +38,7 @@ export async function buildStack(
     images.push(await buildImage(tools, { stack, build, platforms }));
   }
   if (dryRun) return images;
-  const sending = { engine: tools.engine, nodeImages: new NodeImages(app, { quiet }), io };
+  const sending = { engine: tools.engine, nodeImages, io };
   const now = await listNodes(app);
   for (const image of images)
     await sendImage(
@@ -42,6 +47,15 @@ export async function buildStack(
       now.filter((node) => needs(node, image.build)),
     );
   return images;
+}
+
+/** A role that may not send the stack's images is refused before the builds, which may take minutes. */
+async function checkAllowed(nodeImages: NodeImages, nodes: readonly Node[], stack: string): Promise<void> {
+  const leader = nodes.find(({ manager_status: status }) => status?.leader);
+  if (!leader) return;
+  await nodeImages.inspect(spotOf(leader), `${builtRepository(stack, 'any')}:any`).catch((error: unknown) => {
+    if (error instanceof EngineFailure && error.statusCode === 403) throw error; // sending deals with a node that fails
+  });
 }
 
 /** Managers get every image, because they supply the nodes that need it later. */

@@ -31,6 +31,9 @@ function isFolder(path: string, source: string, files: Files): boolean {
   } catch (error) {
     if (!hasCode(error, 'FILE_UNREADABLE')) throw error;
     // The error does not show the value, which may be a secret without its beginning.
-    throw swarmError('CREDENTIALS_INVALID', { source, why: 'that is neither such a line, nor a file or a folder' });
+    throw swarmError('CREDENTIALS_INVALID', {
+      source,
+      why: 'they are no line of credentials, and no file or folder has that name',
+    });
   }
 }

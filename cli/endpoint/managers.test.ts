@@ -127,3 +127,11 @@ test('managers: a command that acts on a host does not choose among several', as
   assert.match((await first.swarm(['-H', 'ssh://h1', 'migrate', 'save', '-'])).err, /works only on the host where/);
   assert.deepEqual([...first.requests, ...second.requests], []);
 });
+
+test('managers: credentials that an address does not use get a warning, since their role has no effect', async () => {
+  const { code, err } = await first.swarm(['-H', first.host, 'service', 'ls'], {
+    env: { SWARM_CREDENTIALS: 'ana.txt' },
+  });
+  assert.equal(code, 0);
+  assert.match(err, /^Warning: \$SWARM_CREDENTIALS is not used, since --host has no address with tcp/);
+});

@@ -1,6 +1,6 @@
 /** Chooses among the addresses of a swarm's managers. It asks one after the other, since ssh may ask for passwords. */
 import type { Millis } from '../../lib/clock.js';
-import { SwarmError } from '../../lib/errors.js';
+import { hasCode, SwarmError } from '../../lib/errors.js';
 import type { LocalNodeClient } from '../../proto/gen/swarm/v1/LocalNode.js';
 import { localClient, silenceOf, unary } from '../../proto/rpc/local-client.js';
 import type { Choice, Chooser, Route } from './route.js';
@@ -54,6 +54,8 @@ export class Managers implements Chooser {
         if (probed.hasMajority) break;
         reasons.set(route, `${route.addr} has ${probed.lacksManager ? 'no manager' : 'no majority'}.`);
       } catch (error) {
+        // A manager denies a certificate only with a current copy of the state, so the others would say the same.
+        if (hasCode(route.explain(error), 'ACCESS_ENDED')) throw route.explain(error);
         const isSilent = silenceOf(error)?.late === true;
         reasons.set(route, isSilent ? `swarmd at ${route.addr} does not answer.` : route.explain(error).message);
       }

@@ -64,3 +64,16 @@ export function targetOf({ host, context }: TargetFlags, io: Files & { env: Env 
   // A pipe can be read only once.
   return { ...at(found.hosts.join(), CREDENTIALS), credentials: () => found };
 }
+
+/** Returns a warning if $SWARM_CREDENTIALS is set, but has no effect. */
+export function unusedCredentials(
+  { addresses, source, context }: Target,
+  { SWARM_CREDENTIALS: given }: Env,
+): string | undefined {
+  if (given === undefined || addresses.some(({ kind }) => kind === 'tls')) return undefined;
+  if (given.trim() !== '')
+    return `${CREDENTIALS} is not used, since ${source} has no address with tcp://. Its role does not limit this command.`;
+  return context === LOCAL_CONTEXT
+    ? `${CREDENTIALS} is empty, so this command goes to the daemon on this host.`
+    : undefined;
+}

@@ -12,6 +12,7 @@ import type { Credentials } from '../../model/access/credentials.js';
 import type { TlsAddress } from './address.js';
 import type { Api, Route } from './route.js';
 
+const NODES_PORT = 2377;
 const systemClock = new SystemClock();
 /** How OpenSSL and Node.js report that the other side has ended the connection in or right after the handshake. */
 const HUNG_UP = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/;
@@ -35,7 +36,7 @@ export class TlsRoute implements Route {
   async open(api: Api): Promise<Duplex> {
     const { host, port } = this.#address;
     const { ca, cert, key } = this.#credentials;
-    // The manager would only hang up, which a client of the Docker API could not tell from a crash.
+    // Managers before 0.7.0 only hang up, which a client of the Docker API could not tell from a crash.
     const end = Date.parse(new X509Certificate(cert).validTo);
     if (end < systemClock.now())
       throw new Error(`the certificate expired at ${rfc3339(end)}. "swarm access add" makes a new one`);
@@ -59,7 +60,13 @@ export class TlsRoute implements Route {
   }
 
   explain(cause: unknown): SwarmError {
-    return new SwarmError('UNREACHABLE', `Cannot connect to swarmd at ${this.addr}: ${reasonOf(cause)}`, { cause });
+    if (cause instanceof EngineFailure && cause.statusCode === 401)
+      return new SwarmError('ACCESS_ENDED', cause.message, { cause });
+    return new SwarmError(
+      'UNREACHABLE',
+      `Cannot connect to swarmd at ${this.addr}: ${reasonOf(cause, this.#address.port)}`,
+      { cause },
+    );
   }
 
   close(): void {
@@ -67,12 +74,13 @@ export class TlsRoute implements Route {
   }
 }
 
-function reasonOf(cause: unknown): string {
+function reasonOf(cause: unknown, port: number): string {
   if (cause instanceof EngineFailure && cause.statusCode === 404)
     return 'it serves only the Docker API there. Upgrade swarm-ts on the manager, or use ssh://';
   const { code = '' } = cause as NodeJS.ErrnoException;
   const said = messageOf(cause).trim();
   if (code === 'ECONNREFUSED') return 'nothing listens at that port. Only managers do, if swarmd runs with --api';
+  if (port === NODES_PORT) return 'that port is for nodes. Clients use that of swarmd --api, usually 2376';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return `its certificate is for other names. Use one of them, or start swarmd with --api-name (${said})`;
   if (UNTRUSTED.test(code))

@@ -71,7 +71,8 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
   await type('npm install -g ./ci/swarm-ts.tgz');
 
   await chapter('three hosts without swarm-ts become managers', async () => {
-    await type(`swarm -H ssh://root@h1 init ${API}
+    await type(`swarm -H ssh://root@h1 init
+      swarm -H ssh://root@h1 restart-daemon ${API}
       swarm -H ssh://root@h1 node add --role manager ${API} ssh://root@h2 ssh://root@h3
       swarm context create prod ssh://root@h1 ssh://root@h2 ssh://root@h3
       swarm context use prod`);
@@ -148,7 +149,7 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
     for (const command of ['swarm stack deploy --build other', 'swarm image push busybox']) {
       const { code, stderr } = await lab.exec(LAPTOP, shell(command), { env: { SWARM_CREDENTIALS: credentials } });
       assert.equal(code, 1, command);
-      assert.match(stderr, /\bci\b.* the image /, command);
+      assert.match(stderr, /ci may change only the stack shop, and not the (stack other|image busybox)/, command);
     }
   });
 });

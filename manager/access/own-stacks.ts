@@ -2,7 +2,7 @@
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { faultsOfNetwork, findingsOfService, type Finding, type Use } from '../../model/access/confinement.js';
-import { isBuiltFor } from '../../model/image/built.js';
+import { builtStackOf, isBuiltFor } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
@@ -102,7 +102,11 @@ export class OwnStacks {
 
   checkImageName(image: string): void {
     const stack = this.#holder.stacks.find((each) => isBuiltFor(each, image));
-    if (stack === undefined) throw this.#foreign(`the image ${image}. It may send images with "stack deploy --build"`);
+    if (stack === undefined) {
+      const other = builtStackOf(image);
+      const what = `the image ${image}. It may send images only with "stack deploy --build"`;
+      throw this.#foreign(other === undefined ? what : `the stack ${other}`);
+    }
     this.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
   }
 

@@ -23,5 +23,8 @@ function partOf(name: string): string {
 export const builtRepository = (stack: string, service: string): string =>
   `${DOMAIN}/${partOf(stack)}/${partOf(service)}`;
 
+/** Returns the part of the name that stands for the stack, or undefined for another image. */
+export const builtStackOf = (image: string): string | undefined => BUILT.exec(image)?.[1];
+
 /** Whether it is the whole name of an image of this stack, with a tag and without a digest. */
-export const isBuiltFor = (stack: string, image: string): boolean => BUILT.exec(image)?.[1] === partOf(stack);
+export const isBuiltFor = (stack: string, image: string): boolean => builtStackOf(image) === partOf(stack);

@@ -5,7 +5,6 @@ import { formatAddr, parseAddr } from '../../../proto/rpc/address.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { howToAddFlag } from '../../daemon.js';
 
 /** Docker's default port with TLS. All examples for --api use it. */
 const USUAL_PORT = 2376;
@@ -20,11 +19,13 @@ export interface Served {
 export async function whereServed(app: App): Promise<Served> {
   const { node_id: here, advertise_addr: own } = await unary(app.local, 'GetStatus', {});
   const nodes = (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode);
-  const [first, ...others] = servedAt(nodes, 'docker_api', here).map(formatAddr);
+  // Credentials last longer than a manager is down.
+  const [up, down] = [nodes.filter(isReady), nodes.filter((node) => !isReady(node)).map(asIfReady)];
+  const [first, ...others] = servedAt([...up, ...down], 'docker_api', here).map(formatAddr);
   if (first !== undefined) return { addresses: [first, ...others], warning: '' };
   const usual = (addr: string): string => formatAddr({ ...parseAddr(addr), port: USUAL_PORT });
   const more = nodes.flatMap(({ id, manager_status: status }) => (status && id !== here ? usual(status.addr) : []));
-  const remedy = howToAddFlag(app.io, app.host, `--api 0.0.0.0:${USUAL_PORT}`);
+  const remedy = `On each manager, run "swarm restart-daemon --api 0.0.0.0:${USUAL_PORT}".`;
   return {
     addresses: [own ? usual(own) : `MANAGER:${USUAL_PORT}`, ...more],
     warning: areUpToDate(nodes, app) ? `No manager serves the Docker API over the network yet. ${remedy}\n` : '',
@@ -34,3 +35,6 @@ export async function whereServed(app: App): Promise<Served> {
 /** Whether all managers say where they serve the API. Those of earlier versions do not, nor pass it on. */
 const areUpToDate = (nodes: readonly Node[], { io }: App): boolean =>
   nodes.every(({ manager_status, description }) => !manager_status || description?.swarm_version === io.version);
+
+const isReady = ({ status }: Node): boolean => status.state === 'ready';
+const asIfReady = (node: Node): Node => ({ ...node, status: { ...node.status, state: 'ready' } });

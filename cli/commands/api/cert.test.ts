@@ -41,12 +41,11 @@ test('api cert: names a manager that serves the API, or says how to serve it', a
   add('worker', '0.0.0.0:2376');
   const none = await cert('laptop');
   assert.equal(none.code, 0);
-  assert.match(none.err, /No manager serves the Docker API over the network yet\. .*"--api 0\.0\.0\.0:2376"/);
+  assert.match(
+    none.err,
+    /No manager serves the Docker API over the network yet\. .*"swarm restart-daemon --api 0\.0\.0\.0:2376"/,
+  );
   assert.match(none.err, /host=tcp:\/\/10\.0\.0\.1:2376,/, 'the address after that');
-  const text = `# Written by "swarm init".\nExecStart=node swarmd --host ${fake.host}\n`;
-  writeFileSync(join(fake.dir, 'swarmd.service'), text.replace('init".', 'init", "swarm join" or "swarm restore".'));
-  const { err } = await fake.swarm(['api', 'cert', 'laptop'], { cwd: fake.dir, unitFolder: fake.dir });
-  assert.match(err, /Add "--api \S+" to ExecStart in \S+\/swarmd\.service, and run "swarm restart-daemon"\./);
 
   add('old', '', '10.0.0.4:2377', { swarm_version: 'an earlier one' });
   assert.doesNotMatch((await cert('laptop')).err, /No manager/, 'an earlier version does not tell');

@@ -96,5 +96,5 @@ test('$SWARM_CREDENTIALS: the line, a file with it, or a folder; an error does n
   for (const [name, text] of Object.entries(PEMS)) writeFileSync(join(fake.dir, 'ana', `${name}.pem`), text);
   for (const given of [`${LINE}\n`, 'line', 'ana']) assert.equal(read(given).key, PEMS.key);
   assert.throws(() => read(''), { code: 'CREDENTIALS_MISSING' });
-  assert.throws(() => read(LINE.slice(1)), /^(?!.*WMCRT).*neither such a line/);
+  assert.throws(() => read(LINE.slice(1)), /^(?!.*WMCRT).*no file or folder has that name/);
 });

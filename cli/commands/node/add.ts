@@ -62,6 +62,8 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
     if (!node) strangers.push(host);
     else io.out(`${host.name} is already the ${node.spec.role} ${nodeName(await untilReady(app, host, node.id))}.\n`);
   }
+  if (strangers.length < addresses.length && flags.length > 0)
+    io.err(`Warning: members keep their settings, so ${flags.join(' ')} had no effect there.\n`);
   if (strangers.length === 0) return;
 
   const { role } = options;

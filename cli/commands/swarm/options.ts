@@ -65,13 +65,13 @@ export function addDaemonOptions(command: Command): Command {
       new Option(
         '--api <addr>',
         'If this command starts swarmd: also serve the Docker API at this address, such as 0.0.0.0:2376',
-      ).argParser(checked((text) => parseListenAddr(text.replace(/^tcp:\/\//, ''), '--api', 2376))),
+      ).argParser(checkedApi),
     )
     .addOption(
       new Option(
         '--api-name <list>',
         'If this command starts swarmd: names and addresses that clients of --api use for this host, such as swarm.example.com',
-      ).argParser(checked((text) => parseNames(text, '--api-name'))),
+      ).argParser(checkedApiName),
     )
     .addOption(
       new Option(
@@ -90,6 +90,9 @@ const checked =
     parse(text);
     return text;
   };
+
+export const checkedApi = checked((text) => parseListenAddr(text.replace(/^tcp:\/\//, ''), '--api', 2376));
+export const checkedApiName = checked((text) => parseNames(text, '--api-name'));
 
 export function addDataPathPort(command: Command): Command {
   return command.option(

@@ -4,16 +4,24 @@ import { exitCodes } from '../../exit-codes.js';
 import { swarmThere } from '../../remote/swarm-there.js';
 import type { AddCommand } from '../shared.js';
 import { machineFor } from './machine.js';
+import { checkApiName } from '../../../proto/rpc/address.js';
+import { checkedApi, checkedApiName } from './options.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
+    .option('--api <addr>', 'From now on, serve the API over the network here, such as 0.0.0.0:2376', checkedApi)
+    .option('--api-name <list>', 'With --api: names and addresses that clients use for this host', checkedApiName)
     .addHelpText('after', '\nContainers keep running. Use it after you have installed another version of swarm-ts.')
     .action(
-      app.action(async () => {
+      app.action<{ api?: string; apiName?: string }>(async (_, { api, apiName }) => {
         const { io, local } = app;
+        checkApiName(apiName, api !== undefined);
+        const changed = Object.entries({ '--api': api, '--api-name': apiName }).flatMap(([flag, value]) =>
+          value === undefined ? [] : [[flag, value] as const],
+        );
         const { socket, ssh } = await machineFor(app, 'restart-daemon');
-        if (ssh) return swarmThere(io, ssh, socket, ['restart-daemon']);
-        await restartDaemon(io, socket);
+        if (ssh) return swarmThere(io, ssh, socket, ['restart-daemon', ...changed.flat()]);
+        await restartDaemon(io, socket, { changed });
         const { version, state, error } = await unary(local, 'GetStatus', {});
         io.out(`swarmd ${version} runs.\n`);
         if (state === 'locked') io.err('Warning: its manager is locked: run "swarm unlock".\n');

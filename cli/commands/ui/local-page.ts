@@ -47,9 +47,10 @@ export async function serveLocally(
     const port = await listen(front.server, ports);
     const printLink = (): void =>
       io.out(`${linkTo(`http://${ADDRESS}:${port}`, signIns.invite({ name: authorOf(io.env), role }))}\n`);
+    const limit = app.target.addresses.some(({ kind }) => kind === 'tls') ? ', as far as your credentials allow' : '';
     const terminal = await io.terminal();
     const stopped = new Promise<void>((resolve) => io.onStop(resolve));
-    io.err(`Open this link in a browser. It works once, within 10 minutes, and has the role ${role}.\n\n`);
+    io.err(`Open this link in a browser. It works once, within 10 minutes, and has the role ${role}${limit}.\n\n`);
     printLink();
     io.err(
       `\nIf the browser is on another machine, first run there:\n    ${sshCommand(io, port)}\n` +

@@ -112,7 +112,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view'> {
   async #restart(folder: string, unlockKey: string): Promise<void> {
     const { io, socket } = this.#place;
     const swarmd = [process.execPath, ...DAEMON_FLAGS, join(folder, PROGRAMS.swarmd)] as const;
-    await restartDaemon({ ...io, swarmd }, socket, this.#setup?.launch);
+    await restartDaemon({ ...io, swarmd }, socket, { last: this.#setup?.launch });
     if (unlockKey === '') return;
     // If this fails, the command finds the manager locked.
     await io.runHelper(process.execPath, ['--', join(folder, PROGRAMS.swarm), '--host', socket, 'unlock'], unlockKey);

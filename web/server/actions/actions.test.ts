@@ -252,7 +252,10 @@ test('actions: the role deploy acts on its own stacks, within the limits that th
   ] as const)
     await assert.rejects(tab.ask('action.plan', action), { code: 'PAGE_ROLE_REFUSED' });
   await world.deploy([
-    shop('app', 'app:2', { ...alone('app:2'), endpoint_spec: { ports: [{ published_port: 22, target_port: 22 }] } }),
+    shop('app', 'app:2', {
+      ...alone('app:2'),
+      endpoint_spec: { ports: [{ published_port: 22, target_port: 22, publish_mode: 'host' }] },
+    }),
   ]);
   await assert.rejects(tab.ask('action.plan', RESTART), { code: 'UNCONFINED' });
 });
