@@ -22,10 +22,12 @@ export interface Named {
 const ID = /^[0-9a-z]{25}$/;
 const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
 
-/** All checks throw STACK_REFUSED or UNCONFINED. */
+/** Is for one moment of the store. All checks throw STACK_REFUSED or UNCONFINED. */
 export class OwnStacks {
   readonly #view: StoreView;
   readonly #holder: Holder;
+  /** The stacks that have passed `checkUntouchedByAdmin`. */
+  readonly #untouched = new Set<string>();
   #known: ReadonlySet<string> | undefined;
 
   constructor(view: StoreView, holder: Holder) {
@@ -87,9 +89,11 @@ export class OwnStacks {
    */
   checkUntouchedByAdmin(object: Named): void {
     const stack = object.labels[STACK_LABEL] ?? this.#stackByName(object.name) ?? '';
+    if (this.#untouched.has(stack)) return;
     for (const service of this.#servicesOf(stack))
       for (const spec of this.#versionsOf(service))
         this.#checkConfined(spec, `changes of the stack ${stack}`, `its service ${spec.name}`);
+    this.#untouched.add(stack);
   }
 
   checkTask(task: Task): void {
@@ -160,7 +164,8 @@ export class OwnStacks {
 
   /** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
   #isOpen(port: number): boolean {
-    const isServed = ({ description }: Node): boolean =>
+    const isServed = ({ manager_status, description }: Node): boolean =>
+      manager_status !== null &&
       [description?.docker_api, description?.page].some(
         (addr) => addr && parseListenAddr(addr, 'address', 443).port === port,
       );

@@ -3,9 +3,10 @@ import { createHash } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { ROLES } from '../../lib/roles.js';
 import type { Cluster, Grant } from '../../proto/types.js';
 import { SHARED_KINDS } from './confinement.js';
-import { roleOf, ROLES } from './roles.js';
+import { roleOf } from './roles.js';
 
 interface View {
   cluster(): Cluster | undefined;

@@ -1,11 +1,8 @@
-/** The roles. Each may do all that those before it may. */
+/** Who holds a role, and the refusal of those who lack one. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import type { Caller, Holder, Role } from '../../proto/rpc/caller.js';
+import { allows, type Role } from '../../lib/roles.js';
+import type { Caller, Holder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
-
-export const ROLES = ['view', 'deploy', 'admin'] as const satisfies readonly Role[];
-
-export const allows = (role: Role, needed: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(needed);
 
 /** The page of 0.5.0 and 0.6.0 called `admin` "operate". */
 export const roleOf = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);

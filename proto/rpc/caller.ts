@@ -1,7 +1,8 @@
 import type { SwarmError } from '../../lib/errors.js';
+import type { Role } from '../../lib/roles.js';
 import type { NodeRole } from '../types.js';
 
-export type Role = 'view' | 'deploy' | 'admin';
+export type { Role };
 
 /** Somebody who has access by name and role. */
 export interface Holder {

@@ -1,6 +1,6 @@
 /** What a tab and the server send to each other. All of it is JSON over one WebSocket. */
 
-import type { Role } from '../../proto/rpc/caller.js';
+import type { Role } from '../../lib/roles.js';
 
 export type { Role };
 

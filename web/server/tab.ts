@@ -4,7 +4,7 @@ import type { WebSocket } from 'ws';
 import type { Cancel } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { allows } from '../../model/access/roles.js';
+import { allows } from '../../lib/roles.js';
 import type { Caller } from '../../proto/rpc/caller.js';
 import { HEARTBEAT_MS, type Failure, type Hello, type ServerMessage } from '../protocol/messages.js';
 import type { Context } from './context.js';

@@ -1,7 +1,8 @@
 /** The flags that say what a holder may do. */
 import type { Command } from 'commander';
+import { ROLES } from '../../../lib/roles.js';
 import { checkRights } from '../../../model/access/grants.js';
-import { roleOf, ROLES } from '../../../model/access/roles.js';
+import { roleOf } from '../../../model/access/roles.js';
 import type { Grant } from '../../../proto/types.js';
 import { collect } from '../../flags/define.js';
 import { parseWord } from '../../flags/units.js';

@@ -12,7 +12,7 @@ import {
   type ServerMessage,
   type TabMessage,
 } from '../../protocol/messages.js';
-import { allows } from '../../../model/access/roles.js';
+import { allows } from '../../../lib/roles.js';
 import type { Role } from '../../protocol/messages.js';
 import { clock, serverTime, setServerTime } from './time.js';
 import { check, onOtherToken, redeem, signOut, storedToken, takeLinkToken } from './token.js';
