@@ -54,5 +54,6 @@ test('docker api: another machine uses the swarm by a DNS name, until its certif
   await lab.swarm('h1', ['api', 'revoke']);
   await until('h2 refuses the certificate', async () => (await docker('', 'version')).code !== 0);
   await lab.swarm('h1', ['api', 'cert', 'laptop', '--out', files]);
+  await until('h2 has a certificate of the new root', async () => (await docker('', 'version')).code === 0);
   assert.equal(await said('', 'service', 'ls', '--format', '{{.Name}}'), 'web');
 });
