@@ -28,12 +28,14 @@ const FILES_PER_CORE = 1;
 const LONG = [
   'alerts',
   'auto-update',
+  'autolock',
   'autoscale',
   'busy',
   'canary',
   'chaos',
   'clones',
   'container-lost',
+  'containers',
   'copies',
   'damage',
   'data-loss',
@@ -56,10 +58,12 @@ const LONG = [
   'ingress-grows',
   'installed',
   'ipv6-only',
+  'join-tokens',
   'lying-worker',
   'manager-crash',
   'memory',
   'mesh-ipv6',
+  'migrate',
   'migrate-networks',
   'mixed-versions',
   'moved',
@@ -77,6 +81,7 @@ const LONG = [
   'rebalance',
   'recipes',
   'recipes-traefik',
+  'recovery',
   'registry',
   'releases-load',
   'remote',
@@ -99,6 +104,7 @@ const LONG = [
   'volume-backups',
   'volume-move',
   'volume-options',
+  'volumes',
 ].map((name) => `/${name}.e2e.js`);
 
 interface Options {
