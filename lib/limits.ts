@@ -17,6 +17,7 @@ import { raft } from './limits/raft.js';
 import { page } from './limits/page.js';
 import { releases } from './limits/releases.js';
 import { restic } from './limits/restic.js';
+import { routes } from './limits/routes.js';
 import { rpc } from './limits/rpc.js';
 import { sessions } from './limits/sessions.js';
 import { specs } from './limits/specs.js';
@@ -47,6 +48,7 @@ export const limits = {
   ...releases,
   ...page,
   ...restic,
+  ...routes,
   ...rpc,
   ...sessions,
   ...specs,

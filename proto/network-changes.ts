@@ -12,6 +12,14 @@ export const noNetworkChanges = (): NetworkChanges => ({
   remove_ports: [],
   update_peers: [],
   remove_peers: [],
+  update_proxies: [],
+  remove_proxies: [],
+  update_routes: [],
+  remove_routes: [],
+  update_targets: [],
+  remove_targets: [],
+  update_certificates: [],
+  remove_certificates: [],
 });
 
 /** Joins the parts of a full set. Each record is in only one of them. */
@@ -27,5 +35,13 @@ export function joinedNetworkChanges(parts: readonly NetworkChanges[]): NetworkC
     remove_ports: parts.flatMap((part) => part.remove_ports),
     update_peers: parts.flatMap((part) => part.update_peers),
     remove_peers: parts.flatMap((part) => part.remove_peers),
+    update_proxies: parts.flatMap((part) => part.update_proxies),
+    remove_proxies: parts.flatMap((part) => part.remove_proxies),
+    update_routes: parts.flatMap((part) => part.update_routes),
+    remove_routes: parts.flatMap((part) => part.remove_routes),
+    update_targets: parts.flatMap((part) => part.update_targets),
+    remove_targets: parts.flatMap((part) => part.remove_targets),
+    update_certificates: parts.flatMap((part) => part.update_certificates),
+    remove_certificates: parts.flatMap((part) => part.remove_certificates),
   };
 }

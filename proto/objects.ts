@@ -16,6 +16,7 @@ import type {
   NodeDescription as NodeDescriptionMessage,
 } from './gen/swarm/v1/NodeDescription.js';
 import type { ServiceInput, Service as ServiceMessage } from './gen/swarm/v1/Service.js';
+import type { Route, RouteInput } from './gen/swarm/v1/Route.js';
 import type { ServiceSpecInput, ServiceSpec as ServiceSpecMessage } from './gen/swarm/v1/ServiceSpec.js';
 import type {
   ServiceRevisionInput,
@@ -66,6 +67,9 @@ export function makeService(input: ServiceInput): Service {
     spec: completeServiceSpec(input.spec ?? {}),
     previous_spec: input.previous_spec ? completeServiceSpec(input.previous_spec) : null,
   }) as Service;
+}
+export function makeRoute(input: RouteInput): Route {
+  return codec<RouteInput, Route>('Route').canonical(input);
 }
 export function makeTask(input: TaskInput): Task {
   return taskCodec.canonical({

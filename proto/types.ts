@@ -21,6 +21,8 @@ import type { Incident as IncidentMessage } from './gen/swarm/v1/Incident.js';
 import type { Notice as NoticeMessage } from './gen/swarm/v1/Notice.js';
 import type { Silence as SilenceMessage } from './gen/swarm/v1/Silence.js';
 import type { AlertChannel as AlertChannelMessage } from './gen/swarm/v1/AlertChannel.js';
+import type { Issuer as IssuerMessage } from './gen/swarm/v1/Issuer.js';
+import type { SiteCertificate as SiteCertificateMessage } from './gen/swarm/v1/SiteCertificate.js';
 import type { Grant as GrantMessage } from './gen/swarm/v1/Grant.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
 import type { Platform } from './gen/swarm/v1/Platform.js';
@@ -61,6 +63,9 @@ export type Notice = Always<NoticeMessage, 'version'>;
 export type Silence = Always<SilenceMessage, 'version'>;
 export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec' | 'status'>;
 export type Grant = Always<GrantMessage, 'version'>;
+export type SiteCertificate = Always<SiteCertificateMessage, 'version'>;
+export type Issuer = Always<IssuerMessage, 'version'>;
+export type { Route } from './gen/swarm/v1/Route.js';
 
 export type { ContainerSpec, Resources, Platform, EngineDescription };
 export type { ConfigReference } from './gen/swarm/v1/ConfigReference.js';

@@ -35,6 +35,7 @@ export class RecordFilter {
       if (before.get(unit) !== fault)
         this.#log.error({ record: unit, why: fault }, 'skipped an invalid network record');
     return {
+      ...changes,
       update_networks: networks.used,
       remove_networks: networks.removed,
       update_endpoints: endpoints.used,

@@ -2,7 +2,7 @@
 import { must } from '../../lib/assert.js';
 import { taskReason } from '../../model/reasons.js';
 import type { NetworkAttachmentConfig, Service, Task } from '../../proto/types.js';
-import { hasAddresses, isMeshPort, isUsable, storedNetworks } from '../../model/network/needs.js';
+import { hasAddresses, isInMesh, isUsable, storedNetworks } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
 import type { Draft } from './draft.js';
 import { addressesIn, MESH, type Awaited } from './waiting.js';
@@ -66,7 +66,7 @@ export function allocated(
 /** Returns the networks of the task's specification, followed by the mesh's. */
 function attachmentsOf(task: Task, draft: Draft): NetworkAttachmentConfig[] {
   const wanted = storedNetworks(task.spec);
-  if (!task.ports.some(isMeshPort)) return wanted;
+  if (!isInMesh(task)) return wanted;
   return [...wanted, { target: draft.roomiestOfMesh() ?? MESH, aliases: [], driver_opts: {} }];
 }
 

@@ -50,7 +50,12 @@ test('cpu use: all tasks of a node are measured by its sample, and its engine is
   const { clock, tasks, recent, look } = await setUp(t, FEATURE_LEVEL, (_, response) =>
     response.end(stats(++requests)),
   );
-  recent.take('n1', { age: 0, host: null, tasks: tasks.map(({ id }) => ({ task_id: id, use: { cpu: 0.5 } })) });
+  recent.take('n1', {
+    age: 0,
+    host: null,
+    requests: [],
+    tasks: tasks.map(({ id }) => ({ task_id: id, use: { cpu: 0.5 } })),
+  });
   assert.deepEqual(await look(), Array(TASKS).fill(0.5));
   await clock.advance(60_000);
   assert.deepEqual([await look(), requests], [[], 0], 'an old sample says nothing about the present');

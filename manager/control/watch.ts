@@ -198,6 +198,8 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
     case 'silence':
     case 'alert_channel':
     case 'grant':
+    case 'certificate':
+    case 'issuer':
       return undefined;
   }
 }

@@ -119,6 +119,8 @@ export class Orchestrator extends KeyedLoop {
       case 'silence':
       case 'alert_channel':
       case 'grant':
+      case 'certificate':
+      case 'issuer':
         return;
     }
   }

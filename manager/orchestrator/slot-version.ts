@@ -7,6 +7,8 @@ import { portsOf } from '../../model/network/needs.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isSameTask, withLoginOf } from '../../model/revision/version.js';
 import { keepsStable } from '../../model/service/canary.js';
+import { routePortsOf } from '../../model/route/ports.js';
+import { makeRoute } from '../../proto/objects.js';
 import { isPutOff } from '../../model/service/update-state.js';
 import { isAfter } from '../../model/task/state.js';
 import type { EndpointSpec, Service, Task } from '../../proto/types.js';
@@ -15,7 +17,7 @@ import type { StoreView } from '../store/types.js';
 import { isDirty, serves } from './task.js';
 
 /** What a task is made from. */
-type Source = Pick<Task, 'spec' | 'spec_version' | 'ports'>;
+type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports'>;
 
 /**
  * Returns the service in the version that the slot with these tasks should run. If a secret, config or network of an
@@ -71,10 +73,12 @@ function stableSource(service: Service, view: StoreView): Source | undefined {
   const sample = samples
     .sort((a, b) => a.spec_version.index - b.spec_version.index)
     .findLast((task) => isSameTask(task.spec, spec));
-  return sample ?? { spec, spec_version: good.spec_version, ports: portsOf(good.spec) };
+  const ports = { ports: portsOf(good.spec), route_ports: routePortsOf(good.spec) };
+  return sample ?? { spec, spec_version: good.spec_version, ...ports };
 }
 
-function asMadeFrom({ spec, spec_version, ports }: Source, service: Service, view: StoreView): Service | undefined {
+function asMadeFrom(source: Source, service: Service, view: StoreView): Service | undefined {
+  const { spec, spec_version, ports } = source;
   if (!hasReferences(spec, view)) return undefined;
   const versions = earlier.get(service) ?? new Map<number, Service>();
   earlier.set(service, versions);
@@ -82,7 +86,9 @@ function asMadeFrom({ spec, spec_version, ports }: Source, service: Service, vie
   if (known) return known;
   const endpoint_spec: EndpointSpec = { mode: service.spec.endpoint_spec?.mode ?? 'vip', ports };
   const task_template = withLoginOf(service.spec.task_template, spec);
-  const made = { ...service, spec: { ...service.spec, endpoint_spec, task_template }, spec_version };
+  // Tasks take nothing but the ports from routes.
+  const routes = source.route_ports.map((port) => makeRoute({ port }));
+  const made = { ...service, spec: { ...service.spec, endpoint_spec, routes, task_template }, spec_version };
   versions.set(spec_version.index, made);
   return made;
 }

@@ -78,6 +78,8 @@ export class TaskReaper extends KeyedLoop {
       case 'silence':
       case 'alert_channel':
       case 'grant':
+      case 'certificate':
+      case 'issuer':
         return;
     }
   }

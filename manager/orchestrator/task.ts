@@ -8,7 +8,8 @@ import { makeTask, sameMessage } from '../../proto/objects.js';
 import { meaningOf } from '../../model/task/meaning.js';
 import { isAtLeast, isOwnEnd, isTerminal, isWanted } from '../../model/task/state.js';
 import type { Node, PortConfig, Service, Task } from '../../proto/types.js';
-import { isMeshPort, needsAddresses, portsOf } from '../../model/network/needs.js';
+import { formerPort, routePortsOf } from '../../model/route/ports.js';
+import { isInMesh, usesMesh, isMeshPort, needsAddresses, portsOf } from '../../model/network/needs.js';
 import { suitsPlatforms } from '../../model/image/platform.js';
 import type { StoreView } from '../store/types.js';
 import { isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
@@ -188,7 +189,8 @@ function differenceOf(task: Task, service: Service): Difference {
 function compareSpecs(task: Task, service: Service): Difference {
   const ports = portsOf(service.spec);
   // The container does not publish mesh ports. It only needs an attachment to the mesh's network.
-  if (task.ports.some(isMeshPort) !== ports.some(isMeshPort)) return 'template';
+  if (isInMesh(task) !== usesMesh(service.spec)) return 'template';
+  if (formerPort(task, service.spec) !== undefined) return 'template';
   if (!sameMessage(task.ports.filter(isHostPort), ports.filter(isHostPort))) return 'template';
   // New registry credentials do not restart a task, since it already has its image (as in swarmkit's IsTaskDirty).
   const [made, wanted] = [meaningOf(task.spec), meaningOf(service.spec.task_template)];
@@ -222,6 +224,7 @@ export function newTask(
     spec_version: service.spec_version,
     job_iteration: service.job_status?.job_iteration ?? null,
     ports: portsOf(service.spec),
+    route_ports: routePortsOf(service.spec),
     status: { state: 'pending', timestamp: rfc3339(now), message: PENDING_MESSAGE },
     ...wanted,
   });

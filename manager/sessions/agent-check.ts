@@ -42,9 +42,11 @@ import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.j
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { NetworkReport } from '../../proto/gen/swarm/v1/NetworkReport.js';
 import type { NodeDescription } from '../../proto/gen/swarm/v1/NodeDescription.js';
+import type { OpenRequests } from '../../proto/gen/swarm/v1/OpenRequests.js';
 import type { Platform } from '../../proto/gen/swarm/v1/Platform.js';
 import type { PluginDescription } from '../../proto/gen/swarm/v1/PluginDescription.js';
 import type { PortConfig } from '../../proto/gen/swarm/v1/PortConfig.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { Resources } from '../../proto/gen/swarm/v1/Resources.js';
 import type { StatusReport } from '../../proto/gen/swarm/v1/StatusReport.js';
 import type { TaskStatus } from '../../proto/gen/swarm/v1/TaskStatus.js';
@@ -119,6 +121,7 @@ const description = fields<NodeDescription>({
   encryption_problem: sentence,
   docker_api: all(word, orEmpty(listenAddr)),
   page: all(word, orEmpty(listenAddr)),
+  proxy: optional(fields<ProxyStatus>({ state: anything, problem: sentence, image: bytes(SENTENCE_BYTES) })),
 });
 
 const status = fields<TaskStatus>({
@@ -204,6 +207,7 @@ const message = fields<AgentMessage>({
   farewell: optional(fields<Farewell>({ why: anything, returns: anything, leaves: anything })),
   withdrawal_request: anything,
   sample: optional(sample),
+  open_requests: optional(fields<OpenRequests>({ task_ids: list(id, limits.session_queue_max) })),
 });
 
 function all<T>(...checks: Check<T>[]): Check<T> {

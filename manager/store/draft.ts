@@ -1,5 +1,6 @@
 /** A view of the store with changes that are not stored. Decisions that build on each other read and write it. */
 import { STACK_LABEL } from '../../model/labels.js';
+import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Cluster, Service, Task, Volume } from '../../proto/types.js';
 import { claimKeys } from './ports.js';
@@ -57,6 +58,9 @@ class Services extends DraftTable<Service, StoreView['services']> {
   byPayload(id: string): Service[] {
     return this.values().filter((service) => namedIds(service, ['secret', 'config']).includes(id));
   }
+  byRouteHost(host: string): Service[] {
+    return this.values().filter((service) => claimedHosts(service).includes(host));
+  }
 }
 
 class Tasks extends DraftTable<Task, StoreView['tasks']> {
@@ -99,6 +103,8 @@ export class Draft implements StoreView {
   readonly silences: StoreView['silences'];
   readonly alertChannels: StoreView['alertChannels'];
   readonly grants: StoreView['grants'];
+  readonly certificates: StoreView['certificates'];
+  readonly issuers: StoreView['issuers'];
   readonly #cluster: Cluster | undefined;
 
   constructor(view: StoreView) {
@@ -119,6 +125,8 @@ export class Draft implements StoreView {
     this.silences = view.silences;
     this.alertChannels = view.alertChannels;
     this.grants = view.grants;
+    this.certificates = view.certificates;
+    this.issuers = view.issuers;
     this.#cluster = view.cluster();
   }
   cluster(): Cluster | undefined {

@@ -18,6 +18,8 @@ export const TABLE_OF = {
   silence: 'silences',
   alert_channel: 'alertChannels',
   grant: 'grants',
+  certificate: 'certificates',
+  issuer: 'issuers',
 } as const satisfies Record<Kind, keyof StoreView>;
 
 export const KINDS = Object.keys(TABLE_OF) as readonly Kind[];

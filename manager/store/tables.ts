@@ -1,5 +1,6 @@
 import { must } from '../../lib/assert.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type {
   AlertChannel,
@@ -8,6 +9,7 @@ import type {
   Config,
   Grant,
   Incident,
+  Issuer,
   Network,
   Node,
   Notice,
@@ -15,6 +17,7 @@ import type {
   Service,
   ServiceRevision,
   Silence,
+  SiteCertificate,
   StackRevision,
   Task,
   Volume,
@@ -184,6 +187,7 @@ class ServiceTable extends NamedTable<Service> {
   readonly #byPort = this.addMultiIndex(claimKeys);
   readonly #byNetwork = this.addMultiIndex((service) => namedIds(service, ['network']));
   readonly #byPayload = this.addMultiIndex((service) => namedIds(service, ['secret', 'config']));
+  readonly #byRouteHost = this.addMultiIndex(claimedHosts);
 
   byCaselessName(name: string): Iterable<Service> {
     return this.#byCaselessName.get(name.toLowerCase());
@@ -199,6 +203,9 @@ class ServiceTable extends NamedTable<Service> {
   }
   byPayload(id: string): Iterable<Service> {
     return this.#byPayload.get(id);
+  }
+  byRouteHost(host: string): Iterable<Service> {
+    return this.#byRouteHost.get(host);
   }
 }
 
@@ -230,6 +237,15 @@ class VolumeTable extends ObjectTable<Volume> {
 
   byName(name: string): Iterable<Volume> {
     return this.#byName.get(name);
+  }
+}
+
+class CertificateTable extends ObjectTable<SiteCertificate> {
+  readonly #byHost = this.addIndex((certificate) => certificate.host);
+
+  byHost(host: string): SiteCertificate | undefined {
+    for (const row of this.#byHost.get(host)) return row;
+    return undefined;
   }
 }
 
@@ -271,6 +287,8 @@ export class Tables implements StoreView {
   readonly silences = new ObjectTable<Silence>();
   readonly alertChannels = new NamedTable<AlertChannel>();
   readonly grants = new ObjectTable<Grant>();
+  readonly certificates = new CertificateTable();
+  readonly issuers = new ObjectTable<Issuer>();
 
   cluster(): Cluster | undefined {
     for (const cluster of this.clusters.values()) return cluster;

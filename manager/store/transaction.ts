@@ -242,6 +242,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     excused: task.excused,
     not_ready_since: task.not_ready_since,
     canary: task.canary,
+    route_ports: task.route_ports,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset
   } satisfies Record<Exclude<keyof Task, Origin | 'version'>, unknown>;
 }

@@ -9,6 +9,7 @@ import type {
   Config,
   Grant,
   Incident,
+  Issuer,
   Network,
   Node,
   Notice,
@@ -16,6 +17,7 @@ import type {
   Service,
   ServiceRevision,
   Silence,
+  SiteCertificate,
   StackRevision,
   Task,
   Volume,
@@ -39,6 +41,8 @@ export interface ObjectOf {
   silence: Silence;
   alert_channel: AlertChannel;
   grant: Grant;
+  certificate: SiteCertificate;
+  issuer: Issuer;
 }
 export type Kind = keyof ObjectOf;
 
@@ -107,6 +111,8 @@ export interface StoreView {
     byNetwork(networkId: string): Iterable<Service>;
     /** The same for a secret or config. */
     byPayload(id: string): Iterable<Service>;
+    /** Returns the services with a route for this host in their present or previous specification. */
+    byRouteHost(host: string): Iterable<Service>;
   };
   readonly tasks: Table<Task> & {
     byService(serviceId: string): Iterable<Task>;
@@ -129,6 +135,8 @@ export interface StoreView {
   readonly silences: Table<Silence>;
   readonly alertChannels: Table<AlertChannel> & { byName(name: string): AlertChannel | undefined };
   readonly grants: Table<Grant>;
+  readonly certificates: Table<SiteCertificate> & { byHost(host: string): SiteCertificate | undefined };
+  readonly issuers: Table<Issuer>;
   /** Returns the only cluster object, or undefined before there is one. */
   cluster(): Cluster | undefined;
 }

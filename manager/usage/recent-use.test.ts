@@ -21,6 +21,7 @@ async function setUp() {
   recent.start();
   const say = (nodeId: string, uses: Record<string, Use>, age: Millis = 0): void =>
     recent.take(nodeId, {
+      requests: [],
       age,
       host: { use: { cpu: 2 }, load: age, engine_disk: null, state_disk: null },
       tasks: Object.entries(uses).map(([task_id, use]) => ({ task_id, use })),
@@ -49,7 +50,7 @@ test('recent use: tells the present use of nodes, tasks and services, until a no
 test('recent use: a node is believed only about its own tasks, once each, and once in a period', async () => {
   const { clock, recent, say } = await setUp();
   const tasks = ['a', 'a', 'c', 'unknown'].map((task_id) => ({ task_id, use: { cpu: 1 } }));
-  recent.take('n1', { age: 0, host: null, tasks });
+  recent.take('n1', { age: 0, host: null, tasks, requests: [] });
   assert.deepEqual([...recent.ofServices()], [['web', { cpu: 1 }]]);
   for (let i = 0; i < 120; i++) {
     await clock.advance(500);

@@ -3,6 +3,7 @@ import { limits } from '../../lib/limits.js';
 import { anything, fields, id, list, optional, rule } from '../../proto/check.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
 import type { TaskSample } from '../../proto/gen/swarm/v1/TaskSample.js';
 import type { Use } from '../../proto/gen/swarm/v1/Use.js';
@@ -21,4 +22,15 @@ export const sample = fields<Sample>({
     fields<HostSample>({ use, load: measure, memory_total: measure, engine_disk: disk, state_disk: disk }),
   ),
   tasks: list(fields<TaskSample>({ task_id: id, use }), limits.sample_tasks_max),
+  requests: list(
+    fields<RequestSample>({
+      service_id: id,
+      canary: anything,
+      seconds: amount,
+      requests: amount,
+      errors: amount,
+      latency: measure,
+    }),
+    2 * limits.routes_max,
+  ),
 });

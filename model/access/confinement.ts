@@ -137,6 +137,7 @@ const SERVICE: Rules<ServiceSpec> = {
   autoscale: harmless,
   sticky: harmless,
   canary: harmless,
+  routes: harmless,
 
   task_template: (template, spec) => findings(TASK, template, spec),
   endpoint_spec: (endpoint) => endpoint?.ports.flatMap(ofPort) ?? [],

@@ -41,6 +41,8 @@ export const FEATURES: readonly Feature[] = [
     level: 6,
     marks: ['Grant.credential=certificate', 'Grant.role=deploy', 'Grant.role=admin', 'Grant.stacks', 'Grant.shared'],
   },
+  { name: 'x-route', level: 7, marks: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
+  { name: 'the settings of the proxy and of ACME', level: 7, marks: ['ClusterSpec.proxy', 'ClusterSpec.acme'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -53,3 +55,5 @@ export const MONITORING_LEVEL = 3;
 export const EXTENSIONS_LEVEL = 5;
 /** From this level on, each certificate of a client is a grant. */
 export const ROLES_LEVEL = 6;
+/** From this level on, a node runs a proxy for the routes of services. */
+export const ROUTES_LEVEL = 7;

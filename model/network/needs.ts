@@ -3,6 +3,7 @@
  * until they have their addresses, and places them.
  */
 import { isEncrypted as hasEncryption } from './encryption.js';
+import { leadsToTasks } from '../route/ports.js';
 import { isAtLeast, isTerminal } from '../task/state.js';
 import type {
   EndpointSpec,
@@ -33,13 +34,18 @@ export const portsOf = ({ endpoint_spec: endpoint }: Pick<ServiceSpec, 'endpoint
 /** Whether the routing mesh publishes the port, on every node. */
 export const isMeshPort = (port: PortConfig): boolean => port.publish_mode === 'ingress';
 
-export const usesMesh = (spec: Pick<ServiceSpec, 'endpoint_spec'>): boolean => portsOf(spec).some(isMeshPort);
+/** Whether the service's tasks are in the ingress network, by which published ports and proxies reach them. */
+export const usesMesh = (spec: Pick<ServiceSpec, 'endpoint_spec' | 'routes'>): boolean =>
+  portsOf(spec).some(isMeshPort) || spec.routes.some(leadsToTasks);
+
+export const isInMesh = (task: Pick<Task, 'ports' | 'route_ports'>): boolean =>
+  task.ports.some(isMeshPort) || task.route_ports.length > 0;
 
 export const hasVirtualIps = (endpoint: EndpointSpec | null): boolean => endpoint?.mode !== 'dnsrr';
 
 /** Whether the allocator must handle the task before it can be placed. */
-export function needsAddresses({ spec, ports }: Task): boolean {
-  return ports.some(isMeshPort) || spec.networks.some(({ target }) => !isEngineNetwork(target));
+export function needsAddresses(task: Task): boolean {
+  return isInMesh(task) || task.spec.networks.some(({ target }) => !isEngineNetwork(target));
 }
 
 /** Whether the task has all addresses that it needs. It gets them all at once. */

@@ -73,6 +73,11 @@ export const schema: object = {
         "canary": {
          "type": "Canary",
          "id": 17
+        },
+        "routes": {
+         "rule": "repeated",
+         "type": "Route",
+         "id": 18
         }
        }
       },
@@ -689,6 +694,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "NetworkAttachment",
          "id": 22
+        },
+        "route_ports": {
+         "rule": "repeated",
+         "type": "uint32",
+         "id": 32
         }
        },
        "nested": {
@@ -1045,6 +1055,10 @@ export const schema: object = {
         "page": {
          "type": "string",
          "id": 19
+        },
+        "proxy": {
+         "type": "ProxyStatus",
+         "id": 20
         }
        },
        "reserved": [
@@ -1258,6 +1272,14 @@ export const schema: object = {
         "alert_delay": {
          "type": "int64",
          "id": 12
+        },
+        "proxy": {
+         "type": "ProxySettings",
+         "id": 13
+        },
+        "acme": {
+         "type": "AcmeSettings",
+         "id": 14
         }
        }
       },
@@ -2175,6 +2197,423 @@ export const schema: object = {
         },
         "spec": {
          "type": "ConfigSpec",
+         "id": 5
+        }
+       }
+      },
+      "Route": {
+       "fields": {
+        "host": {
+         "type": "string",
+         "id": 1
+        },
+        "path": {
+         "type": "string",
+         "id": 2
+        },
+        "port": {
+         "type": "uint32",
+         "id": 3
+        },
+        "protocol": {
+         "type": "Protocol",
+         "id": 4
+        },
+        "redirect": {
+         "type": "string",
+         "id": 5
+        },
+        "tls": {
+         "type": "Tls",
+         "id": 6
+        },
+        "secret_id": {
+         "type": "string",
+         "id": 7
+        },
+        "secret_name": {
+         "type": "string",
+         "id": 8
+        }
+       },
+       "nested": {
+        "Protocol": {
+         "values": {
+          "http": 0,
+          "h2c": 1
+         }
+        },
+        "Tls": {
+         "values": {
+          "acme": 0,
+          "internal": 1,
+          "secret": 2,
+          "none": 3
+         }
+        }
+       }
+      },
+      "ProxySettings": {
+       "fields": {
+        "image": {
+         "type": "string",
+         "id": 1
+        },
+        "trusted_networks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "AcmeSettings": {
+       "fields": {
+        "directory": {
+         "type": "string",
+         "id": 1
+        },
+        "ca_certificate": {
+         "type": "string",
+         "id": 2
+        },
+        "email": {
+         "type": "string",
+         "id": 3
+        },
+        "profile": {
+         "type": "string",
+         "id": 4
+        },
+        "eab_id": {
+         "type": "string",
+         "id": 5
+        },
+        "eab_key": {
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "SiteCertificate": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "host": {
+         "type": "string",
+         "id": 5
+        },
+        "issued": {
+         "type": "IssuedCertificate",
+         "id": 6
+        },
+        "problem": {
+         "type": "string",
+         "id": 7
+        },
+        "next_attempt": {
+         "type": "string",
+         "id": 8
+        }
+       }
+      },
+      "IssuedCertificate": {
+       "fields": {
+        "chain": {
+         "type": "string",
+         "id": 1
+        },
+        "key": {
+         "type": "string",
+         "id": 2
+        },
+        "not_before": {
+         "type": "string",
+         "id": 3
+        },
+        "not_after": {
+         "type": "string",
+         "id": 4
+        },
+        "issuer_id": {
+         "type": "string",
+         "id": 5
+        }
+       }
+      },
+      "Issuer": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "directory": {
+         "type": "string",
+         "id": 5
+        },
+        "key": {
+         "type": "string",
+         "id": 6
+        },
+        "thumbprint": {
+         "type": "string",
+         "id": 7
+        },
+        "root": {
+         "type": "string",
+         "id": 8
+        }
+       }
+      },
+      "ProxyRecord": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "image": {
+         "type": "string",
+         "id": 2
+        },
+        "trusted_networks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "acme_thumbprint": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "RoutedService": {
+       "oneofs": {
+        "_canary_percent": {
+         "oneof": [
+          "canary_percent"
+         ]
+        }
+       },
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "name": {
+         "type": "string",
+         "id": 2
+        },
+        "routes": {
+         "rule": "repeated",
+         "type": "Route",
+         "id": 3
+        },
+        "sticky": {
+         "type": "bool",
+         "id": 4
+        },
+        "canary_percent": {
+         "type": "uint32",
+         "id": 5,
+         "options": {
+          "proto3_optional": true
+         }
+        }
+       }
+      },
+      "RouteTarget": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "service_id": {
+         "type": "string",
+         "id": 2
+        },
+        "address": {
+         "type": "string",
+         "id": 3
+        },
+        "port": {
+         "type": "uint32",
+         "id": 4
+        },
+        "canary": {
+         "type": "bool",
+         "id": 5
+        }
+       }
+      },
+      "ServedCertificate": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "pem": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ProxyStatus": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "problem": {
+         "type": "string",
+         "id": 2
+        },
+        "image": {
+         "type": "string",
+         "id": 3
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "starting": 0,
+          "serving": 1,
+          "failed": 2
+         }
+        }
+       }
+      },
+      "ListRoutesRequest": {
+       "fields": {}
+      },
+      "ListRoutesResponse": {
+       "fields": {
+        "routes": {
+         "rule": "repeated",
+         "type": "RouteReport",
+         "id": 1
+        },
+        "proxies": {
+         "rule": "repeated",
+         "type": "ProxyReport",
+         "id": 2
+        },
+        "internal_root": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "RouteReport": {
+       "fields": {
+        "route": {
+         "type": "Route",
+         "id": 1
+        },
+        "service_id": {
+         "type": "string",
+         "id": 2
+        },
+        "service_name": {
+         "type": "string",
+         "id": 3
+        },
+        "stack": {
+         "type": "string",
+         "id": 4
+        },
+        "tasks_serving": {
+         "type": "uint32",
+         "id": 5
+        },
+        "tasks_wanted": {
+         "type": "uint32",
+         "id": 6
+        },
+        "certificate": {
+         "type": "CertificateReport",
+         "id": 7
+        }
+       }
+      },
+      "CertificateReport": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "issuer": {
+         "type": "string",
+         "id": 2
+        },
+        "not_after": {
+         "type": "string",
+         "id": 3
+        },
+        "problem": {
+         "type": "string",
+         "id": 4
+        },
+        "next_attempt": {
+         "type": "string",
+         "id": 5
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "pending": 0,
+          "valid": 1,
+          "overdue": 2,
+          "expired": 3
+         }
+        }
+       }
+      },
+      "ProxyReport": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "node_name": {
+         "type": "string",
+         "id": 2
+        },
+        "addr": {
+         "type": "string",
+         "id": 3
+        },
+        "status": {
+         "type": "ProxyStatus",
+         "id": 4
+        },
+        "absence": {
+         "type": "string",
          "id": 5
         }
        }
@@ -6432,7 +6871,8 @@ export const schema: object = {
           "network_report",
           "farewell",
           "withdrawal_request",
-          "sample"
+          "sample",
+          "open_requests"
          ]
         }
        },
@@ -6476,6 +6916,19 @@ export const schema: object = {
         "sample": {
          "type": "Sample",
          "id": 10
+        },
+        "open_requests": {
+         "type": "OpenRequests",
+         "id": 11
+        }
+       }
+      },
+      "OpenRequests": {
+       "fields": {
+        "task_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
         }
        }
       },
@@ -6829,6 +7282,46 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 10
+        },
+        "update_proxies": {
+         "rule": "repeated",
+         "type": "ProxyRecord",
+         "id": 11
+        },
+        "remove_proxies": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 12
+        },
+        "update_routes": {
+         "rule": "repeated",
+         "type": "RoutedService",
+         "id": 13
+        },
+        "remove_routes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 14
+        },
+        "update_targets": {
+         "rule": "repeated",
+         "type": "RouteTarget",
+         "id": 15
+        },
+        "remove_targets": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 16
+        },
+        "update_certificates": {
+         "rule": "repeated",
+         "type": "ServedCertificate",
+         "id": 17
+        },
+        "remove_certificates": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 18
         }
        }
       },
@@ -7287,6 +7780,49 @@ export const schema: object = {
          "rule": "repeated",
          "type": "TaskSample",
          "id": 3
+        },
+        "requests": {
+         "rule": "repeated",
+         "type": "RequestSample",
+         "id": 4
+        }
+       }
+      },
+      "RequestSample": {
+       "oneofs": {
+        "_latency": {
+         "oneof": [
+          "latency"
+         ]
+        }
+       },
+       "fields": {
+        "service_id": {
+         "type": "string",
+         "id": 1
+        },
+        "canary": {
+         "type": "bool",
+         "id": 2
+        },
+        "seconds": {
+         "type": "double",
+         "id": 3
+        },
+        "requests": {
+         "type": "uint64",
+         "id": 4
+        },
+        "errors": {
+         "type": "uint64",
+         "id": 5
+        },
+        "latency": {
+         "type": "double",
+         "id": 6,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },
@@ -7648,6 +8184,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 3
+        },
+        "task_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
         }
        }
       },
@@ -8562,7 +9103,9 @@ export const schema: object = {
           "notice",
           "silence",
           "alert_channel",
-          "grant"
+          "grant",
+          "certificate",
+          "issuer"
          ]
         }
        },
@@ -8642,6 +9185,14 @@ export const schema: object = {
         "grant": {
          "type": "Grant",
          "id": 19
+        },
+        "certificate": {
+         "type": "SiteCertificate",
+         "id": 20
+        },
+        "issuer": {
+         "type": "Issuer",
+         "id": 21
         }
        },
        "nested": {
@@ -8757,6 +9308,16 @@ export const schema: object = {
          "rule": "repeated",
          "type": "Grant",
          "id": 17
+        },
+        "certificates": {
+         "rule": "repeated",
+         "type": "SiteCertificate",
+         "id": 18
+        },
+        "issuers": {
+         "rule": "repeated",
+         "type": "Issuer",
+         "id": 19
         }
        }
       }

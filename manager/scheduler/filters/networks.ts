@@ -1,5 +1,5 @@
 import { canEncrypt } from '../../../model/network/encryption.js';
-import { isEncrypted, isMeshPort, needsAddresses, storedNetworks } from '../../../model/network/needs.js';
+import { isEncrypted, isInMesh, needsAddresses, storedNetworks } from '../../../model/network/needs.js';
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
 import { nodeLevel } from '../../features/levels.js';
 import { ingressOf } from '../../store/references.js';
@@ -40,7 +40,7 @@ export const networking: Filter = (task) => (needsAddresses(task) ? networked : 
 /** If a network of the task must be encrypted, the node can encrypt overlay traffic. It is never sent unencrypted. */
 export const encryption: Filter = (task, networks) => {
   const used = storedNetworks(task.spec).flatMap(({ target }) => networks.get(target) ?? []);
-  const mesh = task.ports.some(isMeshPort) ? ingressOf(networks.values()) : undefined;
+  const mesh = isInMesh(task) ? ingressOf(networks.values()) : undefined;
   return [...used, ...(mesh ? [mesh] : [])].some(isEncrypted) ? encrypts : undefined;
 };
 

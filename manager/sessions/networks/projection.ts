@@ -156,6 +156,8 @@ export class NetworkProjection {
       case 'silence':
       case 'alert_channel':
       case 'grant':
+      case 'certificate':
+      case 'issuer':
         return;
     }
   }

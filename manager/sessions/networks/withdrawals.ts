@@ -49,7 +49,7 @@ export class Withdrawals {
   /** Waits for the changes up to `index`. If some nodes do not confirm them, the wait ends after a time limit. */
   begin(withdrawals: readonly Withdrawal[], index: number): void {
     for (const alike of groupBy(withdrawals, ({ networkIds }) => networkIds.join()).values()) {
-      const question = { id: ++this.#asked, index, network_ids: alike[0]?.networkIds ?? [] };
+      const question = { id: ++this.#asked, index, network_ids: alike[0]?.networkIds ?? [], task_ids: [] };
       this.#questions.set(question.id, {
         question,
         waiting: new Set(alike.map((one) => this.#wait(one, question.id))),

@@ -72,6 +72,8 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
       return ofGrant(event);
     case 'service_revision':
     case 'notice':
+    case 'certificate':
+    case 'issuer':
       return [];
   }
 }

@@ -10,6 +10,7 @@ import type { NetworkReportInput as _swarm_v1_NetworkReportInput, NetworkReport 
 import type { FarewellInput as _swarm_v1_FarewellInput, Farewell as _swarm_v1_Farewell } from '../../swarm/v1/Farewell.js';
 import type { WithdrawalRequestInput as _swarm_v1_WithdrawalRequestInput, WithdrawalRequest as _swarm_v1_WithdrawalRequest } from '../../swarm/v1/WithdrawalRequest.js';
 import type { SampleInput as _swarm_v1_SampleInput, Sample as _swarm_v1_Sample } from '../../swarm/v1/Sample.js';
+import type { OpenRequestsInput as _swarm_v1_OpenRequestsInput, OpenRequests as _swarm_v1_OpenRequests } from '../../swarm/v1/OpenRequests.js';
 
 export interface AgentMessageInput {
   'hello'?: (_swarm_v1_AgentHelloInput | null);
@@ -22,7 +23,8 @@ export interface AgentMessageInput {
   'farewell'?: (_swarm_v1_FarewellInput | null);
   'withdrawal_request'?: (_swarm_v1_WithdrawalRequestInput | null);
   'sample'?: (_swarm_v1_SampleInput | null);
-  'message'?: "hello"|"heartbeat"|"status_report"|"description"|"network_ack"|"attached"|"network_report"|"farewell"|"withdrawal_request"|"sample";
+  'open_requests'?: (_swarm_v1_OpenRequestsInput | null);
+  'message'?: "hello"|"heartbeat"|"status_report"|"description"|"network_ack"|"attached"|"network_report"|"farewell"|"withdrawal_request"|"sample"|"open_requests";
 }
 
 export interface AgentMessage {
@@ -36,4 +38,5 @@ export interface AgentMessage {
   'farewell'?: (_swarm_v1_Farewell | null);
   'withdrawal_request'?: (_swarm_v1_WithdrawalRequest | null);
   'sample'?: (_swarm_v1_Sample | null);
+  'open_requests'?: (_swarm_v1_OpenRequests | null);
 }

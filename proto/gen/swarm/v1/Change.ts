@@ -16,6 +16,8 @@ import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice }
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
+import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from '../../swarm/v1/SiteCertificate.js';
+import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -56,7 +58,9 @@ export interface ChangeInput {
   'silence'?: (_swarm_v1_SilenceInput | null);
   'alert_channel'?: (_swarm_v1_AlertChannelInput | null);
   'grant'?: (_swarm_v1_GrantInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant";
+  'certificate'?: (_swarm_v1_SiteCertificateInput | null);
+  'issuer'?: (_swarm_v1_IssuerInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer";
 }
 
 export interface Change {
@@ -79,4 +83,6 @@ export interface Change {
   'silence'?: (_swarm_v1_Silence | null);
   'alert_channel'?: (_swarm_v1_AlertChannel | null);
   'grant'?: (_swarm_v1_Grant | null);
+  'certificate'?: (_swarm_v1_SiteCertificate | null);
+  'issuer'?: (_swarm_v1_Issuer | null);
 }

@@ -4,6 +4,8 @@ import type { EncryptionConfigInput as _swarm_v1_EncryptionConfigInput, Encrypti
 import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm_v1_ExternalCa } from '../../swarm/v1/ExternalCa.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from '../../swarm/v1/RaftConfig.js';
 import type { _swarm_v1_VolumePolicy_OnLossInput, _swarm_v1_VolumePolicy_OnLoss } from '../../swarm/v1/VolumePolicy.js';
+import type { ProxySettingsInput as _swarm_v1_ProxySettingsInput, ProxySettings as _swarm_v1_ProxySettings } from '../../swarm/v1/ProxySettings.js';
+import type { AcmeSettingsInput as _swarm_v1_AcmeSettingsInput, AcmeSettings as _swarm_v1_AcmeSettings } from '../../swarm/v1/AcmeSettings.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ClusterSpecInput {
@@ -19,6 +21,8 @@ export interface ClusterSpecInput {
   'exec_off'?: (boolean);
   'on_loss'?: (_swarm_v1_VolumePolicy_OnLossInput);
   'alert_delay'?: (number | string | Long);
+  'proxy'?: (_swarm_v1_ProxySettingsInput | null);
+  'acme'?: (_swarm_v1_AcmeSettingsInput | null);
   '_task_history_retention_limit'?: "task_history_retention_limit";
 }
 
@@ -35,4 +39,6 @@ export interface ClusterSpec {
   'exec_off': (boolean);
   'on_loss': (_swarm_v1_VolumePolicy_OnLoss);
   'alert_delay': (number);
+  'proxy': (_swarm_v1_ProxySettings | null);
+  'acme': (_swarm_v1_AcmeSettings | null);
 }

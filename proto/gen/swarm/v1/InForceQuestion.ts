@@ -6,10 +6,12 @@ export interface InForceQuestionInput {
   'id'?: (number | string | Long);
   'index'?: (number | string | Long);
   'network_ids'?: (string)[];
+  'task_ids'?: (string)[];
 }
 
 export interface InForceQuestion {
   'id': (number);
   'index': (number);
   'network_ids': (string)[];
+  'task_ids': (string)[];
 }

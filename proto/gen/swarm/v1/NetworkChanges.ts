@@ -5,6 +5,10 @@ import type { NetworkEndpointInput as _swarm_v1_NetworkEndpointInput, NetworkEnd
 import type { NetworkServiceInput as _swarm_v1_NetworkServiceInput, NetworkService as _swarm_v1_NetworkService } from '../../swarm/v1/NetworkService.js';
 import type { PublishedPortInput as _swarm_v1_PublishedPortInput, PublishedPort as _swarm_v1_PublishedPort } from '../../swarm/v1/PublishedPort.js';
 import type { NetworkPeerInput as _swarm_v1_NetworkPeerInput, NetworkPeer as _swarm_v1_NetworkPeer } from '../../swarm/v1/NetworkPeer.js';
+import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _swarm_v1_ProxyRecord } from '../../swarm/v1/ProxyRecord.js';
+import type { RoutedServiceInput as _swarm_v1_RoutedServiceInput, RoutedService as _swarm_v1_RoutedService } from '../../swarm/v1/RoutedService.js';
+import type { RouteTargetInput as _swarm_v1_RouteTargetInput, RouteTarget as _swarm_v1_RouteTarget } from '../../swarm/v1/RouteTarget.js';
+import type { ServedCertificateInput as _swarm_v1_ServedCertificateInput, ServedCertificate as _swarm_v1_ServedCertificate } from '../../swarm/v1/ServedCertificate.js';
 
 export interface NetworkChangesInput {
   'update_networks'?: (_swarm_v1_NodeNetworkInput)[];
@@ -17,6 +21,14 @@ export interface NetworkChangesInput {
   'remove_ports'?: (string)[];
   'update_peers'?: (_swarm_v1_NetworkPeerInput)[];
   'remove_peers'?: (string)[];
+  'update_proxies'?: (_swarm_v1_ProxyRecordInput)[];
+  'remove_proxies'?: (string)[];
+  'update_routes'?: (_swarm_v1_RoutedServiceInput)[];
+  'remove_routes'?: (string)[];
+  'update_targets'?: (_swarm_v1_RouteTargetInput)[];
+  'remove_targets'?: (string)[];
+  'update_certificates'?: (_swarm_v1_ServedCertificateInput)[];
+  'remove_certificates'?: (string)[];
 }
 
 export interface NetworkChanges {
@@ -30,4 +42,12 @@ export interface NetworkChanges {
   'remove_ports': (string)[];
   'update_peers': (_swarm_v1_NetworkPeer)[];
   'remove_peers': (string)[];
+  'update_proxies': (_swarm_v1_ProxyRecord)[];
+  'remove_proxies': (string)[];
+  'update_routes': (_swarm_v1_RoutedService)[];
+  'remove_routes': (string)[];
+  'update_targets': (_swarm_v1_RouteTarget)[];
+  'remove_targets': (string)[];
+  'update_certificates': (_swarm_v1_ServedCertificate)[];
+  'remove_certificates': (string)[];
 }

@@ -5,6 +5,7 @@ import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1
 import type { EngineDescriptionInput as _swarm_v1_EngineDescriptionInput, EngineDescription as _swarm_v1_EngineDescription } from '../../swarm/v1/EngineDescription.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from '../../swarm/v1/TlsInfo.js';
 import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1_Emulation } from '../../swarm/v1/Emulation.js';
+import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _swarm_v1_ProxyStatus } from '../../swarm/v1/ProxyStatus.js';
 
 export interface NodeDescriptionInput {
   'hostname'?: (string);
@@ -25,6 +26,7 @@ export interface NodeDescriptionInput {
   'feature_level'?: (number);
   'emulation'?: (_swarm_v1_EmulationInput | null);
   'page'?: (string);
+  'proxy'?: (_swarm_v1_ProxyStatusInput | null);
 }
 
 export interface NodeDescription {
@@ -46,4 +48,5 @@ export interface NodeDescription {
   'feature_level': (number);
   'emulation': (_swarm_v1_Emulation | null);
   'page': (string);
+  'proxy': (_swarm_v1_ProxyStatus | null);
 }

@@ -9,6 +9,7 @@ import type { RebalanceInput as _swarm_v1_RebalanceInput, Rebalance as _swarm_v1
 import type { AutoscaleInput as _swarm_v1_AutoscaleInput, Autoscale as _swarm_v1_Autoscale } from '../../swarm/v1/Autoscale.js';
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from '../../swarm/v1/VolumePolicy.js';
 import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from '../../swarm/v1/Canary.js';
+import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
 
 export interface ServiceSpecInput {
   'name'?: (string);
@@ -27,6 +28,7 @@ export interface ServiceSpecInput {
   'sticky'?: (boolean);
   'volumes'?: (_swarm_v1_VolumePolicyInput)[];
   'canary'?: (_swarm_v1_CanaryInput | null);
+  'routes'?: (_swarm_v1_RouteInput)[];
 }
 
 export interface ServiceSpec {
@@ -46,4 +48,5 @@ export interface ServiceSpec {
   'sticky': (boolean);
   'volumes': (_swarm_v1_VolumePolicy)[];
   'canary': (_swarm_v1_Canary | null);
+  'routes': (_swarm_v1_Route)[];
 }

@@ -16,6 +16,8 @@ import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice }
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
+import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from '../../swarm/v1/SiteCertificate.js';
+import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -36,6 +38,8 @@ export interface StoreSnapshotInput {
   'silences'?: (_swarm_v1_SilenceInput)[];
   'alert_channels'?: (_swarm_v1_AlertChannelInput)[];
   'grants'?: (_swarm_v1_GrantInput)[];
+  'certificates'?: (_swarm_v1_SiteCertificateInput)[];
+  'issuers'?: (_swarm_v1_IssuerInput)[];
 }
 
 export interface StoreSnapshot {
@@ -56,4 +60,6 @@ export interface StoreSnapshot {
   'silences': (_swarm_v1_Silence)[];
   'alert_channels': (_swarm_v1_AlertChannel)[];
   'grants': (_swarm_v1_Grant)[];
+  'certificates': (_swarm_v1_SiteCertificate)[];
+  'issuers': (_swarm_v1_Issuer)[];
 }

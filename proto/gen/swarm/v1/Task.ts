@@ -91,6 +91,7 @@ export interface TaskInput {
   'excused'?: (boolean);
   'canary'?: (boolean);
   'not_ready_since'?: (string);
+  'route_ports'?: (number)[];
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -125,4 +126,5 @@ export interface Task {
   'excused': (boolean);
   'canary': (boolean);
   'not_ready_since': (string);
+  'route_ports': (number)[];
 }

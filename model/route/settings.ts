@@ -1,0 +1,26 @@
+/** The cluster's settings for routes, with their defaults, and the nodes that serve routes. */
+import type { Cluster, Issuer, Node } from '../../proto/types.js';
+import { ROUTES_LEVEL } from '../features/table.js';
+
+/** A branch with long-term support. */
+export const PROXY_IMAGE = 'haproxy:3.2';
+export const ACME_DIRECTORY = 'https://acme-v02.api.letsencrypt.org/directory';
+/** A node with this label set to "false" runs no proxy, and gets no keys of sites. */
+export const PROXY_LABEL = 'swarm-ts.proxy';
+/** Every proxy answers 200 here, for any host name, over HTTP and HTTPS. */
+export const HEALTH_PATH = '/.well-known/swarm-ts/health';
+
+export const proxyImageOf = (cluster: Cluster | undefined): string => cluster?.spec.proxy?.image || PROXY_IMAGE;
+
+export const acmeDirectoryOf = (cluster: Cluster | undefined): string =>
+  cluster?.spec.acme?.directory || ACME_DIRECTORY;
+
+/** Returns the account at the authority that is set now. */
+export const acmeAccountOf = (cluster: Cluster | undefined, issuers: Iterable<Issuer>): Issuer | undefined =>
+  [...issuers].find(({ directory }) => directory === acmeDirectoryOf(cluster));
+
+export const isExcluded = ({ spec }: Node): boolean => spec.labels[PROXY_LABEL]?.toLowerCase() === 'false';
+
+/** Whether the node runs a proxy while there are routes. A drained node does, since DNS still leads to it. */
+export const runsProxy = (node: Node): boolean =>
+  !isExcluded(node) && (node.description?.feature_level ?? 0) >= ROUTES_LEVEL;

@@ -1,0 +1,18 @@
+// Original file: proto/route.proto
+
+
+export interface IssuedCertificateInput {
+  'chain'?: (string);
+  'key'?: (string);
+  'not_before'?: (string);
+  'not_after'?: (string);
+  'issuer_id'?: (string);
+}
+
+export interface IssuedCertificate {
+  'chain': (string);
+  'key': (string);
+  'not_before': (string);
+  'not_after': (string);
+  'issuer_id': (string);
+}

@@ -1,0 +1,16 @@
+// Original file: proto/route.proto
+
+import type { RouteReportInput as _swarm_v1_RouteReportInput, RouteReport as _swarm_v1_RouteReport } from '../../swarm/v1/RouteReport.js';
+import type { ProxyReportInput as _swarm_v1_ProxyReportInput, ProxyReport as _swarm_v1_ProxyReport } from '../../swarm/v1/ProxyReport.js';
+
+export interface ListRoutesResponseInput {
+  'routes'?: (_swarm_v1_RouteReportInput)[];
+  'proxies'?: (_swarm_v1_ProxyReportInput)[];
+  'internal_root'?: (string);
+}
+
+export interface ListRoutesResponse {
+  'routes': (_swarm_v1_RouteReport)[];
+  'proxies': (_swarm_v1_ProxyReport)[];
+  'internal_root': (string);
+}

@@ -1,0 +1,10 @@
+// Original file: proto/dispatcher.proto
+
+
+export interface OpenRequestsInput {
+  'task_ids'?: (string)[];
+}
+
+export interface OpenRequests {
+  'task_ids': (string)[];
+}

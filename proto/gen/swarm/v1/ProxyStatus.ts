@@ -1,0 +1,32 @@
+// Original file: proto/route.proto
+
+
+// Original file: proto/route.proto
+
+export const _swarm_v1_ProxyStatus_State = {
+  starting: 'starting',
+  serving: 'serving',
+  failed: 'failed',
+} as const;
+
+export type _swarm_v1_ProxyStatus_StateInput =
+  | 'starting'
+  | 0
+  | 'serving'
+  | 1
+  | 'failed'
+  | 2
+
+export type _swarm_v1_ProxyStatus_State = typeof _swarm_v1_ProxyStatus_State[keyof typeof _swarm_v1_ProxyStatus_State]
+
+export interface ProxyStatusInput {
+  'state'?: (_swarm_v1_ProxyStatus_StateInput);
+  'problem'?: (string);
+  'image'?: (string);
+}
+
+export interface ProxyStatus {
+  'state': (_swarm_v1_ProxyStatus_State);
+  'problem': (string);
+  'image': (string);
+}

@@ -1,0 +1,20 @@
+// Original file: proto/route.proto
+
+import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
+
+export interface RoutedServiceInput {
+  'key'?: (string);
+  'name'?: (string);
+  'routes'?: (_swarm_v1_RouteInput)[];
+  'sticky'?: (boolean);
+  'canary_percent'?: (number);
+  '_canary_percent'?: "canary_percent";
+}
+
+export interface RoutedService {
+  'key': (string);
+  'name': (string);
+  'routes': (_swarm_v1_Route)[];
+  'sticky': (boolean);
+  'canary_percent'?: (number);
+}

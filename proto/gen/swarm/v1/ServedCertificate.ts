@@ -1,0 +1,12 @@
+// Original file: proto/route.proto
+
+
+export interface ServedCertificateInput {
+  'key'?: (string);
+  'pem'?: (string);
+}
+
+export interface ServedCertificate {
+  'key': (string);
+  'pem': (string);
+}
