@@ -68,6 +68,23 @@ export async function programOf(name: string, release: string): Promise<string> 
   return join(folder, 'root/usr/bin', name);
 }
 
+/** Returns a folder with a package and all that it needs, including the C library. Throws SoftwareUnavailable. */
+export async function rootOf(name: string, release: string): Promise<string> {
+  const packages = { names: [name], more: [], withLibraries: true };
+  return join(await cached(`${name}-${release}-root`, (draft) => fetch(name, packages, release, draft)), 'root');
+}
+
+/** Returns the start of a command line that runs a program with the libraries below `root`. */
+export function loaderOf(root: string): [loader: string, ...options: string[]] {
+  const libraries = ['lib', 'usr/lib']
+    .map((each) => join(root, each))
+    .filter((each) => existsSync(each))
+    .flatMap((each) => readdirSync(each).flatMap((name) => (name.endsWith('-linux-gnu') ? [join(each, name)] : [])));
+  const loader = libraries.flatMap((each) => find(each, ['.'], (name) => /^ld-.*\.so/.test(name)) ?? [])[0];
+  if (loader === undefined) throw new Error(`${root} has no C library`);
+  return [loader, '--library-path', libraries.join(':')];
+}
+
 /** Fetches the packages, and unpacks them into the subfolder `root`. */
 async function fetch(
   what: string,
@@ -137,13 +154,5 @@ function find(root: string, folders: readonly string[], isWanted: (name: string)
   return undefined;
 }
 
-function withLibraries(folder: string, program: string): string {
-  const root = join(folder, 'root');
-  const libraries = ['lib', 'usr/lib']
-    .map((each) => join(root, each))
-    .filter((each) => existsSync(each))
-    .flatMap((each) => readdirSync(each).flatMap((name) => (name.endsWith('-linux-gnu') ? [join(each, name)] : [])));
-  const loader = libraries.flatMap((each) => find(each, ['.'], (name) => /^ld-.*\.so/.test(name)) ?? [])[0];
-  if (loader === undefined) throw new Error(`${root} has no C library`);
-  return `exec ${[loader, '--library-path', libraries.join(':'), program].map(shellWord).join(' ')} "$@"`;
-}
+const withLibraries = (folder: string, program: string): string =>
+  `exec ${[...loaderOf(join(folder, 'root')), program].map(shellWord).join(' ')} "$@"`;
