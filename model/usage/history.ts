@@ -9,5 +9,12 @@ export const SERIES_KINDS = ['node', 'stack', 'service'] as const;
 export type SeriesKind = (typeof SERIES_KINDS)[number];
 
 /** `disk`: the used bytes of a node's fullest disk. */
-export const KEPT_MEASURES = [...MEASURES, 'disk'] as const;
+export const RESOURCE_MEASURES = [...MEASURES, 'disk'] as const;
+export type ResourceMeasure = (typeof RESOURCE_MEASURES)[number];
+
+/** Of services with routes: requests and answers 500 to 599 per second, and the mean seconds until an answer. */
+export const REQUEST_MEASURES = ['requests', 'errors', 'latency'] as const;
+export type RequestMeasure = (typeof REQUEST_MEASURES)[number];
+
+export const KEPT_MEASURES = [...RESOURCE_MEASURES, ...REQUEST_MEASURES] as const;
 export type KeptMeasure = (typeof KEPT_MEASURES)[number];

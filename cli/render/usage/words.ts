@@ -20,6 +20,11 @@ function size(bytes: number): string {
   return `${unit === 0 ? value.toFixed(0) : digits(value)}${units[unit]}`;
 }
 
+/** One request in a minute must not look like none. */
+const perSecond = (count: number): string => `${count > 0 && count < 0.095 ? count.toPrecision(1) : digits(count)}/s`;
+
+const time = (seconds: number): string => (seconds < 0.9995 ? `${digits(seconds * 1000)}ms` : `${digits(seconds)}s`);
+
 const rate = (title: string): Style => ({ title, show: (bytes) => `${size(bytes)}/s`, least: 1024, rows: 3 });
 
 export const STYLES: Readonly<Record<KeptMeasure, Style>> = {
@@ -30,6 +35,9 @@ export const STYLES: Readonly<Record<KeptMeasure, Style>> = {
   read: rate('Disk reads'),
   written: rate('Disk writes'),
   disk: { title: 'Fullest disk', show: size, least: 1024, rows: 3 },
+  requests: { title: 'Requests', show: perSecond, least: 0.1, rows: 6 },
+  errors: { title: 'Errors (500 to 599)', show: perSecond, least: 0.1, rows: 3 },
+  latency: { title: 'Time to answer', show: time, least: 0.01, rows: 3 },
 };
 
 /** Returns the beginning of a point. */

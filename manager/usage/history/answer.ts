@@ -67,6 +67,7 @@ function addBlock(buckets: Buckets, block: Block, keys: string[], { start: from,
 }
 
 function lineOf(buckets: Buckets, { count }: Steps, measure: KeptMeasure): UsageLine | undefined {
+  if (measure === 'requests' || measure === 'errors' || measure === 'latency') return undefined;
   const columns = columnsOf(measure);
   const valuesOf = (column: number): number[] => Array.from({ length: count }, (_, i) => buckets.value(i, column));
   const [means, peaks] = [valuesOf(columns.mean), valuesOf(columns.peak)];

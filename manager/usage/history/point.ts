@@ -4,27 +4,33 @@
  * A point is a row of 16-bit numbers, little-endian: the minutes that were measured, each measure's mean, each one's
  * peak, and the limits. A row of zeros is a hole.
  */
-import { KEPT_MEASURES, type KeptMeasure } from '../../../model/usage/history.js';
+import { RESOURCE_MEASURES, type ResourceMeasure } from '../../../model/usage/history.js';
 
-const LIMITED: readonly KeptMeasure[] = ['cpu', 'memory', 'disk'];
+const LIMITED: readonly ResourceMeasure[] = ['cpu', 'memory', 'disk'];
 
 /** The columns. */
 export const MINUTES = 0;
 export const MEANS = 1;
-export const PEAKS = MEANS + KEPT_MEASURES.length;
-export const LIMITS = PEAKS + KEPT_MEASURES.length;
+export const PEAKS = MEANS + RESOURCE_MEASURES.length;
+export const LIMITS = PEAKS + RESOURCE_MEASURES.length;
 export const WIDTH = LIMITS + LIMITED.length;
 
-export function columnsOf(measure: KeptMeasure): { mean: number; peak: number; limit: number | undefined } {
-  const [index, limited] = [KEPT_MEASURES.indexOf(measure), LIMITED.indexOf(measure)];
+export function columnsOf(measure: ResourceMeasure): { mean: number; peak: number; limit: number | undefined } {
+  const [index, limited] = [RESOURCE_MEASURES.indexOf(measure), LIMITED.indexOf(measure)];
   return { mean: MEANS + index, peak: PEAKS + index, limit: limited < 0 ? undefined : LIMITS + limited };
 }
 
-export type Values = Partial<Record<KeptMeasure, number | undefined>>;
+export type Values = Partial<Record<ResourceMeasure, number | undefined>>;
 
 export function pointOfMinute(mean: Values, peak: Values, limit: Values): Uint16Array {
-  const codes = (values: Values, measures: readonly KeptMeasure[]) => measures.map((each) => pack(values[each] ?? NaN));
-  return Uint16Array.of(1, ...codes(mean, KEPT_MEASURES), ...codes(peak, KEPT_MEASURES), ...codes(limit, LIMITED));
+  const codes = (values: Values, measures: readonly ResourceMeasure[]) =>
+    measures.map((each) => pack(values[each] ?? NaN));
+  return Uint16Array.of(
+    1,
+    ...codes(mean, RESOURCE_MEASURES),
+    ...codes(peak, RESOURCE_MEASURES),
+    ...codes(limit, LIMITED),
+  );
 }
 
 const HOLE = 0;
