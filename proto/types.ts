@@ -65,6 +65,7 @@ export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec' | 'sta
 export type Grant = Always<GrantMessage, 'version'>;
 export type SiteCertificate = Always<SiteCertificateMessage, 'version'>;
 export type Issuer = Always<IssuerMessage, 'version'>;
+export type { IssuedCertificate } from './gen/swarm/v1/IssuedCertificate.js';
 export type { Route } from './gen/swarm/v1/Route.js';
 
 export type { ContainerSpec, Resources, Platform, EngineDescription };

@@ -2320,13 +2320,32 @@ export const schema: object = {
          "type": "IssuedCertificate",
          "id": 6
         },
-        "problem": {
-         "type": "string",
+        "order": {
+         "type": "CertificateOrder",
          "id": 7
         },
-        "next_attempt": {
-         "type": "string",
+        "setback": {
+         "type": "Setback",
          "id": 8
+        },
+        "obstacle": {
+         "type": "string",
+         "id": 9
+        },
+        "node_addresses": {
+         "rule": "repeated",
+         "type": "NodeAddress",
+         "id": 10
+        },
+        "validations": {
+         "rule": "repeated",
+         "type": "Expense",
+         "id": 11
+        },
+        "issuances": {
+         "rule": "repeated",
+         "type": "Expense",
+         "id": 12
         }
        }
       },
@@ -2351,6 +2370,124 @@ export const schema: object = {
         "issuer_id": {
          "type": "string",
          "id": 5
+        },
+        "profile": {
+         "type": "string",
+         "id": 6
+        },
+        "renew_at": {
+         "type": "string",
+         "id": 7
+        },
+        "renewal_id": {
+         "type": "string",
+         "id": 8
+        },
+        "advice_at": {
+         "type": "string",
+         "id": 9
+        }
+       }
+      },
+      "CertificateOrder": {
+       "fields": {
+        "step": {
+         "type": "Step",
+         "id": 1
+        },
+        "since": {
+         "type": "string",
+         "id": 2
+        },
+        "issuer_id": {
+         "type": "string",
+         "id": 3
+        },
+        "profile": {
+         "type": "string",
+         "id": 4
+        },
+        "key": {
+         "type": "string",
+         "id": 5
+        },
+        "replaces": {
+         "type": "string",
+         "id": 6
+        },
+        "url": {
+         "type": "string",
+         "id": 7
+        },
+        "poll_at": {
+         "type": "string",
+         "id": 8
+        },
+        "sight": {
+         "type": "string",
+         "id": 9
+        }
+       },
+       "nested": {
+        "Step": {
+         "values": {
+          "placing": 0,
+          "placed": 1,
+          "validating": 2,
+          "finalizing": 3
+         }
+        }
+       }
+      },
+      "Setback": {
+       "fields": {
+        "problem": {
+         "type": "string",
+         "id": 1
+        },
+        "count": {
+         "type": "uint32",
+         "id": 2
+        },
+        "at": {
+         "type": "string",
+         "id": 3
+        },
+        "retry_at": {
+         "type": "string",
+         "id": 4
+        },
+        "settings": {
+         "type": "string",
+         "id": 5
+        },
+        "sight": {
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "NodeAddress": {
+       "fields": {
+        "address": {
+         "type": "string",
+         "id": 1
+        },
+        "node_id": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "Expense": {
+       "fields": {
+        "issuer_id": {
+         "type": "string",
+         "id": 1
+        },
+        "at": {
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -2387,6 +2524,26 @@ export const schema: object = {
         "root": {
          "type": "string",
          "id": 8
+        },
+        "account_url": {
+         "type": "string",
+         "id": 9
+        },
+        "settings": {
+         "type": "string",
+         "id": 10
+        },
+        "eab_id": {
+         "type": "string",
+         "id": 11
+        },
+        "setback": {
+         "type": "Setback",
+         "id": 12
+        },
+        "orders_paid_at": {
+         "type": "string",
+         "id": 13
         }
        }
       },

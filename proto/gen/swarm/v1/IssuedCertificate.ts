@@ -7,6 +7,10 @@ export interface IssuedCertificateInput {
   'not_before'?: (string);
   'not_after'?: (string);
   'issuer_id'?: (string);
+  'profile'?: (string);
+  'renew_at'?: (string);
+  'renewal_id'?: (string);
+  'advice_at'?: (string);
 }
 
 export interface IssuedCertificate {
@@ -15,4 +19,8 @@ export interface IssuedCertificate {
   'not_before': (string);
   'not_after': (string);
   'issuer_id': (string);
+  'profile': (string);
+  'renew_at': (string);
+  'renewal_id': (string);
+  'advice_at': (string);
 }

@@ -1,6 +1,7 @@
 // Original file: proto/route.proto
 
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
+import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from '../../swarm/v1/Setback.js';
 
 export interface IssuerInput {
   'id'?: (string);
@@ -11,6 +12,11 @@ export interface IssuerInput {
   'key'?: (string);
   'thumbprint'?: (string);
   'root'?: (string);
+  'account_url'?: (string);
+  'settings'?: (string);
+  'eab_id'?: (string);
+  'setback'?: (_swarm_v1_SetbackInput | null);
+  'orders_paid_at'?: (string);
 }
 
 export interface Issuer {
@@ -22,4 +28,9 @@ export interface Issuer {
   'key': (string);
   'thumbprint': (string);
   'root': (string);
+  'account_url': (string);
+  'settings': (string);
+  'eab_id': (string);
+  'setback': (_swarm_v1_Setback | null);
+  'orders_paid_at': (string);
 }

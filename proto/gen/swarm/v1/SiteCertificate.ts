@@ -2,6 +2,10 @@
 
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
 import type { IssuedCertificateInput as _swarm_v1_IssuedCertificateInput, IssuedCertificate as _swarm_v1_IssuedCertificate } from '../../swarm/v1/IssuedCertificate.js';
+import type { CertificateOrderInput as _swarm_v1_CertificateOrderInput, CertificateOrder as _swarm_v1_CertificateOrder } from '../../swarm/v1/CertificateOrder.js';
+import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from '../../swarm/v1/Setback.js';
+import type { NodeAddressInput as _swarm_v1_NodeAddressInput, NodeAddress as _swarm_v1_NodeAddress } from '../../swarm/v1/NodeAddress.js';
+import type { ExpenseInput as _swarm_v1_ExpenseInput, Expense as _swarm_v1_Expense } from '../../swarm/v1/Expense.js';
 
 export interface SiteCertificateInput {
   'id'?: (string);
@@ -10,8 +14,12 @@ export interface SiteCertificateInput {
   'updated_at'?: (string);
   'host'?: (string);
   'issued'?: (_swarm_v1_IssuedCertificateInput | null);
-  'problem'?: (string);
-  'next_attempt'?: (string);
+  'order'?: (_swarm_v1_CertificateOrderInput | null);
+  'setback'?: (_swarm_v1_SetbackInput | null);
+  'obstacle'?: (string);
+  'node_addresses'?: (_swarm_v1_NodeAddressInput)[];
+  'validations'?: (_swarm_v1_ExpenseInput)[];
+  'issuances'?: (_swarm_v1_ExpenseInput)[];
 }
 
 export interface SiteCertificate {
@@ -21,6 +29,10 @@ export interface SiteCertificate {
   'updated_at': (string);
   'host': (string);
   'issued': (_swarm_v1_IssuedCertificate | null);
-  'problem': (string);
-  'next_attempt': (string);
+  'order': (_swarm_v1_CertificateOrder | null);
+  'setback': (_swarm_v1_Setback | null);
+  'obstacle': (string);
+  'node_addresses': (_swarm_v1_NodeAddress)[];
+  'validations': (_swarm_v1_Expense)[];
+  'issuances': (_swarm_v1_Expense)[];
 }

@@ -1,0 +1,12 @@
+// Original file: proto/route.proto
+
+
+export interface NodeAddressInput {
+  'address'?: (string);
+  'node_id'?: (string);
+}
+
+export interface NodeAddress {
+  'address': (string);
+  'node_id': (string);
+}

@@ -1,0 +1,20 @@
+// Original file: proto/route.proto
+
+
+export interface SetbackInput {
+  'problem'?: (string);
+  'count'?: (number);
+  'at'?: (string);
+  'retry_at'?: (string);
+  'settings'?: (string);
+  'sight'?: (string);
+}
+
+export interface Setback {
+  'problem': (string);
+  'count': (number);
+  'at': (string);
+  'retry_at': (string);
+  'settings': (string);
+  'sight': (string);
+}
