@@ -4,9 +4,9 @@
  * what they had. Then it asks each manager about its nodes. Other nodes without a session are not waited for.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
-import { limits } from '../../lib/limits.js';
 import type { InForceQuestion } from '../../proto/gen/swarm/v1/InForceQuestion.js';
 import { fromLeader } from '../sessions/link.js';
+import { patienceFor } from '../sessions/networks/withdrawals.js';
 import type { StoreView } from '../store/types.js';
 import type { Relay } from './seats.js';
 
@@ -46,7 +46,7 @@ export class WithdrawalRounds {
       question: { ...question, index: Math.max(question.index, view.index) },
       nodes: new Set(searchingIn(question.network_ids)),
       relays: new Set(),
-      cancel: clock.after(limits.endpoint_withdrawal_ms, () => this.#rounds.delete(id)),
+      cancel: clock.after(patienceFor(question.task_ids), () => this.#rounds.delete(id)),
     };
     this.#rounds.set(id, round);
     if (round.nodes.size === 0) this.#askAll(id, round);

@@ -2,7 +2,8 @@ import type { Cancel } from '../../lib/clock.js';
 
 /**
  * Tracks how many of its network changes an agent has in force. Each noted change begins a new revision. A message
- * contains everything up to a revision, and the agent acknowledges messages.
+ * contains everything up to a revision, and the agent acknowledges messages. It also names the withdrawn tasks to which
+ * its proxy still has open requests.
  */
 export class NetworkProgress {
   /** The full set is the first revision. */
@@ -12,7 +13,8 @@ export class NetworkProgress {
   #underWay: { sequence: number; revision: number }[] = [];
   #acknowledged = 0;
   #lastSequence = 0;
-  readonly #waiters = new Set<{ revision: number; then: () => void }>();
+  #busyTasks: ReadonlySet<string> = new Set();
+  readonly #waiters = new Set<{ revision: number; taskIds: readonly string[]; then: () => void }>();
 
   /** Notes that the agent must receive a change. */
   noted(): void {
@@ -37,19 +39,26 @@ export class NetworkProgress {
     this.#underWay = this.#underWay.filter((each) => each.sequence > sequence);
     if (done) this.#reach(done.revision);
   }
+  /** Notes all tasks with open requests. */
+  openRequests(taskIds: readonly string[]): void {
+    this.#busyTasks = new Set(taskIds);
+    this.#reach(this.#acknowledged);
+  }
   /** The session has ended, so nothing waits for it. */
   abandon(): void {
+    this.#busyTasks = new Set();
     this.#reach(Infinity);
   }
 
-  /** Calls `then` once everything noted so far is in force. Only for an agent that is behind. */
-  whenInForce(then: () => void): Cancel {
-    const waiter = { revision: this.#revision, then };
+  /** Whether everything noted so far is in force, and these tasks have no open requests. */
+  isDoneWith(taskIds: readonly string[], revision = this.#revision): boolean {
+    return this.#acknowledged >= revision && !taskIds.some((id) => this.#busyTasks.has(id));
+  }
+  /** Calls `then` once that holds. Only for an agent that is not done yet. */
+  whenDoneWith(taskIds: readonly string[], then: () => void): Cancel {
+    const waiter = { revision: this.#revision, taskIds, then };
     this.#waiters.add(waiter);
     return () => this.#waiters.delete(waiter);
-  }
-  get isBehind(): boolean {
-    return this.#acknowledged < this.#revision;
   }
   /** Whether changes wait to be sent. */
   get hasNoted(): boolean {
@@ -62,6 +71,7 @@ export class NetworkProgress {
 
   #reach(revision: number): void {
     this.#acknowledged = revision;
-    for (const waiter of this.#waiters) if (waiter.revision <= revision && this.#waiters.delete(waiter)) waiter.then();
+    for (const waiter of this.#waiters)
+      if (this.isDoneWith(waiter.taskIds, waiter.revision) && this.#waiters.delete(waiter)) waiter.then();
   }
 }

@@ -212,6 +212,7 @@ export class Sessions {
     const message = bounded(said);
     if (message.hello) return this.#greet(guest, message.hello);
     if (message.network_ack) return this.#networks.acknowledged(session, message.network_ack);
+    if (message.open_requests) return session.progress.openRequests(message.open_requests.task_ids);
     if (message.withdrawal_request) return this.#networks.withdrawNode(session);
     if (message.network_report) {
       const report = message.network_report;

@@ -87,7 +87,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'does not wait until nodes have a withdrawal in force',
     file: 'manager/sessions/networks/confirmations.ts',
-    find: 'session.progress.isBehind',
+    find: '!session.progress.isDoneWith(task_ids)',
     replace: 'false',
     seed: 2,
   },

@@ -1,10 +1,10 @@
 /** Answers the leader's questions whether the nodes of this manager have changes of their networks in force. */
 import type { Cancel, Clock } from '../../../lib/clock.js';
-import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
 import type { IndexWaiters } from '../index-waiters.js';
 import type { Session } from '../session.js';
+import { patienceFor } from './withdrawals.js';
 
 export interface ConfirmationsOptions {
   clock: Clock;
@@ -25,7 +25,7 @@ export class Confirmations {
   }
 
   /** Gives no answer once the stop that depends on it has begun anyway. */
-  asked({ id, index, network_ids }: InForceQuestion): void {
+  asked({ id, index, network_ids, task_ids }: InForceQuestion): void {
     const { clock, log, applied, sessionsIn, answer } = this.#options;
     const behind = new Set<Session>();
     const cancels: Cancel[] = [];
@@ -44,13 +44,13 @@ export class Confirmations {
       end();
     };
     const waitForNodes = (): void => {
-      for (const session of sessionsIn(network_ids)) if (session.progress.isBehind) behind.add(session);
+      for (const session of sessionsIn(network_ids)) if (!session.progress.isDoneWith(task_ids)) behind.add(session);
       for (const session of behind)
-        cancels.push(session.progress.whenInForce(() => void (behind.delete(session) && answerIfDone())));
+        cancels.push(session.progress.whenDoneWith(task_ids, () => void (behind.delete(session) && answerIfDone())));
       answerIfDone();
     };
     this.#open.add(end);
-    cancels.push(clock.after(limits.endpoint_withdrawal_ms, giveUp));
+    cancels.push(clock.after(patienceFor(task_ids), giveUp));
     cancels.push(applied.when(index, waitForNodes));
   }
   /** Forgets all questions. Those of another leader have other ids. */

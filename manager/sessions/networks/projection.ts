@@ -1,9 +1,11 @@
 /**
- * What nodes must know about networks, derived from the store: records by key, and which nodes get them. Built once
+ * What nodes must know about networks and routes, derived from the store: records by key, and which nodes get them. Built once
  * from everything that is stored, then updated by the events of each commit, at a cost in proportion to what they
  * change. Every manager derives the same records for an index.
  */
 import { isEncrypted } from '../../../model/network/needs.js';
+import { claimedHosts } from '../../../model/route/hosts.js';
+import { runsProxy } from '../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../proto/types.js';
@@ -18,11 +20,13 @@ import {
   networkRecord,
   nodeRecords,
   PEERS,
+  PROXY,
   rangesOf,
   serviceRecords,
   type Group,
   type ProjectedRecord,
 } from './records.js';
+import { certificateRecords, proxyRecord, routeRecords, targetRecords } from './route-records.js';
 
 /** What a commit has changed in the projection. */
 export interface Touched {
@@ -35,6 +39,9 @@ export interface Touched {
 }
 const untouched = (): Touched => ({ groups: new Set(), networks: new Set(), nodes: new Set() });
 
+/** What records are derived from: a stored object, or the name of a routed host. */
+type Origin = 'task' | 'service' | 'node' | 'cluster' | 'host';
+
 /** Returns an id that is unique within a group. */
 const recordId = (record: ProjectedRecord): string => `${record.kind} ${keyOf(record)}`;
 
@@ -42,15 +49,18 @@ export class NetworkProjection {
   readonly #view: StoreView;
   readonly #logs = new Map<Group, RecordLog>();
   /** Records by the id of the object they come from. */
-  readonly #origins = {
-    task: new Map<string, ProjectedRecord[]>(),
-    service: new Map<string, ProjectedRecord[]>(),
-    node: new Map<string, ProjectedRecord[]>(),
+  readonly #origins: Record<Origin, Map<string, ProjectedRecord[]>> = {
+    task: new Map(),
+    service: new Map(),
+    node: new Map(),
+    cluster: new Map(),
+    host: new Map(),
   };
   /** By node and network: the number of reasons why the node takes part. */
   readonly #reasons = new Map<string, Map<Group, number>>();
   readonly #ranges = new Map<string, readonly string[]>();
-  #ports = 0;
+  /** The number of published ports, and of services with routes. With any of them, every node is in the mesh. */
+  readonly #entrances = { ports: 0, routes: 0 };
   #ingress: string | undefined;
   #encrypts = false;
   #index: number;
@@ -65,6 +75,8 @@ export class NetworkProjection {
     for (const node of view.nodes.values()) this.#putNode(node);
     for (const service of view.services.values()) this.#putService(service);
     this.#putTasks(view.tasks.values());
+    this.#putProxy();
+    this.#putHosts([...view.services.values()].flatMap(claimedHosts));
   }
 
   /** Index of the last commit that was noted. */
@@ -74,15 +86,17 @@ export class NetworkProjection {
   /** Returns the groups whose records the node must have. */
   groupsOf(nodeId: string): Set<Group> {
     const groups = new Set(this.#reasons.get(nodeId)?.keys());
-    if (this.#ports > 0 && this.#ingress !== undefined && this.#view.nodes.get(nodeId)) groups.add(this.#ingress);
+    const node = this.#view.nodes.get(nodeId);
+    if (node && this.#isMeshInUse && this.#ingress !== undefined) groups.add(this.#ingress);
     for (const group of groups) if (!this.networkRecord(group, nodeId)) groups.delete(group);
     if (groups.size > 0) groups.add(PEERS);
+    if (node && this.#entrances.routes > 0 && runsProxy(node)) groups.add(PROXY);
     return groups;
   }
   /** Whether the node may send connections into one of the networks. */
   takesPart(nodeId: string, networkIds: readonly string[]): boolean {
     const reasons = this.#reasons.get(nodeId);
-    return networkIds.some((id) => reasons?.has(id) || (id === this.#ingress && this.#ports > 0));
+    return networkIds.some((id) => reasons?.has(id) || (id === this.#ingress && this.#isMeshInUse));
   }
   /**
    * Returns the networks that the node must have, by id: those whose records it gets, and those of its ended tasks that
@@ -102,8 +116,7 @@ export class NetworkProjection {
   }
   /** Returns undefined for a network that is gone. */
   logOf(group: Group): RecordLog | undefined {
-    const isStored = group === PEERS || this.#view.networks.get(group) !== undefined;
-    return isStored ? this.#log(group) : this.#logs.get(group);
+    return this.#exists(group) ? this.#log(group) : this.#logs.get(group);
   }
   networkRecord(networkId: Group, nodeId: string): NodeNetwork | undefined {
     const network = this.#view.networks.get(networkId);
@@ -121,11 +134,17 @@ export class NetworkProjection {
   forget(index: number): void {
     for (const [group, log] of this.#logs) {
       log.forget(index);
-      const isGone = group !== PEERS && !this.#view.networks.get(group);
-      if (!isGone || !log.isEmpty) continue;
+      if (this.#exists(group) || !log.isEmpty) continue;
       this.#logs.delete(group);
       this.#knownSince = Math.max(this.#knownSince, log.changedAt);
     }
+  }
+
+  get #isMeshInUse(): boolean {
+    return this.#entrances.ports + this.#entrances.routes > 0;
+  }
+  #exists(group: Group): boolean {
+    return group === PEERS || group === PROXY || this.#view.networks.get(group) !== undefined;
   }
 
   #noteEvent(event: StoreEvent): void {
@@ -133,10 +152,7 @@ export class NetworkProjection {
       case 'task':
         return this.#noteTask(event);
       case 'service':
-        if (event.action === 'remove') return this.#put('service', event.object.id, []);
-        if (event.action === 'update' && changesStandby(event.old, event.object))
-          this.#putTasks(this.#view.tasks.byService(event.object.id));
-        return this.#putService(event.object);
+        return this.#noteService(event);
       case 'node':
         return this.#noteNode(event);
       case 'network':
@@ -144,8 +160,13 @@ export class NetworkProjection {
       case 'cluster':
         if (event.action === 'update' && event.old.data_path_port !== event.object.data_path_port)
           for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
-        return;
+        return this.#putProxy();
+      case 'issuer':
+        return this.#putProxy();
+      case 'certificate':
+        return this.#putHosts([event.object.host]);
       case 'secret':
+        return this.#putHosts([...this.#view.services.byPayload(event.object.id)].flatMap(claimedHosts));
       case 'config':
       case 'volume':
       case 'backup_target':
@@ -156,16 +177,24 @@ export class NetworkProjection {
       case 'silence':
       case 'alert_channel':
       case 'grant':
-      case 'certificate':
-      case 'issuer':
         return;
     }
+  }
+  #noteService(event: StoreEvent & { kind: 'service' }): void {
+    const { object: service, action } = event;
+    const old = action === 'update' ? event.old : undefined;
+    const hosts = [...claimedHosts(service), ...(old ? claimedHosts(old) : [])];
+    const mayReroute = hosts.length > 0 && old?.spec_version.index !== service.spec_version.index;
+    if (mayReroute || (old && changesStandby(old, service))) this.#putTasks(this.#view.tasks.byService(service.id));
+    if (mayReroute) this.#putHosts(hosts);
+    if (action === 'remove') this.#put('service', service.id, []);
+    else this.#putService(service);
   }
   #noteTask(event: StoreEvent & { kind: 'task' }): void {
     const { object: task, action } = event;
     const old = action === 'update' ? event.old : undefined;
     if (task.networks.length === 0 && !old?.networks.length) return;
-    this.#put('task', task.id, action === 'remove' ? [] : endpointsOf(task, this.#view));
+    this.#put('task', task.id, action === 'remove' ? [] : this.#recordsOf(task));
     // The networks that a node keeps depend on its tasks, including ended ones.
     if (old?.node_id !== task.node_id || !sameMessage(old.networks, task.networks))
       this.#touched.nodes.add(task.node_id).add(old?.node_id ?? '');
@@ -183,7 +212,8 @@ export class NetworkProjection {
       this.#put('node', node.id, []);
       this.#setRanges(node.id, []);
     } else this.#putNode(node);
-    if (!sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
+    const changesProxy = old !== undefined && runsProxy(old) !== runsProxy(node);
+    if (changesProxy || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
     // Whether its tasks serve depends only on its state, and their lasting names on its description.
     const isDown = node.status.state === 'down';
     if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description))
@@ -210,17 +240,26 @@ export class NetworkProjection {
   }
 
   #putTasks(tasks: Iterable<Task>): void {
-    for (const task of tasks) if (task.networks.length > 0) this.#put('task', task.id, endpointsOf(task, this.#view));
+    for (const task of tasks) if (task.networks.length > 0) this.#put('task', task.id, this.#recordsOf(task));
+  }
+  #recordsOf(task: Task): ProjectedRecord[] {
+    return [...endpointsOf(task, this.#view), ...targetRecords(task, this.#view)];
   }
   #putService(service: Service): void {
-    this.#put('service', service.id, serviceRecords(service, this.#view));
+    this.#put('service', service.id, [...serviceRecords(service, this.#view), ...routeRecords(service)]);
+  }
+  #putProxy(): void {
+    this.#put('cluster', '', [proxyRecord(this.#view)]);
+  }
+  #putHosts(hosts: readonly string[]): void {
+    for (const host of new Set(hosts)) this.#put('host', host, certificateRecords(host, this.#view));
   }
   #putNode(node: Node): void {
     this.#put('node', node.id, nodeRecords(node, this.#view, this.#encrypts));
     this.#setRanges(node.id, rangesOf(node, this.#view));
   }
   /** Replaces the records of an object. */
-  #put(kind: 'task' | 'service' | 'node', id: string, records: ProjectedRecord[]): void {
+  #put(kind: Origin, id: string, records: ProjectedRecord[]): void {
     const origins = this.#origins[kind];
     const before = origins.get(id) ?? [];
     if (records.length > 0) origins.set(id, records);
@@ -254,10 +293,10 @@ export class NetworkProjection {
   #count(record: ProjectedRecord, by: 1 | -1): void {
     this.#touched.groups.add(record.group);
     if (record.kind === 'endpoints') this.#countReason(record.value.node_id, record.group, by);
-    if (record.kind !== 'ports') return;
-    const had = this.#ports > 0;
-    this.#ports += by;
-    if (had !== this.#ports > 0) for (const { id } of this.#view.nodes.values()) this.#touched.nodes.add(id);
+    if (record.kind !== 'ports' && record.kind !== 'routes') return;
+    const had = this.#entrances[record.kind] > 0;
+    const has = (this.#entrances[record.kind] += by) > 0;
+    if (had !== has) for (const { id } of this.#view.nodes.values()) this.#touched.nodes.add(id);
   }
   #setRanges(nodeId: string, networks: readonly string[]): void {
     for (const id of networks) this.#countReason(nodeId, id, 1);

@@ -4,7 +4,11 @@ import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoin
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NetworkService } from '../../../proto/gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
+import type { ProxyRecord } from '../../../proto/gen/swarm/v1/ProxyRecord.js';
 import type { PublishedPort } from '../../../proto/gen/swarm/v1/PublishedPort.js';
+import type { RoutedService } from '../../../proto/gen/swarm/v1/RoutedService.js';
+import type { RouteTarget } from '../../../proto/gen/swarm/v1/RouteTarget.js';
+import type { ServedCertificate } from '../../../proto/gen/swarm/v1/ServedCertificate.js';
 import { bridgeMacOf, macOf } from '../../../model/network/facts.js';
 import { isOfHost } from '../../../model/network/reach.js';
 import { containerName } from '../../../model/task/name.js';
@@ -21,10 +25,11 @@ import { lastingNames } from './lasting-names.js';
 
 /**
  * Records that go to the same nodes. The records of a network go to the nodes that take part in it. The records of
- * nodes go to every node that takes part in any network.
+ * nodes go to every node that takes part in any network. Those of routes go to the nodes that run a proxy.
  */
 export type Group = string;
 export const PEERS: Group = 'peers';
+export const PROXY: Group = 'proxy';
 
 /** `own`: the value for the endpoint's own node. `isLocal`: other nodes do not need the endpoint yet. */
 export type ProjectedRecord = { group: Group } & (
@@ -32,6 +37,10 @@ export type ProjectedRecord = { group: Group } & (
   | { kind: 'services'; value: NetworkService }
   | { kind: 'ports'; value: PublishedPort }
   | { kind: 'peers'; value: NetworkPeer }
+  | { kind: 'proxies'; value: ProxyRecord }
+  | { kind: 'routes'; value: RoutedService }
+  | { kind: 'targets'; value: RouteTarget }
+  | { kind: 'certificates'; value: ServedCertificate }
 );
 export type RecordKind = ProjectedRecord['kind'];
 
@@ -45,7 +54,7 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
     const plain = addresses.map(withoutPrefix);
-    // The ingress network has no names, and only published ports lead into it. Every node gets its records.
+    // The ingress network has no names, and only published ports and routes lead into it. Every node gets its records.
     const isOfMesh = view.networks.get(network_id)?.spec.ingress === true;
     const value: NetworkEndpoint = {
       key: `${task.id}/${network_id}`,

@@ -20,6 +20,7 @@ import { lingerOf } from './lingering.js';
 import { NodeNetworks } from './node-networks.js';
 import { NetworkProjection, type Touched } from './projection.js';
 import { isWilling, type Group } from './records.js';
+import { isRouted } from './route-records.js';
 import { Withdrawals, type Withdrawal } from './withdrawals.js';
 
 /** Removed records are remembered for at least this long. An agent that was away for longer may need all records. */
@@ -119,9 +120,11 @@ export class SessionNetworks {
   /** Tells the node when all nodes that may send connections to its tasks have in force what is stored now. */
   withdrawNode(session: Session): void {
     if (!session.isStarted) return;
-    const networkIds = [...new Set([...this.#options.view.tasks.byNode(session.nodeId)].flatMap(networkIdsOf))];
+    const tasks = [...this.#options.view.tasks.byNode(session.nodeId)];
+    const networkIds = [...new Set(tasks.flatMap(networkIdsOf))];
+    const routedIds = this.#routedIds(tasks);
     const onOut = (): void => session.send({ withdrawal_ack: {} });
-    this.#withdrawals.begin([{ id: session.nodeId, networkIds, linger: 0, onOut }], this.projection.index);
+    this.#withdrawals.begin([{ id: session.nodeId, networkIds, routedIds, linger: 0, onOut }], this.projection.index);
   }
   acknowledged(session: Session, { sequence, err }: NetworkAck): void {
     const { log } = this.#options;
@@ -190,7 +193,10 @@ export class SessionNetworks {
       send(session);
     };
     const linger = Math.max(0, (this.#lingering.get(task.id) ?? 0) - clock.monotonic());
-    return { id: task.id, networkIds: networkIdsOf(task), linger, onOut };
+    return { id: task.id, networkIds: networkIdsOf(task), routedIds: this.#routedIds([task]), linger, onOut };
+  }
+  #routedIds(tasks: readonly Task[]): string[] {
+    return tasks.filter((task) => isRouted(task, this.#options.view)).map(({ id }) => id);
   }
 
   #sweep(): void {

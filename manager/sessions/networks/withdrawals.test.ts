@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { limits } from '../../../lib/limits.js';
 import { makeNetwork, makeTask } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
-import { cluster, newNode, type Agent } from '../../testing/dispatcher.js';
+import { change, cluster, newNode, type Agent } from '../../testing/dispatcher.js';
 
 const network: StoreChange = {
   action: 'create',
@@ -14,11 +14,11 @@ const network: StoreChange = {
     state: { vni: 7, ipam: [{ subnet: '10.0.7.0/24', gateway: '10.0.7.1' }] },
   }),
 };
-const taskOn = (slot: number): StoreChange => ({
+const taskOn = (slot: number, route_ports: number[] = []): StoreChange => ({
   action: 'create',
   kind: 'task',
   object: makeTask({
-    ...{ id: `t${slot}`, service_id: 'web', slot, node_id: `n${slot}` },
+    ...{ id: `t${slot}`, service_id: 'web', slot, node_id: `n${slot}`, route_ports },
     status: { state: 'running' },
     desired_state: 'running',
     networks: [{ network_id: 'a', addresses: [`10.0.7.${slot + 1}/24`] }],
@@ -63,5 +63,43 @@ test('a node’s withdrawal does not wait for a node whose session has ended', a
   two.session.closed();
   await clock.advance(limits.endpoint_settle_ms);
   assert.ok(isConfirmed());
+  await dispatcher.stop();
+});
+
+/** t1 is routed and must stop. All nodes have confirmed that, but the proxy of n2 still has a request open. */
+async function draining() {
+  const { dispatcher, store, clock, join } = await cluster(network, taskOn(1, [80]), taskOn(2, [80]));
+  const agents = [await join('n1'), await join('n2')] as const;
+  for (const agent of agents) acknowledge(agent);
+  await change(store, 't1', { desired_state: 'shutdown' });
+  await clock.advance(100);
+  const open = (...task_ids: string[]) => agents[1].session.receive({ open_requests: { task_ids } });
+  open('t1', 'other');
+  for (const agent of agents) acknowledge(agent);
+  const wait = async (seconds: number) => {
+    for (let second = 0; second < seconds; second++) {
+      for (const { session } of agents) session.receive({ heartbeat: {} });
+      await clock.advance(1_000);
+    }
+  };
+  const isStopped = () =>
+    agents[0].got.some(({ assignments }) => assignments?.update_tasks?.some((one) => one.desired_state === 'shutdown'));
+  return { dispatcher, open, wait, isStopped };
+}
+
+test('a routed task is told to stop only when no proxy has an open request to it', async () => {
+  const { dispatcher, open, wait, isStopped } = await draining();
+  await wait(limits.route_drain_ms / 1_000 - 5);
+  assert.ok(!isStopped());
+  open('other');
+  await wait(3);
+  assert.ok(isStopped());
+  await dispatcher.stop();
+});
+
+test('a node cannot keep a task from stopping by naming it forever', async () => {
+  const { dispatcher, wait, isStopped } = await draining();
+  await wait((limits.route_drain_ms + limits.endpoint_withdrawal_ms) / 1_000 + 1);
+  assert.ok(isStopped());
   await dispatcher.stop();
 });

@@ -1,7 +1,7 @@
 /**
  * Delays a task's stop order until no node sends it new connections. Every node first removes the endpoint from its
  * maps, which the leader confirms for the nodes of all managers. SIGTERM follows a moment later, so that connections
- * which are still opening succeed. Kept only in this manager's memory: another one begins again, and an agent that has
+ * which are still opening succeed. A routed task also waits until the proxies have no open request to it. Kept only in this manager's memory: another one begins again, and an agent that has
  * received a stop order does not take it back.
  *
  * A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a task's or a
@@ -12,6 +12,9 @@ import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
+
+/** A routed task may have clients of other kinds too. */
+const ROUTED_SLOWNESS: Millis = 2_000;
 
 export interface WithdrawalsOptions {
   clock: Clock;
@@ -24,6 +27,8 @@ export interface Withdrawal {
   id: string;
   /** The networks whose nodes must confirm. */
   networkIds: string[];
+  /** The tasks whose open requests must end. */
+  routedIds: string[];
   /** Shortest time to wait. */
   linger: Millis;
   /** Called when the stop may begin. */
@@ -35,6 +40,10 @@ interface Waiting extends Withdrawal {
   question: number;
   cancel: Cancel;
 }
+
+/** Returns how long the answer to a question about these routed tasks is waited for. */
+export const patienceFor = (routedIds: readonly string[]): Millis =>
+  limits.endpoint_withdrawal_ms + (routedIds.length > 0 ? limits.route_drain_ms : 0);
 
 export class Withdrawals {
   readonly #options: WithdrawalsOptions;
@@ -48,8 +57,9 @@ export class Withdrawals {
 
   /** Waits for the changes up to `index`. If some nodes do not confirm them, the wait ends after a time limit. */
   begin(withdrawals: readonly Withdrawal[], index: number): void {
-    for (const alike of groupBy(withdrawals, ({ networkIds }) => networkIds.join()).values()) {
-      const question = { id: ++this.#asked, index, network_ids: alike[0]?.networkIds ?? [], task_ids: [] };
+    for (const alike of groupBy(withdrawals, (one) => [...one.networkIds, ...one.routedIds].join()).values()) {
+      const { networkIds = [], routedIds = [] } = alike[0] ?? {};
+      const question = { id: ++this.#asked, index, network_ids: networkIds, task_ids: routedIds };
       this.#questions.set(question.id, {
         question,
         waiting: new Set(alike.map((one) => this.#wait(one, question.id))),
@@ -61,12 +71,16 @@ export class Withdrawals {
   askAgain(): void {
     for (const { question } of this.#questions.values()) this.#options.ask(question);
   }
-  /** Waits some more before the stop: nodes that confirm slowly are equally slow to finish opening a connection. */
+  /**
+   * Waits some more before the stop: nodes that confirm slowly are equally slow to finish opening a connection. The time
+   * that a routed task took for its requests says nothing about that.
+   */
   answered(questionId: number): void {
     const { clock } = this.#options;
     for (const waiting of this.#questions.get(questionId)?.waiting ?? []) {
       const took = clock.monotonic() - waiting.since;
-      const settle = Math.max(limits.endpoint_settle_ms, took, waiting.linger - took);
+      const slowness = waiting.routedIds.length > 0 ? Math.min(took, ROUTED_SLOWNESS) : took;
+      const settle = Math.max(limits.endpoint_settle_ms, slowness, waiting.linger - took);
       waiting.cancel();
       waiting.cancel = clock.after(settle, () => this.end(waiting.id));
     }
@@ -90,9 +104,9 @@ export class Withdrawals {
 
   #wait(withdrawal: Withdrawal, question: number): Waiting {
     const { clock, log } = this.#options;
-    const { id, linger } = withdrawal;
+    const { id, linger, routedIds } = withdrawal;
     this.drop(id);
-    const cancel = clock.after(Math.max(limits.endpoint_withdrawal_ms, linger), () => {
+    const cancel = clock.after(Math.max(patienceFor(routedIds), linger), () => {
       log.warn({ id }, 'a task or node stops although some nodes may still send connections to it');
       this.end(id);
     });

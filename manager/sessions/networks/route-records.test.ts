@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { ROUTES_LEVEL } from '../../../model/features/table.js';
+import { PROXY_LABEL } from '../../../model/route/settings.js';
+import type { NetworkChanges } from '../../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
+import type { SiteCertificateInput } from '../../../proto/gen/swarm/v1/SiteCertificate.js';
+import { codec } from '../../../proto/messages.js';
+import { makeSecret } from '../../../proto/objects.js';
+import type { SiteCertificate } from '../../../proto/types.js';
+import { canaryWorld, imageOf, MINUTE, pass, promote, rest } from '../../testing/canary.js';
+import type { World } from '../../testing/orchestrator.js';
+import { NodeNetworks } from './node-networks.js';
+import { NetworkProjection } from './projection.js';
+
+const HOST = 'shop.example.com';
+const KINDS = ['proxies', 'routes', 'targets', 'certificates'] as const;
+const changesCodec = codec<object, NetworkChanges>('NetworkChanges');
+
+type Held = { [K in (typeof KINDS)[number]]: Map<string, NetworkChanges[`update_${K}`][number]> };
+const nothing = (): Held => ({ proxies: new Map(), routes: new Map(), targets: new Map(), certificates: new Map() });
+
+function receive(held: Held, sent: NodeNetworks): Held {
+  const changes = changesCodec.decode(Buffer.concat(sent.next().fields));
+  for (const kind of KINDS) {
+    const records: Map<string, object> = held[kind];
+    for (const key of changes[`remove_${kind}`]) records.delete(key);
+    for (const record of changes[`update_${kind}`]) records.set(record.key, record);
+  }
+  return held;
+}
+
+/** Returns what the node has after all increments, which must be what a new manager would send it. */
+function follow(w: World, nodeId: string): () => Held {
+  const projection = new NetworkProjection(w.store.view);
+  const sent = new NodeNetworks(projection, nodeId, '');
+  const held = receive(nothing(), sent);
+  w.store.watch((commit) => void (projection.note(commit).nodes.has(nodeId) && sent.markStale()));
+  return () => {
+    const whole = receive(nothing(), new NodeNetworks(new NetworkProjection(w.store.view), nodeId, ''));
+    assert.deepEqual(receive(held, sent), whole);
+    return held;
+  };
+}
+
+const version = (image: string, ...routes: RouteInput[]) => ({
+  task_template: { container_spec: { image } },
+  routes: routes.map((route) => ({ host: HOST, port: 80, ...route })),
+});
+
+/** n1 has this version, and n2 an older one. */
+async function world(traffic?: number) {
+  const w = await canaryWorld(2, {}, { canary: null });
+  await w.setNode('n1', { description: { feature_level: ROUTES_LEVEL } });
+  const [n1, n2] = [follow(w, 'n1'), follow(w, 'n2')];
+  assert.deepEqual(n1(), nothing(), 'without a route, there is no proxy');
+  await w.setService('web', version('v1', {}));
+  await pass(w, MINUTE);
+  if (traffic !== undefined) await w.setService('web', { canary: { tasks: 1, traffic } });
+  const targets = (): string[] =>
+    [...n1().targets.values()]
+      .map(({ key, port, canary }) => `${imageOf(w.store.view.tasks.get(key)!)}:${port}${canary ? ' canary' : ''}`)
+      .sort();
+  return { w, n1, n2, targets };
+}
+
+async function issue(w: World): Promise<void> {
+  const input = { id: 'c', version: {}, host: HOST, issued: { chain: 'chain\n', key: 'key\n' } };
+  const object = codec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical(input);
+  await w.write({ action: 'create', kind: 'certificate', object });
+}
+
+test('routes: only nodes with a proxy get records and keys, and only while there is a route', async () => {
+  const { w, n1, n2, targets } = await world();
+  await issue(w);
+  assert.deepEqual(targets(), ['v1:0', 'v1:0']);
+  assert.deepEqual([n1().proxies.size, n1().routes.size, n1().certificates.get(HOST)?.pem], [1, 1, 'chain\nkey\n']);
+  assert.deepEqual(n2(), nothing());
+
+  await w.setNode('n1', { spec: { availability: 'drain' } });
+  assert.equal(n1().certificates.size, 1);
+  await w.setNode('n1', { spec: { labels: { [PROXY_LABEL]: 'False' } } });
+  assert.deepEqual(n1(), nothing());
+  await w.setNode('n1', { spec: { labels: {} } });
+  assert.equal(n1().certificates.size, 1);
+  await w.removeService('web');
+  assert.deepEqual(n1(), nothing());
+});
+
+test('routes: a further route restarts no task, and a moved port does so while old tasks keep theirs', async () => {
+  const { w, n1, targets } = await world();
+  const before = [...n1().targets.keys()];
+  await w.setService('web', version('v1', {}, { path: '/api' }));
+  await pass(w, MINUTE);
+  assert.deepEqual([...n1().targets.keys()], before);
+
+  await w.setService('web', version('v1', { port: 3000 }));
+  assert.deepEqual(targets(), ['v1:80', 'v1:80']);
+  await pass(w, MINUTE);
+  assert.deepEqual(targets(), ['v1:0', 'v1:0']);
+  assert.ok(before.every((id) => !n1().targets.has(id)));
+});
+
+test('routes: canaries have their share until the promotion', async () => {
+  const { w, n1, targets } = await world(10);
+  await w.setService('web', version('v2', {}));
+  await rest(w);
+  assert.deepEqual([targets(), n1().routes.get('web')?.canary_percent], [['v1:0', 'v1:0', 'v2:0 canary'], 10]);
+  await promote(w);
+  await pass(w, MINUTE);
+  assert.deepEqual([targets(), n1().routes.get('web')?.canary_percent], [['v2:0', 'v2:0'], undefined]);
+});
+
+test('routes: a certificate of the user serves until the leader has one', async () => {
+  const { w, n1 } = await world();
+  const object = makeSecret({ id: 's', spec: { name: 's', data: Buffer.from('own') } });
+  await w.write({ action: 'create', kind: 'secret', object });
+  const served = () => n1().certificates.get(HOST)?.pem;
+  await w.setService('web', version('v1', { tls: 'secret', secret_id: 's', secret_name: 's' }));
+  assert.equal(served(), 'own');
+  await w.setService('web', version('v1', {}));
+  assert.equal(served(), 'own');
+  await issue(w);
+  assert.equal(served(), 'chain\nkey\n');
+  await w.setService('web', version('v1', { tls: 'none' }));
+  assert.equal(served(), undefined);
+});

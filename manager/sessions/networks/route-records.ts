@@ -1,0 +1,68 @@
+/** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
+import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
+import { acmeAccountOf, proxyImageOf } from '../../../model/route/settings.js';
+import { awaitsPromotion } from '../../../model/service/canary.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { isServing, PROXY, withoutPrefix, type ProjectedRecord } from './records.js';
+
+export function proxyRecord(view: StoreView): ProjectedRecord {
+  const cluster = view.cluster();
+  const value = {
+    key: 'proxy',
+    image: proxyImageOf(cluster),
+    trusted_networks: cluster?.spec.proxy?.trusted_networks ?? [],
+    acme_thumbprint: acmeAccountOf(cluster, view.issuers.values())?.thumbprint ?? '',
+  };
+  return { group: PROXY, kind: 'proxies', value };
+}
+
+export function routeRecords(service: Service): ProjectedRecord[] {
+  const { name, routes, sticky, canary } = service.spec;
+  if (routes.length === 0) return [];
+  const percent = awaitsPromotion(service) ? canary?.traffic : undefined;
+  const share = percent === undefined ? {} : { canary_percent: percent };
+  return [{ group: PROXY, kind: 'routes', value: { key: service.id, name, routes, sticky, ...share } }];
+}
+
+export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {
+  const spec = view.services.get(task.service_id)?.spec;
+  if (!spec?.routes.some(leadsToTasks) || !isServing(task, view)) return [];
+  const [address] =
+    task.networks.find(({ network_id }) => view.networks.get(network_id)?.spec.ingress)?.addresses ?? [];
+  if (address === undefined) return [];
+  const { id: key, service_id, canary } = task;
+  const value = { key, service_id, address: withoutPrefix(address), port: formerPort(task, spec) ?? 0, canary };
+  return [{ group: PROXY, kind: 'targets', value }];
+}
+
+/** Whether proxies may have sent requests to the task. */
+export const isRouted = (task: Task, view: StoreView): boolean =>
+  task.route_ports.length > 0 || (view.services.get(task.service_id)?.spec.routes.some(leadsToTasks) ?? false);
+
+/**
+ * The service that was changed last decides where the host's certificate comes from. If it has just given up a
+ * certificate of its own, that one serves until the leader has another.
+ */
+export function certificateRecords(host: string, view: StoreView): ProjectedRecord[] {
+  const routeOf = (spec: ServiceSpec | null) => spec?.routes.find((route) => route.host === host);
+  const [service] = [...view.services.byRouteHost(host)]
+    .filter(({ spec }) => routeOf(spec))
+    .sort((a, b) => b.spec_version.index - a.spec_version.index || (a.id < b.id ? -1 : 1));
+  const route = service && routeOf(service.spec);
+  if (!route || route.tls === 'none') return [];
+  const pem =
+    route.tls === 'secret'
+      ? ownPem(route.secret_id, view)
+      : (issuedPem(host, view) ?? ownPem(routeOf(service.previous_spec)?.secret_id ?? '', view));
+  return pem === undefined ? [] : [{ group: PROXY, kind: 'certificates', value: { key: host, pem } }];
+}
+
+function issuedPem(host: string, view: StoreView): string | undefined {
+  const issued = view.certificates.byHost(host)?.issued;
+  return issued ? `${issued.chain.trimEnd()}\n${issued.key}` : undefined;
+}
+
+function ownPem(secretId: string, view: StoreView): string | undefined {
+  return view.secrets.get(secretId)?.spec.data.toString();
+}
