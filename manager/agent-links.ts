@@ -22,11 +22,12 @@ export function agentLinks(options: AgentLinksOptions): AgentLinks {
   const { self, leaderAddr, dialLeader } = options;
   const here: LeaderRoute = {
     name: self.addr,
+    isHere: true,
     dial: dialHere((link) => dispatcher.accept({ managerId: self.nodeId }, link)),
   };
   const leader = (): LeaderRoute | undefined => {
     const addr = leaderAddr();
-    if (addr !== undefined) return { name: addr, dial: dialLeader(addr) };
+    if (addr !== undefined) return { name: addr, isHere: false, dial: dialLeader(addr) };
     return dispatcher.isRunning ? here : undefined;
   };
   const sessions = new Sessions({ ...options, leader });

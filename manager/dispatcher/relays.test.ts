@@ -207,7 +207,7 @@ test('relays: a stop order waits for the nodes of a manager that lags, also thro
   await pass(1_000);
   assert.deepEqual([two.serving(), mayStop()], [['b'], false]);
   two.acknowledge();
-  await pass(2_000);
+  await pass(3_000);
   assert.ok(mayStop());
 });
 

@@ -22,10 +22,17 @@ const REDIAL = { first: 20, most: 2_000 };
  */
 const ARRIVAL_WAIT: Millis = 1_000;
 
+/**
+ * After an election, the writes that have waited for it go first. The TLS handshake of a new link would delay them, on
+ * the leader too.
+ */
+export const WRITES_FIRST: Millis = 100;
+
 /** A leader as this manager reaches it. */
 export interface LeaderRoute {
   /** Differs between leaders. */
   name: string;
+  isHere: boolean;
   dial: Dial;
 }
 
@@ -59,6 +66,7 @@ export class Uplink {
   readonly #backoff: Backoff;
   readonly #arrivals = new Set<() => void>();
   #current: Current | undefined;
+  #lastDialled: string | undefined;
   /** Time is counted in beats, so a manager that stood still does not blame the leader. */
   #unanswered = 0;
   /** The leader is of a version that serves all agents itself, or does not count this manager as one. */
@@ -103,7 +111,10 @@ export class Uplink {
     this.#isRefused = false;
     this.#unanswered = 0; // a new leader gives all nodes their full time
     this.#backoff.reset();
-    this.#dial();
+    const isElected = this.#lastDialled !== undefined && this.#lastDialled !== leader.name;
+    if (!isElected || leader.isHere) return this.#dial();
+    this.#close('the cluster has another leader');
+    this.#stopRedial = this.#options.clock.after(WRITES_FIRST, () => this.#dial());
   }
 
   /**
@@ -129,6 +140,7 @@ export class Uplink {
     this.#close('the manager has another link');
     const leader = this.#options.leader();
     if (!leader) return;
+    this.#lastDialled = leader.name;
     const link = leader.dial({
       onMessage: (message) => {
         if (message.beat) this.#answered(current, message.beat.index);

@@ -10,6 +10,7 @@ import { agentLinks, type AgentLinks } from '../agent-links.js';
 import { dialHere, type Dial } from '../sessions/link.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
+import { WRITES_FIRST } from '../sessions/uplink.js';
 import { Agent, newNode, web } from './dispatcher.js';
 
 const IDS = ['m1', 'm2', 'm3'];
@@ -93,7 +94,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
     if (id !== undefined) catchUp(member(id));
     if (id !== undefined) member(id).dispatcher.start();
     for (const { sessions } of members.values()) sessions.leaderChanged();
-    await clock.advance(0);
+    await clock.advance(WRITES_FIRST);
   };
   await lead('m1');
   return {
