@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { SystemRandom } from '../../../lib/random.js';
 import { ROUTES_LEVEL } from '../../../model/features/table.js';
 import { PROXY_LABEL } from '../../../model/route/settings.js';
 import type { NetworkChanges } from '../../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -8,6 +9,7 @@ import type { SiteCertificateInput } from '../../../proto/gen/swarm/v1/SiteCerti
 import { codec } from '../../../proto/messages.js';
 import { makeSecret } from '../../../proto/objects.js';
 import type { SiteCertificate } from '../../../proto/types.js';
+import { createRoot } from '../../ca/issue.js';
 import { canaryWorld, imageOf, MINUTE, pass, promote, rest } from '../../testing/canary.js';
 import type { World } from '../../testing/orchestrator.js';
 import { NodeNetworks } from './node-networks.js';
@@ -113,13 +115,15 @@ test('routes: canaries have their share until the promotion', async () => {
 
 test('routes: a certificate of the user serves until the leader has one', async () => {
   const { w, n1 } = await world();
-  const object = makeSecret({ id: 's', spec: { name: 's', data: Buffer.from('own') } });
+  const { certificatePem, keyPem } = await createRoot('own', w.clock.now(), new SystemRandom());
+  const object = makeSecret({ id: 's', spec: { name: 's', data: Buffer.from(`${keyPem}\r\n${certificatePem}`) } });
+  const own = /^-----BEGIN CERTIFICATE-----\n[^\r]*-----END PRIVATE KEY-----\n$/;
   await w.write({ action: 'create', kind: 'secret', object });
   const served = () => n1().certificates.get(HOST)?.pem;
   await w.setService('web', version('v1', { tls: 'secret', secret_id: 's', secret_name: 's' }));
-  assert.equal(served(), 'own');
+  assert.match(served()!, own);
   await w.setService('web', version('v1', {}));
-  assert.equal(served(), 'own');
+  assert.match(served()!, own);
   await issue(w);
   assert.equal(served(), 'chain\nkey\n');
   await w.setService('web', version('v1', { tls: 'none' }));

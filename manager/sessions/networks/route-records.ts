@@ -1,4 +1,5 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
+import { readSitePem } from '../../../model/route/certificate-pem.js';
 import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../model/route/settings.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
@@ -64,5 +65,7 @@ function issuedPem(host: string, view: StoreView): string | undefined {
 }
 
 function ownPem(secretId: string, view: StoreView): string | undefined {
-  return view.secrets.get(secretId)?.spec.data.toString();
+  const secret = view.secrets.get(secretId);
+  const site = secret && readSitePem(secret.spec.data);
+  return site && 'pem' in site ? site.pem : undefined;
 }
