@@ -10,7 +10,7 @@ import { failureOf, senderFor } from './senders.js';
 
 const { values } = parseArgs({
   options: {
-    /** http://HOST:PORT/PATH or udp://HOST:PORT */
+    /** http://HOST:PORT/PATH, https://… or udp://HOST:PORT */
     url: { type: 'string' },
     /** Requests per second. */
     rate: { type: 'string', default: '250' },
@@ -24,6 +24,10 @@ const { values } = parseArgs({
     timeout: { type: 'string', default: '3000' },
     /** A form to post with each request. */
     form: { type: 'string' },
+    /** The name of the site, if the URL has an address. */
+    site: { type: 'string' },
+    /** PEM: the root to trust. */
+    ca: { type: 'string' },
     stdin: { type: 'boolean', default: false },
   },
 });
@@ -43,6 +47,8 @@ const sender = senderFor({
   kept: Number(values.kept),
   timeout: Number(values.timeout),
   form: values.form,
+  site: values.site,
+  ca: values.ca,
 });
 const tally = new Tally();
 const begin = performance.now();

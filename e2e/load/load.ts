@@ -11,7 +11,7 @@ import type { Line, Second, Summary } from './report.js';
 const CLIENT = join(import.meta.dirname, 'client.js');
 
 export interface LoadOptions {
-  /** http://HOST:PORT/PATH, or udp://HOST:PORT */
+  /** http://HOST:PORT/PATH, https://…, or udp://HOST:PORT */
   url: string;
   /** Requests per second. Default: 250. */
   rate?: number;
@@ -25,6 +25,10 @@ export interface LoadOptions {
   count?: number;
   /** A form to post with each request. */
   form?: string;
+  /** The name of the site, if the URL has an address. */
+  site?: string;
+  /** PEM: the root to trust. */
+  ca?: string;
 }
 
 /**
@@ -59,7 +63,7 @@ export class Load {
 
   /** Starts a client. Resolves after the outcome of the first request. */
   static async start(lab: Lab, host: string, options: LoadOptions, container?: string): Promise<Load> {
-    const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
+    const flags = Object.entries(options).map(([name, value]) => `--${name}=${String(value)}`);
     const inside = ['docker', 'exec', '-i', container ?? '', 'node', CLIENT_IN_IMAGE];
     const program = container === undefined ? [process.execPath, CLIENT] : inside;
     // The client ends with its standard input, because a signal would only reach the programs that start it in the

@@ -1,6 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { Agent, request, type ClientRequest, type IncomingMessage } from 'node:http';
+import http, { type Agent, type ClientRequest, type IncomingMessage } from 'node:http';
+import https from 'node:https';
 import type { Answer } from './report.js';
 
 /** A request without a correct answer. `reason` is a word for the statistics. */
@@ -27,6 +28,10 @@ export interface SenderOptions {
   timeout: number;
   /** The form to post. Without it, the request is a GET. */
   form?: string | undefined;
+  /** The name of the site, if the URL has an address. */
+  site?: string | undefined;
+  /** PEM: the root to trust. */
+  ca?: string | undefined;
 }
 
 const REASONS: Record<string, string> = {
@@ -51,11 +56,13 @@ export const senderFor = (options: SenderOptions): Sender =>
 
 class HttpSender implements Sender {
   readonly #options: SenderOptions;
+  readonly #protocol: typeof http | typeof https;
   readonly #agent: Agent | undefined;
 
   constructor(options: SenderOptions) {
     this.#options = options;
-    if (options.kept > 0) this.#agent = new Agent({ keepAlive: true, maxSockets: options.kept });
+    this.#protocol = options.url.protocol === 'https:' ? https : http;
+    if (options.kept > 0) this.#agent = new this.#protocol.Agent({ keepAlive: true, maxSockets: options.kept });
   }
 
   async send(): Promise<{ answer: Answer; retried: boolean }> {
@@ -73,10 +80,14 @@ class HttpSender implements Sender {
   }
 
   #exchange(agent: Agent | undefined): Promise<Answer> {
-    const { url, timeout, form } = this.#options;
+    const { url, timeout, form, site, ca } = this.#options;
     return new Promise((resolve, reject) => {
-      const headers = form === undefined ? {} : { 'content-type': 'application/x-www-form-urlencoded' };
-      const call = request(url, { agent: agent ?? false, method: form === undefined ? 'GET' : 'POST', headers });
+      const headers = {
+        ...(site !== undefined && { host: site }),
+        ...(form !== undefined && { 'content-type': 'application/x-www-form-urlencoded' }),
+      };
+      const method = form === undefined ? 'GET' : 'POST';
+      const call = this.#protocol.request(url, { agent: agent ?? false, method, headers, ca });
       const timer = setTimeout(() => call.destroy(lateness(call, timeout)), timeout);
       const fail = (error: Error): void => {
         clearTimeout(timer);

@@ -19,6 +19,8 @@ const settings = {
    * milliseconds.
    */
   drain: Number(process.env['DRAIN_MS'] ?? 500),
+  /** It ends at SIGTERM, whatever it is doing. */
+  isAbrupt: process.env['ABRUPT'] === '1',
 };
 const server = process.env['TASK'] || hostname();
 
@@ -49,7 +51,7 @@ function serve(request: IncomingMessage, response: ServerResponse): void {
       'content-length': Buffer.byteLength(text),
       'x-server': server,
       'x-version': settings.version,
-      'x-client': client,
+      'x-client': request.headers['x-forwarded-for'] ?? client,
       ...(draining && { connection: 'close' }),
     });
     response.end(text);
@@ -80,6 +82,7 @@ function closeUdp(): void {
 
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.on(signal, () => {
+    if (settings.isAbrupt) process.exit(0);
     if (draining) return;
     draining = true;
     console.log(`${signal}: finishing what has begun`);
