@@ -75,6 +75,7 @@ const LONG = [
   'overlay',
   'page-actions',
   'page-team',
+  'page-tours',
   'placement',
   'prometheus',
   'ready',

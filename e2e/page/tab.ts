@@ -61,6 +61,11 @@ export class Tab {
     return new Tab(await context.newPage());
   }
 
+  /** The column with the links to all views. */
+  get navigation(): Locator {
+    return this.page.getByRole('navigation', { name: 'Views', exact: true });
+  }
+
   /** Loads a path or a link, and waits until the view is complete. */
   async open(address: string): Promise<void> {
     await this.page.goto(address);

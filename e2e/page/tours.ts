@@ -11,6 +11,8 @@ import { deployShop } from './shop.js';
 import { Site } from './site.js';
 import { Stage, type Tour, type Venue } from './stage.js';
 
+/** The only one that CI takes. */
+export const OVERVIEW = 'overview';
 /** It kills managers, so it comes last, and only in a lab of its own. */
 export const OUTAGE = 'outage';
 

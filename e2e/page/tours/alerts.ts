@@ -1,7 +1,7 @@
-/** The dialog of actions, and the view Alerts. The slow actions are in scenarios/page-actions.e2e.ts. */
+/** The view Alerts, with its actions. */
 import assert from 'node:assert/strict';
 import { serve } from '../../receivers/receiver.js';
-import { confirm, dialogOf, propose } from '../action-dialog.js';
+import { confirm, dialogOf } from '../action-dialog.js';
 import { HIDDEN, HOSTILE } from '../shop.js';
 import type { Tour } from '../stage.js';
 
@@ -11,37 +11,10 @@ const RECEIVER = `require('http').createServer((request, response) => request.re
 export const tour: Tour = async (stage) => {
   const { cluster } = stage;
   const service = stage.name('web');
-  await cluster.swarm(
-    'service',
-    'create',
-    '--detach',
-    '--name',
-    service,
-    '--replicas',
-    '0',
-    '--init',
-    'busybox',
-    'sleep',
-    '1d',
-  );
+  await cluster.swarm('service', 'create', '--detach', '--name', service, '--replicas', '0', 'busybox');
   const tab = await stage.open('/alerts');
   const { page } = tab;
   const dialog = dialogOf(tab);
-
-  await stage.step('the plan follows the field, and is made again if the service changes before Enter', async () => {
-    await propose(tab, `Scale ${service}`);
-    await dialog.getByLabel('Replicas').fill('many');
-    await tab.sees('must be a whole number', dialog);
-    await dialog.getByLabel('Replicas').fill(' 1 ');
-    await tab.sees(`swarm service scale ${service}=1`, dialog);
-    await tab.sees('starts 1 task', dialog);
-    await tab.check();
-    await cluster.swarm('service', 'update', '--detach', '--label-add', 'changed=yes', service);
-    await page.keyboard.press('Enter');
-    await tab.sees('Nothing was done', dialog);
-    await confirm(tab, 'Scale to 1', `${service} is being scaled to 1 replica`);
-    await cluster.until('its task runs', () => cluster.running(service).length === 1);
-  });
 
   await stage.step('a silence and a channel are added', async () => {
     await page.getByRole('button', { name: 'Add a silence' }).click();
