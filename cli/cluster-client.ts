@@ -10,6 +10,7 @@ import {
   makeCluster,
   makeConfig,
   makeNetwork,
+  makeRoute,
   makeSecret,
   makeServiceRevision,
   makeStackRevision,
@@ -90,6 +91,10 @@ export function clusterClient(control: ControlClient): Pick<ClusterApi, PageMeth
     }),
     createNetwork: (request) => unary(control, 'CreateNetwork', request).then(makeNetwork),
     findListeners: (request) => unary(control, 'FindListeners', request),
+    listRoutes: async (request) => {
+      const { routes, ...rest } = await unary(control, 'ListRoutes', request);
+      return { ...rest, routes: routes.map((one) => ({ ...one, route: makeRoute(one.route ?? {}) })) };
+    },
 
     getNetwork: (request) => unary(control, 'GetNetwork', request),
 

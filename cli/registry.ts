@@ -243,6 +243,11 @@ const alertVerbs: readonly Verb[] = [
   verb('test', 'Send a test message to channels', () => import('./commands/alert/send-test.js')),
 ];
 
+const routeVerbs: readonly Verb[] = [
+  verb('ca', 'Print the root that signs the certificates of private names', () => import('./commands/route/ca.js')),
+  verb('ls', 'List routes with their tasks and certificates', () => import('./commands/route/ls.js'), 'list'),
+];
+
 const accessVerbs: readonly Verb[] = [
   verb('add', 'Create credentials with a name and a role', () => import('./commands/access/add.js')),
   verb('ls', 'List who has access, by certificate or to the page', () => import('./commands/access/ls.js'), 'list'),
@@ -343,6 +348,7 @@ export const nouns: readonly Noun[] = [
   { name: 'node', says: 'Manage Swarm nodes', verbs: nodeVerbs },
   { name: 'service', says: 'Manage Swarm services', verbs: serviceVerbs },
   { name: 'stack', says: 'Manage Swarm stacks', verbs: stackVerbs },
+  { name: 'route', says: 'Show the websites that the swarm serves', verbs: routeVerbs },
   { name: 'network', says: 'Manage Swarm networks', verbs: networkVerbs },
   { name: 'secret', says: 'Manage Swarm secrets', verbs: payloadVerbs('secret') },
   { name: 'config', says: 'Manage Swarm configs', verbs: payloadVerbs('config') },

@@ -29,6 +29,8 @@ import type { EndSilenceRequest } from '../proto/gen/swarm/v1/EndSilenceRequest.
 import type { Health } from '../proto/gen/swarm/v1/Health.js';
 import type { SetSilenceRequest } from '../proto/gen/swarm/v1/SetSilenceRequest.js';
 import type { ExplainTaskResponse } from '../proto/gen/swarm/v1/ExplainTaskResponse.js';
+import type { ListRoutesResponse } from '../proto/gen/swarm/v1/ListRoutesResponse.js';
+import type { RouteReport } from '../proto/gen/swarm/v1/RouteReport.js';
 import type { FindListenersRequest } from '../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../proto/gen/swarm/v1/FindListenersResponse.js';
 import type { GetNetworkResponse } from '../proto/gen/swarm/v1/GetNetworkResponse.js';
@@ -84,6 +86,7 @@ import type {
   Grant,
   Network,
   Node,
+  Route,
   Secret,
   Service,
   ServiceRevision,
@@ -179,6 +182,13 @@ export interface Holders {
   checkImageName(holder: Holder, image: string): void;
 }
 
+export interface RouteState extends RouteReport {
+  route: Route;
+}
+export interface RouteList extends ListRoutesResponse {
+  routes: RouteState[];
+}
+
 /** Every method rejects with a SwarmError. One method serves both forms of a list, `List…` and `Stream…`. */
 export interface ClusterApi {
   containers: TaskContainers;
@@ -235,6 +245,8 @@ export interface ClusterApi {
   removeNetwork: Method<RemoveNetworkRequest, object>;
   verifyNetworks: Method<object, VerifyNetworksResponseInput>;
   findListeners: Method<FindListenersRequest, FindListenersResponse>;
+
+  listRoutes: Method<object, RouteList>;
 
   addAlertChannel: Method<AddAlertChannelRequest, AddAlertChannelResponse>;
   listAlertChannels: Method<object, ListAlertChannelsResponse>;

@@ -26,6 +26,7 @@ const NAMES: Readonly<Record<string, string>> = {
   pid: 'PID',
   os: 'OS',
   tty: 'TTY',
+  tls: 'TLS',
   root_ca: 'RootCA',
   dns_config: 'DNSConfig',
   se_linux_context: 'SELinuxContext',
@@ -64,6 +65,7 @@ const OMITTED_AT_ZERO = new Set([
   'max_pause',
   'not_ready',
   'extension',
+  'from_label',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 

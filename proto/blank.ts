@@ -1,4 +1,5 @@
 /** Creates parts of a specification. All fields are present, also those without a value, as in decoded messages. */
+import type { AcmeSettings, AcmeSettingsInput } from './gen/swarm/v1/AcmeSettings.js';
 import type { BackupChoice, BackupChoiceInput } from './gen/swarm/v1/BackupChoice.js';
 import type { BackupRetention, BackupRetentionInput } from './gen/swarm/v1/BackupRetention.js';
 import type { BindOptions, BindOptionsInput } from './gen/swarm/v1/BindOptions.js';
@@ -10,6 +11,7 @@ import type { HealthConfig, HealthConfigInput } from './gen/swarm/v1/HealthConfi
 import type { Mount, MountInput } from './gen/swarm/v1/Mount.js';
 import type { Placement, PlacementInput } from './gen/swarm/v1/Placement.js';
 import type { Privileges, PrivilegesInput } from './gen/swarm/v1/Privileges.js';
+import type { ProxySettings, ProxySettingsInput } from './gen/swarm/v1/ProxySettings.js';
 import type { RaftConfig, RaftConfigInput } from './gen/swarm/v1/RaftConfig.js';
 import type { ReadyCheck, ReadyCheckInput } from './gen/swarm/v1/ReadyCheck.js';
 import type { ResourceRequirements, ResourceRequirementsInput } from './gen/swarm/v1/ResourceRequirements.js';
@@ -29,6 +31,7 @@ function maker<Input extends object, Output extends object>(name: string): (inpu
   return (input = {}) => message.canonical(input);
 }
 
+export const makeAcmeSettings = maker<AcmeSettingsInput, AcmeSettings>('AcmeSettings');
 export const makeBackupChoice = maker<BackupChoiceInput, BackupChoice>('BackupChoice');
 export const makeBackupRetention = maker<BackupRetentionInput, BackupRetention>('BackupRetention');
 export const makeBindOptions = maker<BindOptionsInput, BindOptions>('BindOptions');
@@ -40,6 +43,7 @@ export const makeHealthConfig = maker<HealthConfigInput, HealthConfig>('HealthCo
 export const makeMount = maker<MountInput, Mount>('Mount');
 export const makePlacement = maker<PlacementInput, Placement>('Placement');
 export const makePrivileges = maker<PrivilegesInput, Privileges>('Privileges');
+export const makeProxySettings = maker<ProxySettingsInput, ProxySettings>('ProxySettings');
 export const makeRequirements = maker<ResourceRequirementsInput, ResourceRequirements>('ResourceRequirements');
 export const makeRaftConfig = maker<RaftConfigInput, RaftConfig>('RaftConfig');
 export const makeReadyCheck = maker<ReadyCheckInput, ReadyCheck>('ReadyCheck');

@@ -66,7 +66,12 @@ export function withBuiltImages(project: Project, built: readonly NamedBuild[]):
     return [key, image === undefined ? service : { ...service, image, pull_policy: 'never' }];
   });
   const ofBuilds = new Set(built.flatMap(({ build }) => build.secrets.map(({ key }) => key)));
-  const ofTasks = new Set(services.flatMap(([, { secrets = [] }]) => secrets.map(({ source }) => source)));
-  const secrets = Object.entries(project.secrets).filter(([key]) => ofTasks.has(key) || !ofBuilds.has(key));
+  const used = new Set(
+    services.flatMap(([, { secrets = [], deploy }]) => [
+      ...secrets.map(({ source }) => source),
+      ...(deploy?.['x-route'] ?? []).map(({ certificate }) => certificate),
+    ]),
+  );
+  const secrets = Object.entries(project.secrets).filter(([key]) => used.has(key) || !ofBuilds.has(key));
   return { ...project, services: Object.fromEntries(deployed), secrets: Object.fromEntries(secrets) };
 }

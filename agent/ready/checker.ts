@@ -4,7 +4,7 @@
  * Owns: the verdict (readiness.ts). Never: reports or stops anything. The task's runner does, by task/step.ts.
  */
 import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
-import { completeCheck } from '../../model/service/ready-check.js';
+import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import { inTime } from '../exec/waiting.js';
@@ -51,12 +51,13 @@ export class Checker {
     return this.#readiness ?? READY;
   }
   /** Begins to check a running container, if its task has a check. Later calls do nothing. */
-  begin({ spec, ports }: Task, status: TaskStatus, container: Container): void {
+  begin({ spec, ports, route_ports }: Task, status: TaskStatus, container: Container): void {
     if (!spec.ready || this.#readiness) return;
     const isOfHost = spec.networks.some(({ target }) => target === 'host');
     const addresses = isOfHost ? ['127.0.0.1'] : container.addresses;
     this.#readiness = readinessOf(status, this.#deps.clock.monotonic());
-    const target = { check: completeCheck(spec.ready, ports), containerId: container.id, addresses };
+    const check = completeCheck(spec.ready, usualPorts(ports, route_ports));
+    const target = { check, containerId: container.id, addresses };
     this.#running = this.#run(target, this.#readiness, status.state !== 'running');
   }
   /** Ends the checks for good, and keeps the verdict. Resolves when no check is under way. */

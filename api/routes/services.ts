@@ -2,6 +2,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
+import { withAllRoutes } from '../../model/route/service-routes.js';
 import { createWithDefaultName } from '../../model/service/default-name.js';
 import { beyondLimits } from '../../model/service/replica-limits.js';
 import { stoppedNote } from '../../model/service/stopped.js';
@@ -50,7 +51,7 @@ export const updateService: Route = async (exchange) => {
   const read = readServiceUpdate(await readBody(exchange), stored, exchange.api);
   const asked = withOwnFields(withNewerFields(read, stored, exchange.api), stored);
   const wanted = makeServiceSpec(withRegistryAuth(exchange, asked));
-  const next = rollback === 'previous' ? (previous_spec ?? stored) : wanted;
+  const next = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(wanted);
   const ofChange = await warningTexts(exchange, next, stored);
   const { spec, stopped } = await cluster().updateService(
     {

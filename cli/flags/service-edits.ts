@@ -10,6 +10,7 @@ import { parseDependency, parseGenericResource } from './names.js';
 import { parseNetwork } from './network.js';
 import { parsePairs, splitPair } from './pairs.js';
 import { parsePorts, removePorts, portKey } from './port.js';
+import { routeEdit } from './route.js';
 
 const dependencyEdit: Edit = {
   name: 'depends-on',
@@ -138,6 +139,6 @@ function parsePreference(flag: string, value: string): PlacementPreference {
 }
 
 const edits = [...containerEdits, ...serviceEdits];
-const dependencies = [dependencyEdit];
-export const createLists = [...createFlags(edits), ...grouped(BEYOND, createFlags(dependencies))];
-export const updateLists = [...updateFlags(edits), ...grouped(BEYOND, updateFlags(dependencies))];
+const ownEdits = [dependencyEdit, routeEdit];
+export const createLists = [...createFlags(edits), ...grouped(BEYOND, createFlags(ownEdits))];
+export const updateLists = [...updateFlags(edits), ...grouped(BEYOND, updateFlags(ownEdits))];

@@ -17,10 +17,13 @@ import { containerLines, healthLines } from './container-pretty.js';
 import { bytesSize, dashed, humanDuration } from '../../lib/human.js';
 import { nextSteps } from '../../model/convergence/paused.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { completeCheck } from '../../model/service/ready-check.js';
+import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import { asLines } from './visible.js';
 import { policyLines } from './volume-policy.js';
 import { isOnTrial } from '../../model/service/canary.js';
+import { portsOf } from '../../model/network/needs.js';
+import { routePortsOf } from '../../model/route/ports.js';
+import { formatRoute } from '../../model/route/syntax.js';
 
 /** Returns a service for people: the output of `service inspect --pretty`. `networks`: names by id. */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
@@ -52,6 +55,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...networkLines(spec.task_template, networks),
     `Endpoint Mode:	${spec.endpoint_spec?.mode ?? 'vip'}${spec.sticky ? ', sticky' : ''}`,
     ...portLines(service),
+    ...(spec.routes.length > 0 ? ['Routes:', ...spec.routes.map((route) => ` ${formatRoute(route)}`)] : []),
     ...healthLines(spec.task_template.container_spec.healthcheck),
     ...readyLines(spec),
   ]);
@@ -134,9 +138,11 @@ function statusLines(service: Service, status: UpdateStatus, now: Millis): strin
   ];
 }
 
-function readyLines({ task_template: { ready }, endpoint_spec: endpoint }: ServiceSpec): string[] {
+function readyLines(spec: ServiceSpec): string[] {
+  const { ready } = spec.task_template;
   if (!ready) return [];
-  const { path, port, command, interval, timeout, retries, start_period } = completeCheck(ready, endpoint?.ports);
+  const ports = usualPorts(portsOf(spec), routePortsOf(spec));
+  const { path, port, command, interval, timeout, retries, start_period } = completeCheck(ready, ports);
   return [
     'Ready Check:',
     ...(path === '' ? [` Command:	${command.map(shellQuote).join(' ')}`] : [` Path:		${path}`, ` Port:		${port}`]),

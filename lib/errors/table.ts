@@ -18,6 +18,7 @@ import { raft } from './raft.js';
 import { releases } from './releases.js';
 import { remote } from './remote.js';
 import { restic } from './restic.js';
+import { routes } from './routes.js';
 import type { Row } from './row.js';
 import { sessions } from './sessions.js';
 import { volumes } from './volumes.js';
@@ -28,6 +29,7 @@ export const errorTable = {
   ...raft,
   ...control,
   ...releases,
+  ...routes,
   ...access,
   ...page,
   ...members,

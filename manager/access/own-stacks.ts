@@ -5,12 +5,14 @@ import { faultsOfNetwork, findingsOfService, type Finding, type Use } from '../.
 import { builtStackOf, isBuiltFor } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { lastGood } from '../../model/revision/service-history.js';
+import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../model/route/hosts.js';
+import { tlsInWords } from '../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { BASE_LABEL, isVersionOf } from '../../model/stack/payload-versions.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { parseListenAddr } from '../../proto/rpc/address.js';
 import type { Holder } from '../../proto/rpc/caller.js';
-import type { NetworkSpec, Node, Service, ServiceSpec, Task } from '../../proto/types.js';
+import type { NetworkSpec, Node, Route, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 
 export interface Named {
@@ -21,6 +23,9 @@ export interface Named {
 /** Ids are never used again, so one that is not stored will never mean anything. */
 const ID = /^[0-9a-z]{25}$/;
 const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
+
+const howToShare = (kind: string, name: string): string =>
+  `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
 
 /** Is for one moment of the store. All checks throw STACK_REFUSED or UNCONFINED. */
 export class OwnStacks {
@@ -81,6 +86,37 @@ export class OwnStacks {
     if (stored) for (const each of [stored.spec, spec]) this.checkOwn('service', each);
     else this.checkNew('service', spec);
     this.#checkConfined(spec, `the service ${spec.name}`, 'it');
+    this.#checkHosts(spec, stored?.spec.routes ?? []);
+  }
+
+  /**
+   * A route could take the requests of another stack: by a longer path, or by a name below its wildcard. It could also
+   * replace its certificate. What an administrator has set up stays possible.
+   */
+  #checkHosts({ name, routes }: ServiceSpec, stored: readonly Route[]): void {
+    const claimOf = (route: Route): string => `${routeKey(route)} ${tlsInWords(route)}`;
+    const had = new Set(stored.map(claimOf));
+    for (const { host } of routes.filter((route) => !had.has(claimOf(route)))) {
+      const theirs = this.#isShared('host', host) ? undefined : this.#foreignHost(host);
+      if (theirs === undefined) continue;
+      throw swarmError('UNCONFINED', {
+        what: `the service ${name}`,
+        why: `it has a route for ${host}, and another stack serves ${theirs}`,
+        remedy: howToShare('host', host),
+      });
+    }
+  }
+
+  /** Returns a host of another stack that has a name in common with this one. */
+  #foreignHost(host: string): string | undefined {
+    const { services } = this.#view;
+    const near = isWildcard(host)
+      ? [...services.values()]
+      : [host, wildcardOf(host)].flatMap((each) => [...services.byRouteHost(each)]);
+    return near
+      .filter(({ spec }) => !this.owns(spec))
+      .flatMap((service) => this.#versionsOf(service).flatMap(({ routes }) => routes))
+      .find((route) => hostsOverlap(route.host, host))?.host;
   }
 
   /**
@@ -132,7 +168,7 @@ export class OwnStacks {
       return { why: `${subject} sets a policy for the volume ${name} of others`, remedy: BY_ADMIN };
     return {
       why: kind === 'port' ? `${subject} publishes the port ${name}` : `${subject} uses the ${kind} ${name}`,
-      remedy: `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`,
+      remedy: howToShare(kind, name),
     };
   }
 
@@ -149,7 +185,7 @@ export class OwnStacks {
     );
   }
 
-  #isShared(kind: Use['kind'], name: string): boolean {
+  #isShared(kind: Use['kind'] | 'host', name: string): boolean {
     const names = this.#holder.shared.flatMap((each) =>
       each.startsWith(`${kind}:`) ? each.slice(kind.length + 1) : [],
     );

@@ -38,7 +38,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<Answe
   getCluster: (cluster) => ({
     ...cluster,
     root_ca: { ...cluster.root_ca, worker_join_token: '', manager_join_token: '' },
-    spec: { ...cluster.spec, external_cas: [] }, // an address may have a password in it
+    spec: { ...cluster.spec, external_cas: [], acme: null }, // an address may have a password in it
   }),
   listNodes: asItIs,
   getNode: asItIs,
@@ -84,6 +84,8 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<Answe
   getNetwork: (answer, own) => ({ ...answer, network: answer.network && network(answer.network as Network, own) }),
   removeNetwork: asItIs,
   findListeners: asItIs,
+
+  listRoutes: asItIs, // every role sees all services, and a route has no value that could be a password
 
   listAlertChannels: asItIs,
   getAlertChannel: asItIs,

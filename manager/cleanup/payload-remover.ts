@@ -7,6 +7,7 @@
  * - Writes: removals and names of such secrets and configs.
  * - Never: removes one that a service or a task uses.
  */
+import { secretsOf, type SecretUser } from '../../model/route/secrets.js';
 import { isJob } from '../../model/service/mode.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Config, Secret, ServiceSpec } from '../../proto/types.js';
@@ -63,10 +64,10 @@ const mayReturn = (view: StoreView, kind: PayloadKind, id: string): boolean =>
   );
 
 /** Returns the name by which the specification refers to the secret or config. */
-function nameIn({ task_template: { container_spec } }: ServiceSpec, kind: PayloadKind, id: string): string | undefined {
-  const { secrets, configs } = container_spec;
+function nameIn(spec: ServiceSpec, kind: PayloadKind, id: string): string | undefined {
+  const { configs } = spec.task_template.container_spec;
   return kind === 'secret'
-    ? secrets.find((one) => one.secret_id === id)?.secret_name
+    ? secretsOf(spec).find((one) => one.secret_id === id)?.secret_name
     : configs.find((one) => one.config_id === id)?.config_name;
 }
 
@@ -75,7 +76,7 @@ const hasEnded = (event: Extract<StoreEvent, { kind: 'task' }>): boolean =>
   (event.action === 'update' && isTerminal(event.object.status.state) && !isTerminal(event.old.status.state));
 
 /** Returns the specifications that a service has or had, or that a task has stopped using. */
-function specsChangedBy(event: StoreEvent): Pick<ServiceSpec, 'task_template'>[] {
+function specsChangedBy(event: StoreEvent): SecretUser[] {
   if (event.action === 'create') return [];
   if (event.kind === 'task') return hasEnded(event) ? [{ task_template: event.object.spec }] : [];
   if (event.kind !== 'service') return [];

@@ -36,6 +36,7 @@ import { NodeApi } from './nodes.js';
 import { configApi, secretApi } from './payload-api.js';
 import { previewOf } from './preview.js';
 import { onlyRoots, shownTask } from './redact.js';
+import { listRoutes } from './routes.js';
 import { forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
 import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
@@ -216,6 +217,8 @@ function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
     findListeners: method('FindListeners', (request, call) =>
       nodeQuestions(options, call.caller).findListeners(request),
     ),
+
+    listRoutes: method('ListRoutes', (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal)),
 
     addAlertChannel: method('AddAlertChannel', (request, call) => channels.add(request, call)),
     listAlertChannels: method('ListAlertChannels', () => channels.list()),

@@ -58,6 +58,7 @@ export function controlHandlers(api: ClusterApi): ControlHandlers {
     RemoveNetwork: unary(api.removeNetwork),
     VerifyNetworks: unary(api.verifyNetworks),
     FindListeners: unary(api.findListeners),
+    ListRoutes: unary(api.listRoutes),
     AddAlertChannel: unary(api.addAlertChannel),
     ListAlertChannels: unary(api.listAlertChannels),
     GetAlertChannel: unary(api.getAlertChannel),

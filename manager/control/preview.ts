@@ -1,21 +1,27 @@
 import type { Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
-import { mapInSteps, type Steps } from '../../lib/slices.js';
+import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
+import { withAllRoutes } from '../../model/route/service-routes.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../proto/objects.js';
 import { preview } from '../scheduler/preview.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
+import { Draft } from '../store/draft.js';
 import { portConflict } from '../store/ports.js';
+import { routeConflict } from '../store/routes.js';
 import type { StoreView } from '../store/types.js';
+import { ingressShortage } from './ingress-room.js';
 import { withCredentials } from './registry-auth.js';
-import { checkAttachable, withNetworkIds } from './validate/attachments.js';
+import { withStoredIds } from './validate/against-stored.js';
+import { checkAttachable } from './validate/attachments.js';
 import { checkDependencyCycle } from './validate/dependencies.js';
 import { withEveryAddress } from './validate/endpoint.js';
 import { checkNameFree } from './validate/names.js';
 import { checkNetworkFree, validateNetworkSpec } from './validate/network-spec.js';
 import { checkPorts } from './validate/ports.js';
 import { ofService, problem } from './validate/problem.js';
+import { checkSites } from './validate/routes.js';
 import { validateSelf } from './validate/service-spec.js';
 import { checkTargetsExist } from './validate/volumes.js';
 
@@ -39,15 +45,16 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
   const named = <T>({ name }: ServiceSpec, check: () => T): T =>
     request.specs.length > 1 ? ofService(name, check) : check();
   const specs = yield* mapInSteps(request.specs, (input) => {
-    const spec = withEveryAddress(makeServiceSpec(input));
-    const checked = named(spec, () => {
+    const asked = withEveryAddress(makeServiceSpec(input));
+    const checked = named(asked, () => {
+      const spec = withAllRoutes(asked);
       validateSelf(spec);
       checkTargetsExist(view, spec);
-      const withIds = withNetworkIds(view, spec);
+      const withIds = withStoredIds(view, spec);
       checkAttachable(view, withIds);
       return withIds;
     });
-    const stored = view.services.byName(spec.name);
+    const stored = view.services.byName(asked.name);
     return stored ? withCredentials(checked, stored, 'spec') : checked;
   });
   const wanted = new Map(specs.map((spec) => [spec.name, spec]));
@@ -67,6 +74,27 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
     made.push(service);
     yield;
   }
+  yield* checkRouteClaims(view, made, removed, named);
+  checkSites(view, { specs, removed: request.remove_services }, now);
   for (const spec of specs) checkDependencyCycle(spec, (name) => wanted.get(name) ?? view.services.byName(name)?.spec);
-  return yield* preview(view, { ...request, specs }, now);
+  const { services } = yield* preview(view, { ...request, specs }, now);
+  return { services, ingress_addresses_missing: yield* ingressShortage(view, specs, services) };
+}
+
+/** A route may move from a service that is updated or removed to another one in the same request. */
+function* checkRouteClaims(
+  view: StoreView,
+  wanted: readonly Service[],
+  removed: ReadonlySet<string>,
+  named: (spec: ServiceSpec, check: () => void) => void,
+): Steps {
+  const { services } = new Draft(view);
+  for (const name of removed) services.remove(view.services.byName(name)?.id ?? '');
+  for (const service of wanted) services.put(service);
+  yield* eachInSteps(wanted, (service) =>
+    named(service.spec, () => {
+      const conflict = routeConflict(service, view.services.get(service.id), services);
+      if (conflict) throw conflict;
+    }),
+  );
 }

@@ -5,6 +5,7 @@
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
+import { withAllRoutes } from '../../model/route/service-routes.js';
 import { isJob, isNewRun } from '../../model/service/mode.js';
 import { joinsStoppedStack } from '../../model/service/stopped.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -14,8 +15,7 @@ import type { Moment } from '../orchestrator/plan.js';
 import { withRevision, type Origin } from '../revisions/service-history.js';
 import type { StoreChange } from '../store/types.js';
 import { autoUpdateStatusAfter, changeOf, returnTo, rollbackOf } from './service-changes.js';
-import { checkAgainstStored } from './validate/against-stored.js';
-import { withNetworkIds } from './validate/attachments.js';
+import { checkAgainstStored, withStoredIds } from './validate/against-stored.js';
 import { withEveryAddress } from './validate/endpoint.js';
 import { checkNameFree } from './validate/names.js';
 import { checkCapabilityNames } from './validate/security.js';
@@ -33,7 +33,7 @@ type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean };
 /** Completes a specification from a request, and checks all that does not depend on the store. */
 export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpec {
   if (!input) throw swarmError('MISSING_FIELD', { field: 'spec', expected: 'the specification of a service' });
-  const spec = withEveryAddress(makeServiceSpec(input));
+  const spec = withAllRoutes(withEveryAddress(makeServiceSpec(input)));
   validateServiceSpec(spec);
   return spec;
 }
@@ -42,7 +42,7 @@ export function creation(moment: Moment, id: string, spec: ServiceSpec, by: Retu
   const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
   const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
-  const service = { ...BLANK, id, stopped, spec: withNetworkIds(view, spec), run_skipped: isSkipped(spec, by) };
+  const service = { ...BLANK, id, stopped, spec: withStoredIds(view, spec), run_skipped: isSkipped(spec, by) };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
   // and show the reason of this second refusal.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });
@@ -53,7 +53,7 @@ export function creation(moment: Moment, id: string, spec: ServiceSpec, by: Retu
 /** Returns no change if the service has this specification, and no update to continue. */
 export function update(moment: Moment, stored: Service, spec: ServiceSpec, by: Asker): StoreChange[] {
   checkCapabilityNames(spec.task_template.container_spec, stored.spec.task_template.container_spec);
-  const change = changeOf(moment, stored, withNetworkIds(moment.view, spec));
+  const change = changeOf(moment, stored, withStoredIds(moment.view, spec));
   return change ? write(moment, stored, change, { ...by, cause: 'updated' }) : [];
 }
 

@@ -11,6 +11,7 @@ import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServic
 import { makeService } from '../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../proto/types.js';
 import { checkAvailable } from '../features/levels.js';
+import type { Moment } from '../orchestrator/plan.js';
 import type { Store, StoreChange } from '../store/types.js';
 import { filterServices } from './filters.js';
 import { promotion } from './promotion.js';
@@ -19,6 +20,7 @@ import { shownService, shownServiceRevision } from './redact.js';
 import { resolveService } from '../resolve.js';
 import { taskCounts, type TaskCounts } from '../../model/service/task-counts.js';
 import { creation, readSpec, rollback, rollbackTo, update } from './service-writes.js';
+import { checkSites } from './validate/routes.js';
 import { assertServiceVersion } from './versions.js';
 
 /**
@@ -43,7 +45,10 @@ export class ServiceApi {
   async create(request: CreateServiceRequestInput, author = ''): Promise<Service> {
     const spec = readSpec(request.spec);
     const id = newId(this.#random);
-    await this.#store.update((view) => creation({ view, now: this.#clock.now() }, id, spec, { author }));
+    await this.#store.update((view) => {
+      const moment = { view, now: this.#clock.now() };
+      return withSitesChecked(moment, creation(moment, id, spec, { author }));
+    });
     return this.get(id);
   }
 
@@ -62,7 +67,7 @@ export class ServiceApi {
       if (!asked) return number ? rollbackTo(moment, stored, number, { author }) : rollback(moment, stored, { author });
       const wanted = withCredentials(current(asked), stored, request.registry_auth_from);
       const changes = update(moment, stored, wanted, { author });
-      return changes.length > 0 ? changes : reapplied(stored, request);
+      return changes.length > 0 ? withSitesChecked(moment, changes) : reapplied(stored, request);
     });
     return this.get(id);
   }
@@ -91,6 +96,11 @@ export class ServiceApi {
       ...taskCounts(view, service),
     }));
   }
+}
+
+function withSitesChecked({ view, now }: Moment, changes: StoreChange[]): StoreChange[] {
+  checkSites(view, { specs: changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.spec] : [])) }, now);
+  return changes;
 }
 
 /**

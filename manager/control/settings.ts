@@ -16,6 +16,7 @@ import { nextUnlockKey } from '../ca/unlock-key.js';
 import type { Store, StoreView } from '../store/types.js';
 import { checkLabels } from './validate/labels.js';
 import { knownWord } from './validate/problem.js';
+import { checkRouteSettings, nextRouteSettings } from './validate/route-settings.js';
 import { checkAlertDelay } from '../../model/health/times.js';
 import { CLUSTER_ON_LOSS } from '../../model/volume/policy.js';
 import { assertVersion } from './versions.js';
@@ -24,7 +25,7 @@ const CERT_EXPIRY_MIN_NANOS = 3600e9; // Docker: an hour
 const HEARTBEAT_MIN_NANOS = 100e6;
 
 /**
- * Serves the users' requests for the cluster object. It never returns the root's key, and returns the unlock key only
+ * Serves the users' requests for the cluster object. It never returns the keys of roots or accounts, and returns the unlock key only
  * on request.
  */
 export class SettingsApi {
@@ -47,7 +48,8 @@ export class SettingsApi {
     const { rotation } = cluster.root_ca;
     const root_ca = { ...cluster.root_ca, key: none, rotation: rotation && { ...rotation, key: none } };
     const api_ca = cluster.api_ca && { ...cluster.api_ca, key: none };
-    return { ...cluster, root_ca, unlock_key: none, api_ca };
+    const acme = cluster.spec.acme && { ...cluster.spec.acme, eab_key: '' };
+    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: none, api_ca };
   }
 
   /** "" while autolock is off. */
@@ -68,7 +70,8 @@ export class SettingsApi {
       const asked = request.spec ?? cluster.spec;
       // Docker's clients do not know these settings, and must not reset them.
       const on_loss = asked.on_loss === 'inherit' ? cluster.spec.on_loss : asked.on_loss;
-      const spec = { ...asked, on_loss, alert_delay: asked.alert_delay || cluster.spec.alert_delay };
+      const alert_delay = asked.alert_delay || cluster.spec.alert_delay;
+      const spec = { ...asked, on_loss, alert_delay, ...nextRouteSettings(asked, cluster.spec) };
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root's key may also have the key of the Docker API's CA.
@@ -102,6 +105,7 @@ function stored(view: StoreView): Cluster {
 export function validateClusterSpec(spec: ClusterSpec): void {
   checkLabels(spec.labels);
   checkExternalCas(spec.external_cas);
+  checkRouteSettings(spec);
   knownWord('on-loss', spec.on_loss);
   if (spec.on_loss === 'restore')
     throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS });

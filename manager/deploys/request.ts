@@ -6,8 +6,9 @@ import { isSameStack, isUnderWay, lastRequested, rollbackTarget } from '../../mo
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { Service, StackRevision } from '../../proto/types.js';
 import { readSpec } from '../control/service-writes.js';
-import { withNetworkIds } from '../control/validate/attachments.js';
+import { withStoredIds } from '../control/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../control/validate/problem.js';
+import { checkSites } from '../control/validate/routes.js';
 import { assertServiceVersion } from '../control/versions.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange, StoreView } from '../store/types.js';
@@ -34,6 +35,7 @@ export function accept(moment: Moment, request: DeployStackRequest, author: stri
   checkRequest(request, history);
   const live = servicesOf(view, stack);
   const work = workOf(view, request, live);
+  checkSites(view, { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services }, moment.now);
   const state = foundState(moment, history, live);
   const next = (stored.at(-1)?.number ?? 0) + 1;
   const found = state ? [revisionOf(stack, next, state)] : [];
@@ -87,7 +89,7 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
   const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
   for (const { spec } of removed) byName.delete(spec.name);
   const changed = request.services.map(({ spec: input, version, keeps_replicas, forces }) => {
-    const read = ofService(input?.name ?? '', () => withNetworkIds(view, readSpec(input)));
+    const read = ofService(input?.name ?? '', () => withStoredIds(view, readSpec(input)));
     if (read.labels[STACK_LABEL] !== request.stack) {
       throw invalid(
         `label ${STACK_LABEL} of service ${read.name}`,

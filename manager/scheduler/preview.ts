@@ -43,7 +43,7 @@ export function* preview(
   view: StoreView,
   { specs, remove_services, skips_jobs }: PreviewWish,
   now: Millis,
-): Steps<PreviewResponse> {
+): Steps<Pick<PreviewResponse, 'services'>> {
   const clock: Pick<Clock, 'now'> = { now: () => now };
   const draft = new Draft(view);
   const state = yield* ClusterState.of(draft, clock);

@@ -32,6 +32,11 @@ class DraftTable<T extends { id: string }, Stored extends Table<T>> implements T
   remove(id: string): void {
     if (!this.#added.delete(id)) this.#changed.set(id, undefined);
   }
+  /** Corrects the result of a stored index whose keys may have changed. */
+  protected reselect(found: Iterable<T>, matches: (object: T) => boolean): T[] {
+    const drafted = [...this.#changed.values(), ...this.#added.values()].filter((object) => object !== undefined);
+    return [...[...found].filter(({ id }) => !this.#changed.has(id)), ...drafted.filter(matches)];
+  }
   /** Completes the result of a stored index. No change may alter the key of that index. */
   protected select(found: Iterable<T>, matches: (object: T) => boolean): T[] {
     return [...[...found].flatMap(({ id }) => this.get(id) ?? []), ...[...this.#added.values()].filter(matches)];
@@ -50,7 +55,7 @@ class Services extends DraftTable<Service, StoreView['services']> {
     return this.values().filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
   }
   byPort(key: string): Service[] {
-    return this.values().filter((service) => claimKeys(service).includes(key));
+    return this.reselect(this.stored.byPort(key), (service) => claimKeys(service).includes(key));
   }
   byNetwork(networkId: string): Service[] {
     return this.values().filter((service) => namedIds(service, ['network']).includes(networkId));
@@ -59,7 +64,7 @@ class Services extends DraftTable<Service, StoreView['services']> {
     return this.values().filter((service) => namedIds(service, ['secret', 'config']).includes(id));
   }
   byRouteHost(host: string): Service[] {
-    return this.values().filter((service) => claimedHosts(service).includes(host));
+    return this.reselect(this.stored.byRouteHost(host), (service) => claimedHosts(service).includes(host));
   }
 }
 

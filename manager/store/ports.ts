@@ -21,15 +21,18 @@ function published({ spec, endpoint }: Publisher): PortConfig[] {
   return [...wanted.filter((port) => port.published_port !== 0), ...chosen];
 }
 
+/** Returns the previous specification, while an update may return to it without a user. */
+export function restorableSpec({ spec, update_status, previous_spec }: Publisher): ServiceSpec | undefined {
+  const mayComeBack = update_status?.state === 'updating' && spec.update_config?.failure_action === 'rollback';
+  return mayComeBack ? (previous_spec ?? undefined) : undefined;
+}
+
 /**
  * Returns the ports that no other service may get. During an update, they include those that a rollback would restore.
  */
 function claimsOf(service: Publisher): PortConfig[] {
-  const { spec, update_status, previous_spec: previous } = service;
-  const mayComeBack = update_status?.state === 'updating' && spec.update_config?.failure_action === 'rollback';
-  return mayComeBack && previous
-    ? [...published(service), ...published({ ...service, spec: previous })]
-    : published(service);
+  const previous = restorableSpec(service);
+  return previous ? [...published(service), ...published({ ...service, spec: previous })] : published(service);
 }
 
 /** Whether `port` equals `open`, which leaves the published port to the cluster, with a port filled in. */

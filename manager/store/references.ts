@@ -4,6 +4,7 @@
  */
 import type { Config, Network, Secret, Service, ServiceSpec } from '../../proto/types.js';
 import { storedNetworks } from '../../model/network/needs.js';
+import { secretsOf, type SecretUser } from '../../model/route/secrets.js';
 
 export type PayloadKind = 'secret' | 'config';
 export type ReferredKind = PayloadKind | 'network';
@@ -29,13 +30,12 @@ export interface Lookup {
 export const isRemoved = ({ spec }: Secret | Config): boolean => spec.name === '';
 
 /** Returns the ids of the secrets (or configs, or networks) that the specification names. */
-export function referencedIds(spec: Pick<ServiceSpec, 'task_template'>, kind: ReferredKind): string[] {
-  const { secrets, configs } = spec.task_template.container_spec;
+export function referencedIds(spec: SecretUser, kind: ReferredKind): string[] {
   switch (kind) {
     case 'secret':
-      return secrets.map((ref) => ref.secret_id);
+      return secretsOf(spec).map((ref) => ref.secret_id);
     case 'config':
-      return configs.map((ref) => ref.config_id);
+      return spec.task_template.container_spec.configs.map((ref) => ref.config_id);
     case 'network':
       return networkIds(spec);
   }

@@ -5,6 +5,7 @@ import type { Network, Service } from '../../proto/types.js';
 import { TABLE_OF, tableOf } from './kinds.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
 import { danglingReference, extensionsOf, ingressOf, userOf, type Lookup, type ReferredKind } from './references.js';
+import { routeConflict, type RouteLookup } from './routes.js';
 import type { LoggedChange } from './transaction.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
 
@@ -33,7 +34,7 @@ type NamedChange = Extract<LoggedChange, { kind: NamedKind }>;
 const isNamed = (change: LoggedChange): change is NamedChange => (NAMED as readonly Kind[]).includes(change.kind);
 
 /** The state after the transaction's changes so far. */
-class Overlay implements Lookup {
+class Overlay implements Lookup, RouteLookup {
   readonly #view: StoreView;
   /** Ids by kind. Joined into one string each, 100,000 of them would cost more than everything else here. */
   readonly #seen = new Map<Kind, Set<string>>();
@@ -91,6 +92,12 @@ class Overlay implements Lookup {
     for (const service of this.#present('service', this.#view.services.byPort(port)))
       if (!this.#named.has(`service ${service.id}`) || claimKeys(service).includes(port)) yield service;
   }
+  byRouteHost(host: string): Iterable<Service> {
+    return this.#present('service', this.#view.services.byRouteHost(host));
+  }
+  values(): Iterable<Service> {
+    return this.#present('service', this.#view.services.values());
+  }
   *#present<K extends NamedKind>(kind: K, stored: Iterable<ObjectOf[K]>): Iterable<ObjectOf[K]> {
     for (const object of stored) if (!this.#named.has(`${kind} ${object.id}`)) yield object;
     for (const [key, object] of this.#named) if (object && key.startsWith(`${kind} `)) yield object as ObjectOf[K];
@@ -123,7 +130,7 @@ class Overlay implements Lookup {
     const missing = danglingReference(this, service, stored);
     if (missing) return swarmError('NOT_FOUND', { kind: missing.kind, ref: missing.id });
     if (gainsMesh(service, stored) && !ingressOf(this.networks())) return swarmError('INGRESS_MISSING', {});
-    return portConflict(service, (key) => this.byPort(key));
+    return portConflict(service, (key) => this.byPort(key)) ?? routeConflict(service, stored, this);
   }
   #refusalOfNetwork(network: Network): SwarmError | undefined {
     const other = network.spec.ingress ? ingressOf(this.networks()) : undefined;
@@ -134,7 +141,7 @@ class Overlay implements Lookup {
   #refusalOfMeshless(id: string): SwarmError | undefined {
     const removed = this.#view.networks.get(id)?.spec;
     if (!removed?.ingress || removed.extension) return undefined;
-    for (const { spec } of this.#present('service', this.#view.services.values()))
+    for (const { spec } of this.values())
       if (usesMesh(spec)) return swarmError('INGRESS_IN_USE', { service: spec.name });
     const [extension] = extensionsOf(this.networks());
     return (

@@ -12,12 +12,13 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 import { isEngineNetwork } from '../network/needs.js';
+import { hasOwnCertificate, type SecretName } from '../route/secrets.js';
 
-export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port'] as const;
+export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host'] as const;
 
 /** Something that a specification uses. Only the store knows whose it is. */
 export interface Use {
-  kind: (typeof SHARED_KINDS)[number] | 'service';
+  kind: Exclude<(typeof SHARED_KINDS)[number], 'host'> | 'service';
   name: string;
   /** If it is set, it decides which object is meant. */
   id?: string;
@@ -81,7 +82,7 @@ const CONTAINER: Rules<ContainerSpec> = {
 
   labels: (labels) => ofLabels(labels),
   mounts: (mounts, { name }) => mounts.flatMap((mount) => ofMount(mount, name)),
-  secrets: (all) => all.map(({ secret_id: id, secret_name: name }) => ({ kind: 'secret', id, name })),
+  secrets: (all) => all.map(ofSecret),
   configs: (all) => all.map(({ config_id: id, config_name: name }) => ({ kind: 'config', id, name })),
   privileges: (privileges) => {
     const { se_linux_context: selinux, seccomp, app_armor: apparmor } = privileges ?? {};
@@ -137,9 +138,10 @@ const SERVICE: Rules<ServiceSpec> = {
   autoscale: harmless,
   sticky: harmless,
   canary: harmless,
-  routes: harmless,
 
   task_template: (template, spec) => findings(TASK, template, spec),
+  // Only new routes must keep off the hosts of others, so the store decides on these.
+  routes: (all) => all.filter(hasOwnCertificate).map(ofSecret),
   endpoint_spec: (endpoint) => endpoint?.ports.flatMap(ofPort) ?? [],
   volumes: (all, { name }) => all.flatMap((policy) => ofPolicy(policy, name)),
 };
@@ -173,6 +175,8 @@ function ofNetworkTarget(target: string): Finding[] {
   if (!isEngineNetwork(target)) return [{ kind: 'network', name: target }];
   return refusedIf(target !== 'none', `is in the network "${target}" of its node`);
 }
+
+const ofSecret = ({ secret_id: id, secret_name: name }: SecretName): Finding => ({ kind: 'secret', id, name });
 
 const ofPort = ({ published_port: port }: PortConfig): Finding[] =>
   port === 0 ? [] : [{ kind: 'port', name: String(port) }];

@@ -27,7 +27,7 @@ export function checkHolder(name: string): void {
 
 const NAME = /^[a-zA-Z0-9][\w.-]{0,127}$/;
 const SHARED = new RegExp(
-  String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|port:[1-9]\d{0,4})$`,
+  String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|host:\*\.[\w.-]{1,251}|port:[1-9]\d{0,4})$`,
 );
 
 /** Throws INVALID_FIELD, USAGE, LIMIT_REACHED. */

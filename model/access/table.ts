@@ -62,6 +62,8 @@ export const CLUSTER_CALLS = {
   verifyNetworks: 'admin',
   findListeners: 'deploy',
 
+  listRoutes: 'view',
+
   addAlertChannel: 'admin',
   listAlertChannels: 'view',
   getAlertChannel: 'view',

@@ -41,7 +41,7 @@ export const FEATURES: readonly Feature[] = [
     level: 6,
     marks: ['Grant.credential=certificate', 'Grant.role=deploy', 'Grant.role=admin', 'Grant.stacks', 'Grant.shared'],
   },
-  { name: 'x-route', level: 7, marks: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
+  { name: 'routes (x-route)', level: 7, marks: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
   { name: 'the settings of the proxy and of ACME', level: 7, marks: ['ClusterSpec.proxy', 'ClusterSpec.acme'] },
 ];
 

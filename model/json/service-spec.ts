@@ -68,7 +68,16 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
 /**
  * Options that Docker's services lack. Docker's clients drop them from what they read, and do not mean to change them.
  */
-const OWN_OF_SERVICE = ['depends_on', 'rebalance', 'schedule', 'auto_update', 'autoscale', 'sticky', 'canary'] as const;
+const OWN_OF_SERVICE = [
+  'depends_on',
+  'rebalance',
+  'schedule',
+  'auto_update',
+  'autoscale',
+  'sticky',
+  'canary',
+  'routes',
+] as const;
 const OWN_OF_TASK = ['ready'] as const;
 const OWN_OF_CONTAINER = [
   'privileged',

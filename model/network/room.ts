@@ -1,8 +1,8 @@
 /** What users can do about a network that runs out of addresses. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Network } from '../../proto/types.js';
+import type { NetworkSpec } from '../../proto/types.js';
 
-export const howToMakeRoom = ({ spec }: Pick<Network, 'spec'>): string =>
+export const howToMakeRoom = ({ spec }: { spec: Pick<NetworkSpec, 'name' | 'ingress'> }): string =>
   spec.ingress
     ? `Add addresses with "swarm network grow ${shellQuote(spec.name)}"`
     : 'Move services to a network with a larger --subnet';

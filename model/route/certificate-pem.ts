@@ -86,7 +86,8 @@ function read(data: Uint8Array): SitePem | PemFault {
   if (begun > blocks.length) return { fault: 'damaged', why: 'a BEGIN line has no matching END line' };
   const certificates = blocks.filter(({ label }) => label === 'CERTIFICATE');
   const [key, otherKey] = blocks.filter(({ label }) => label.endsWith('PRIVATE KEY'));
-  const both = 'put the certificate, its chain and its key into one file';
+  const both =
+    'put the certificate, its chain and its key into one file, as by "cat fullchain.pem privkey.pem > site.pem"';
   if (certificates.length === 0) return { fault: 'no_certificate', why: `it has no certificate: ${both}` };
   if (!key) return { fault: 'no_key', why: `it has no private key: ${both}` };
   if (otherKey) return { fault: 'several_keys', why: 'it has several private keys: keep that of the certificate' };

@@ -1,11 +1,48 @@
-/** The host names of routes. */
+/** The host names of routes, and the route that a request gets. */
 import type { Route, Service } from '../../proto/types.js';
+
+export const isWildcard = (host: string): boolean => host.startsWith('*.');
+
+/** Returns the wildcard that stands for this host: "*.example.com" for "shop.example.com". */
+export const wildcardOf = (host: string): string => host.replace(/^[^.]*/, '*');
+
+/** Whether both get requests for a common name. */
+export const hostsOverlap = (a: string, b: string): boolean => a === b || a === wildcardOf(b) || b === wildcardOf(a);
+
+/** Single labels, IPv4 addresses, and the endings that are kept for private networks. */
+const PRIVATE = /^[^.]*$|\.(\d+|internal|local|localhost|home\.arpa|lan|home|corp)$/;
+
+/** Whether no public authority signs a certificate for the host. */
+export const isPrivateHost = (host: string): boolean => PRIVATE.test(host);
+
+/** Returns "shop.example.com/api". No two routes of a cluster have the same. */
+export const routeKey = ({ host, path }: Pick<Route, 'host' | 'path'>): string => host + path;
 
 /** Returns the hosts of the service's present and previous specification. */
 export const claimedHosts = ({ spec, previous_spec: previous }: Service): string[] => [
   ...new Set([...spec.routes, ...(previous?.routes ?? [])].map(({ host }) => host)),
 ];
 
-/** Returns the routes that are served for the host. All of them agree on its certificate. */
+const PRECEDENCE: readonly Route['tls'][] = ['secret', 'acme', 'internal', 'none'];
+
+/**
+ * Returns the routes that are served for the host. The first one decides on its certificate. They disagree only while
+ * users change that, one service after the other.
+ */
 export const routesAt = (host: string, services: { byRouteHost(host: string): Iterable<Service> }): Route[] =>
-  [...services.byRouteHost(host)].flatMap(({ spec }) => spec.routes.filter((route) => route.host === host));
+  [...services.byRouteHost(host)]
+    .flatMap(({ spec }) => spec.routes.filter((route) => route.host === host))
+    .sort(byPrecedence);
+
+/** Puts first the route that decides on the certificate of a host. */
+export const byPrecedence = (a: Route, b: Route): number =>
+  PRECEDENCE.indexOf(a.tls) - PRECEDENCE.indexOf(b.tls) || (a.path < b.path ? -1 : 1);
+
+/** Returns the route with the longest path that matches. `routesOf`: returns those of one host, or of one wildcard. */
+export function routeFor(host: string, path: string, routesOf: (host: string) => readonly Route[]): Route | undefined {
+  const longestAt = (name: string): Route | undefined =>
+    routesOf(name)
+      .filter((route) => `${path}/`.startsWith(`${route.path}/`))
+      .sort((a, b) => b.path.length - a.path.length)[0];
+  return longestAt(host) ?? longestAt(wildcardOf(host));
+}

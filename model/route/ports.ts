@@ -1,7 +1,17 @@
-/** The ports at which proxies reach a service's tasks. */
-import type { Route, ServiceSpec, Task } from '../../proto/types.js';
+/** The ports of the proxies, and those at which they reach a service's tasks. */
+import type { PortConfig, Route, ServiceSpec, Task } from '../../proto/types.js';
 
 type Routed = Pick<ServiceSpec, 'routes'>;
+
+/** No service may publish these while there are routes. UDP is for HTTP/3. */
+export const PROXY_PORTS: readonly string[] = ['tcp/80', 'tcp/443', 'udp/443'];
+
+export const isProxyPort = ({ protocol, published_port }: PortConfig): boolean =>
+  PROXY_PORTS.includes(`${protocol}/${published_port}`);
+
+export const tcpTargets = (ports: readonly Pick<PortConfig, 'protocol' | 'target_port'>[]): number[] => [
+  ...new Set(ports.flatMap(({ protocol, target_port }) => (protocol === 'tcp' ? [target_port] : []))),
+];
 
 export const leadsToTasks = (route: Route): boolean => route.redirect === '';
 

@@ -1,8 +1,9 @@
 /** What changes of services would do to their tasks, by the managers' current state. */
+import { SwarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
-import type { Node, Task } from '../../proto/types.js';
+import type { Node, ServiceSpec, Task } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 
 export interface Forecast {
@@ -11,17 +12,19 @@ export interface Forecast {
   restarted: readonly Task[];
   /** Nodes by id. Empty if no task would be replaced. */
   nodes: ReadonlyMap<string, Node>;
+  /** How many more addresses the ingress network would need. */
+  ingressShortage: number;
 }
 export type ForecastAccess = ClusterAccess<'preview' | 'listTasks' | 'listNodes'>;
 
-export const NO_EFFECT: Forecast = { previews: [], restarted: [], nodes: new Map() };
+export const NO_EFFECT: Forecast = { previews: [], restarted: [], nodes: new Map(), ingressShortage: 0 };
 
 /** Changes nothing. Throws the error with which the managers would refuse the changes. */
 export async function forecastOf(request: PreviewRequest, { cluster, call }: ForecastAccess): Promise<Forecast> {
   if (request.specs.length + request.remove_services.length + request.networks.length === 0) return NO_EFFECT;
-  const { services: previews } = await cluster.preview(request, call);
+  const { services: previews, ingress_addresses_missing: ingressShortage } = await cluster.preview(request, call);
   const ids = new Set(previews.flatMap(({ restarted_task_ids }) => restarted_task_ids));
-  if (ids.size === 0) return { ...NO_EFFECT, previews };
+  if (ids.size === 0) return { ...NO_EFFECT, previews, ingressShortage };
   const names = previews.filter(({ restarted_task_ids }) => restarted_task_ids.length > 0).map(({ name }) => name);
   const [tasks, nodes] = await Promise.all([
     cluster.listTasks({ filters: { service: { values: names } } }, call).then(({ tasks }) => collect(tasks)),
@@ -31,5 +34,16 @@ export async function forecastOf(request: PreviewRequest, { cluster, call }: For
     previews,
     restarted: tasks.filter(({ id }) => ids.has(id)),
     nodes: new Map(nodes.map((node) => [node.id, node])),
+    ingressShortage,
   };
+}
+
+/** The same for a warning. Whether a change is refused is decided when it is stored. */
+export async function forecastOrNone(specs: ServiceSpec[], access: ForecastAccess): Promise<Forecast> {
+  try {
+    return await forecastOf({ specs, remove_services: [], networks: [] }, access);
+  } catch (error) {
+    if (error instanceof SwarmError && !error.retryable) return NO_EFFECT;
+    throw error;
+  }
 }

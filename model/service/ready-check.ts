@@ -3,16 +3,23 @@ import type { Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import type { PortConfig, ReadyCheck } from '../../proto/types.js';
+import { tcpTargets } from '../route/ports.js';
 
 export const READY_DEFAULTS = { interval: 2e9, timeout: 5e9, retries: 3, start_period: 300e9 } as const;
 
 type Port = Pick<PortConfig, 'protocol' | 'target_port'>;
 
-/** Returns the check with a value for each setting. `ports`: those of its service or task. */
-export function completeCheck(check: ReadyCheck, ports: readonly Port[] = []): ReadyCheck {
+/** Returns the ports that a check without one may mean: the published ones, or else those of the routes. */
+export function usualPorts(published: readonly Port[], routed: readonly number[]): readonly number[] {
+  const targets = tcpTargets(published);
+  return targets.length > 0 ? targets : routed;
+}
+
+/** Returns the check with a value for each setting. `ports`: the `usualPorts` of its service or task. */
+export function completeCheck(check: ReadyCheck, ports: readonly number[] = []): ReadyCheck {
   return {
     ...check,
-    port: check.path === '' ? 0 : check.port || (targetsOf(ports)[0] ?? 0),
+    port: check.path === '' ? 0 : check.port || (ports[0] ?? 0),
     interval: check.interval || READY_DEFAULTS.interval,
     timeout: check.timeout || READY_DEFAULTS.timeout,
     retries: check.retries || READY_DEFAULTS.retries,
@@ -20,13 +27,10 @@ export function completeCheck(check: ReadyCheck, ports: readonly Port[] = []): R
   };
 }
 
-const targetsOf = (ports: readonly Port[]): number[] => [
-  ...new Set(ports.flatMap(({ protocol, target_port }) => (protocol === 'tcp' ? [target_port] : []))),
-];
-
 /** What a check needs to know about its service. */
 export interface CheckedService {
-  ports: readonly Port[];
+  /** Its `usualPorts`. */
+  ports: readonly number[];
   isJob: boolean;
   /** False in the network `none`. */
   hasNetwork: boolean;
@@ -55,9 +59,8 @@ function pathProblem({ path, port }: ReadyCheck, { ports, hasNetwork }: CheckedS
     return `the path "${path}" has a character that a URL must encode, such as %20 for a space`;
   if (!hasNetwork) return 'no request reaches a task in the network "none": give a command';
   if (port > PORT_MAX) return `${port} is not a port from 1 to ${PORT_MAX}`;
-  const targets = targetsOf(ports);
-  if (port !== 0 || targets.length === 1) return undefined;
-  const has = targets.length === 0 ? 'publishes no TCP port' : `has the target ports ${targets.join(', ')}`;
+  if (port !== 0 || ports.length === 1) return undefined;
+  const has = ports.length === 0 ? 'publishes no TCP port' : `has the target ports ${ports.join(', ')}`;
   return `give the port on which the task answers ${path}, since the service ${has}`;
 }
 

@@ -1,9 +1,11 @@
 /**
- * If a published port moves from one service of a stack to another, the first must release it before the second can use
- * it.
+ * If a published port or a route moves from one service of a stack to another, the first must release it before the
+ * second can use it. All routes together count as the ports of the proxies.
  */
 import { swarmError } from '../../lib/errors.js';
-import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
+import type { PortConfig, Route, Service, ServiceSpec } from '../../proto/types.js';
+import { routeKey } from '../route/hosts.js';
+import { isProxyPort } from '../route/ports.js';
 import { dependsOn } from './dependency-order.js';
 
 export interface Changed {
@@ -14,12 +16,12 @@ export interface Changed {
 /**
  * Sorts each service after those whose ports it takes over, and keeps the order otherwise. A service that moves forward
  * takes its dependencies with it: its update waits for them, and the service that gets the port may wait for that
- * update. Throws PORTS_SWAPPED.
+ * update. Throws PORTS_SWAPPED, ROUTES_SWAPPED.
  */
 export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
-  const givers = all.filter((one) => givenUp(one).length > 0);
+  const givers = all.filter(givesUp);
   if (givers.length === 0) return [...all];
-  const giversTo = (one: T): T[] => givers.filter((giver) => giver !== one && takesPortOf(one, giver));
+  const giversTo = (one: T): T[] => givers.filter((giver) => giver !== one && takesFrom(one, giver));
   const places = new Map(all.map(({ spec }, place) => [spec.name, place]));
   const neededBefore = ({ spec }: T): T[] => {
     const own = places.get(spec.name) ?? 0;
@@ -37,8 +39,11 @@ export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
   const visit = (one: T, before: readonly T[]): void => {
     if (ordered.has(one)) return;
     if (before.includes(one)) {
-      const circle = before.slice(before.indexOf(one)).map(({ spec }) => spec.name);
-      throw swarmError('PORTS_SWAPPED', { names: circle.join(', ') });
+      const circle = before.slice(before.indexOf(one));
+      const names = circle.map(({ spec }) => spec.name).join(', ');
+      throw swarmError(circle.some((each) => portsGivenUp(each).length > 0) ? 'PORTS_SWAPPED' : 'ROUTES_SWAPPED', {
+        names,
+      });
     }
     const path = [...before, one];
     for (const giver of giversTo(one)) visit(giver, path);
@@ -57,27 +62,37 @@ export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
 export function portGivers(ordered: readonly Changed[]): Map<string, string[]> {
   const specs = new Map(ordered.map(({ spec }) => [spec.name, spec]));
   const mayComeBack = ({ spec }: Changed): boolean => spec.update_config?.failure_action === 'rollback';
-  const givers = ordered.filter((one) => mayComeBack(one) && givenUp(one).length > 0);
+  const givers = ordered.filter((one) => mayComeBack(one) && givesUp(one));
   const giversTo = (one: Changed, at: number): string[] =>
     givers
       .filter(
-        (giver) =>
-          ordered.indexOf(giver) < at && takesPortOf(one, giver) && !dependsOn(giver.spec, one.spec.name, specs),
+        (giver) => ordered.indexOf(giver) < at && takesFrom(one, giver) && !dependsOn(giver.spec, one.spec.name, specs),
       )
       .map(({ spec }) => spec.name);
   return new Map(ordered.map((one, at) => [one.spec.name, giversTo(one, at)]));
 }
 
-/** Whether `one` will publish a port that `giver` releases. */
-function takesPortOf(one: Changed, giver: Changed): boolean {
-  const freed = givenUp(giver);
-  return freed.length > 0 && portsOf(one.spec).some((port) => freed.some((other) => exclude(port, other)));
+const givesUp = (one: Changed): boolean => portsGivenUp(one).length > 0 || routesGivenUp(one).size > 0;
+
+/** Whether `one` needs a port or a route that `giver` releases. */
+function takesFrom({ spec }: Changed, giver: Changed): boolean {
+  const [ports, routes] = [portsGivenUp(giver), routesGivenUp(giver)];
+  const takesPort = (port: PortConfig): boolean =>
+    ports.some((other) => exclude(port, other)) || (routes.size > 0 && isProxyPort(port));
+  const takesRoute = (route: Route): boolean => routes.has(routeKey(route)) || ports.some(isProxyPort);
+  return portsOf(spec).some(takesPort) || spec.routes.some(takesRoute);
+}
+
+function routesGivenUp({ current, spec }: Changed): Set<string> {
+  const keys = new Set(current?.spec.routes.map(routeKey));
+  for (const route of spec.routes) keys.delete(routeKey(route));
+  return keys;
 }
 
 const portsOf = ({ endpoint_spec }: ServiceSpec): PortConfig[] =>
   (endpoint_spec?.ports ?? []).filter((port) => port.published_port > 0);
 
-function givenUp({ current, spec }: Changed): PortConfig[] {
+function portsGivenUp({ current, spec }: Changed): PortConfig[] {
   const before = current ? portsOf(current.spec) : [];
   return before.filter((port) => !portsOf(spec).some((other) => overlap(port, other)));
 }

@@ -1,8 +1,7 @@
 /** Warns about changes that send a task away from its local volumes. It leaves the data behind, or waits for it. */
-import { SwarmError } from '../../lib/errors.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
-import { forecastOf, NO_EFFECT, type Forecast, type ForecastAccess } from '../service/forecast.js';
+import { forecastOrNone, type Forecast, type ForecastAccess } from '../service/forecast.js';
 import { localVolumes, volumeName } from '../service/local-volumes.js';
 import type { Proposal } from './proposal.js';
 import { needsOf, nodesFor, type VolumeFacts } from './volume-facts.js';
@@ -47,13 +46,10 @@ export function strandedWarnings(spec: ServiceSpec, facts: VolumeFacts): string[
   });
 }
 
-async function forecastForVolumes({ services }: Proposal, access: ForecastAccess): Promise<Forecast> {
+function forecastForVolumes({ services }: Proposal, access: ForecastAccess): Promise<Forecast> {
   const updates = services.filter(({ spec, before }) => before && localVolumes(spec.task_template).length > 0);
-  try {
-    return await forecastOf({ specs: updates.map(({ spec }) => spec), remove_services: [], networks: [] }, access);
-  } catch (error) {
-    // Whether a change is refused is decided when it is stored, not by a warning.
-    if (error instanceof SwarmError && !error.retryable) return NO_EFFECT;
-    throw error;
-  }
+  return forecastOrNone(
+    updates.map(({ spec }) => spec),
+    access,
+  );
 }

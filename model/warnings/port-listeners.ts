@@ -46,6 +46,13 @@ const meshPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
 
 /** Returns one line for each program. `listeners` are those on the ports of this service. */
 function listenerWarnings(service: string, listeners: readonly NodeListener[]): string[] {
+  return [...listenersByUse(listeners)].map(
+    ([use, names]) => `${use} on ${names.join(', ')}: new connections will go to service ${service} instead`,
+  );
+}
+
+/** Returns the sorted names of nodes, by texts such as "port 80/tcp is in use by nginx". */
+export function listenersByUse(listeners: readonly NodeListener[]): Map<string, string[]> {
   const hosts = new Map<string, string[]>();
   for (const { port, program, hostname } of listeners) {
     const [protocol, number] = port.split('/');
@@ -53,7 +60,6 @@ function listenerWarnings(service: string, listeners: readonly NodeListener[]): 
     const key = `port ${number}/${protocol} is in use by ${who}`;
     hosts.set(key, [...(hosts.get(key) ?? []), hostname]);
   }
-  return [...hosts].map(
-    ([use, names]) => `${use} on ${names.sort().join(', ')}: new connections will go to service ${service} instead`,
-  );
+  for (const names of hosts.values()) names.sort();
+  return hosts;
 }

@@ -17,5 +17,13 @@ export interface Proposal {
 
 /** The methods of `ClusterApi` that rules may call. None of them changes anything. */
 export type RuleMethod =
-  'listServices' | 'listTasks' | 'listNodes' | 'listVolumes' | 'getCluster' | 'preview' | 'findListeners';
+  | 'listServices'
+  | 'listTasks'
+  | 'listNodes'
+  | 'listVolumes'
+  | 'getCluster'
+  | 'preview'
+  | 'findListeners'
+  | 'listNetworks'
+  | 'listRoutes';
 export type RuleAccess = ClusterAccess<RuleMethod>;

@@ -17,6 +17,8 @@ async function texts(proposal: Proposal, methods: Partial<RuleAccess['cluster']>
     listVolumes: unexpected,
     preview: unexpected,
     findListeners: unexpected,
+    listNetworks: unexpected,
+    listRoutes: unexpected,
     ...methods,
   };
   const warnings = await warningsAbout(proposal, {

@@ -12,6 +12,7 @@ import { monitorWarning } from './monitor.js';
 import { placementWarnings, stayingWarnings } from './placement.js';
 import { publishWarnings } from './port-listeners.js';
 import type { Proposal, RuleAccess } from './proposal.js';
+import { ingressRoomWarnings, proxyPortWarnings, routedNetworkWarnings, sharedHostWarnings } from './routes.js';
 import { droppedOptionWarnings, policyWarnings, scaledVolumeWarnings } from './volume-settings.js';
 import { volumeWarnings } from './volumes.js';
 
@@ -28,6 +29,10 @@ const RULES = {
   canary: firstVersionWarnings,
   encryption: encryptionWarnings,
   ports: publishWarnings,
+  proxies: proxyPortWarnings,
+  routes: routedNetworkWarnings,
+  hosts: sharedHostWarnings,
+  ingress: ingressRoomWarnings,
   scaling: eachUpdate(scaledVolumeWarnings),
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,

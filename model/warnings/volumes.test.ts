@@ -34,6 +34,7 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
   const volumes = record ? [makeVolume({ ...data, ...record })] : [];
   const cluster = {
     ...{ listServices: unexpected, listTasks: unexpected, preview: unexpected, findListeners: unexpected },
+    ...{ listNetworks: unexpected, listRoutes: unexpected },
     getCluster: () => Promise.resolve(stored),
     listVolumes: stored.feature_level < 2 ? unexpected : () => Promise.resolve({ volumes }),
     listNodes: () => Promise.resolve({ nodes }),
@@ -100,7 +101,11 @@ test('new constraints move a task away from its data only under "empty". Otherwi
   const task = makeTask({ id: 't', service_name: 'db', slot: 1, node_id: 'h1', spec: before.task_template });
   const counts = { created_tasks: 1, stopped_tasks: 0, unplaced_tasks: 0, stopped_first_tasks: 0 };
   const previews = [{ name: 'db', ...counts, unplaced_reason: '', restarted_task_ids: ['t'], moved_task_ids: ['t'] }];
-  const setting = { before, record: {}, forecast: { previews, restarted: [task], nodes: new Map() } };
+  const setting = {
+    before,
+    record: {},
+    forecast: { previews, ingressShortage: 0, restarted: [task], nodes: new Map() },
+  };
   assert.match(
     await warnings(db({ on: 'h2' }), setting),
     /^db: its constraints exclude h1.*"swarm volume move data h2"$/,

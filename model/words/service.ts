@@ -11,7 +11,9 @@ import type { ServiceDependency } from '../../proto/gen/swarm/v1/ServiceDependen
 import type { ServiceMode } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import type { UpdateConfig } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { VolumePolicy } from '../../proto/gen/swarm/v1/VolumePolicy.js';
-import type { Canary, ServiceSpec, TaskSpec } from '../../proto/types.js';
+import type { Canary, Route, ServiceSpec, TaskSpec } from '../../proto/types.js';
+import { routeKey } from '../route/hosts.js';
+import { formatRoute } from '../route/syntax.js';
 import { container, driver } from './container.js';
 import {
   always,
@@ -145,6 +147,11 @@ const canary = message<Canary>({
   promote_after: at('promote', (after) => (after === 0 ? said('manual') : duration(after))),
 });
 
+const route: Row<Route> = (one) => {
+  const text = `${formatRoute(one)}${one.from_label ? ' (by the label)' : ''}`;
+  return [{ path: [], text, exact: `${text} (id of the secret ${one.secret_id})` }];
+};
+
 /** All but the name and the template of the tasks. */
 export const service = message<ServiceSpec>({
   name: hidden,
@@ -170,6 +177,7 @@ export const service = message<ServiceSpec>({
   autoscale: at('deploy.x-autoscale', message({ min: at('min', always), cpu_percent: at('cpu', percent) })),
   canary: at('deploy.x-canary', canary),
   sticky: at('deploy.x-sticky'),
+  routes: at('deploy.x-route', named(routeKey, route)),
   volumes: at(
     'volumes',
     named(({ source }) => source, policy),

@@ -2234,6 +2234,10 @@ export const schema: object = {
         "secret_name": {
          "type": "string",
          "id": 8
+        },
+        "from_label": {
+         "type": "bool",
+         "id": 9
         }
        },
        "nested": {
@@ -5737,6 +5741,10 @@ export const schema: object = {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
         },
+        "ListRoutes": {
+         "requestType": "ListRoutesRequest",
+         "responseType": "ListRoutesResponse"
+        },
         "AddAlertChannel": {
          "requestType": "AddAlertChannelRequest",
          "responseType": "AddAlertChannelResponse"
@@ -6277,6 +6285,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "ServicePreview",
          "id": 1
+        },
+        "ingress_addresses_missing": {
+         "type": "uint32",
+         "id": 2
         }
        }
       },

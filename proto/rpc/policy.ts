@@ -91,6 +91,7 @@ const table: Record<string, Record<string, Row>> = {
     RemoveNetwork: removes(USERS),
     VerifyNetworks: reads(USERS),
     FindListeners: reads(USERS),
+    ListRoutes: reads(USERS),
     AddAlertChannel: acts(USERS),
     ListAlertChannels: reads(USERS),
     GetAlertChannel: reads(USERS),

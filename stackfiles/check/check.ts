@@ -2,6 +2,7 @@
 import { suggestion } from '../../lib/suggestion.js';
 import { checkForManagers } from './managers.js';
 import { checkNetworks, defineIt } from './networks.js';
+import { checkRoutes } from './routes.js';
 import { checkVolumePolicies } from './volume-policies.js';
 import { preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
@@ -61,7 +62,13 @@ export function checkProject(project: Project, context: CheckContext): void {
   });
   checkCycles(project, context);
   if (!context.toDeploy) return;
-  checkForManagers(project, context.stack ?? '', (code, path, message) =>
+  const routePorts = checkRoutes(project, context.stack ?? '', {
+    isRefused,
+    at: (path, item) => (item && context.itemPlaces.get(item)) ?? at(path),
+    problem: (code, place, message) => context.problems.add(code, place, message),
+    warn,
+  });
+  checkForManagers(project, context.stack ?? '', routePorts, (code, path, message) =>
     context.problems.add(code, placeOf(project.source.places, path), `${path}${message}`),
   );
 }

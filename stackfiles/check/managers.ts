@@ -6,7 +6,7 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { capabilitySuggestion, isCapability } from '../../model/service/capabilities.js';
 import { checkContainerTemplate } from '../../model/template/template.js';
-import { readyProblem } from '../../model/service/ready-check.js';
+import { readyProblem, usualPorts } from '../../model/service/ready-check.js';
 import { meshlessNetwork, networkKeysOf, networkName } from '../convert/networks.js';
 import { convertReady } from '../convert/ready.js';
 import { preDeployName } from '../convert/pre-deploy.js';
@@ -18,7 +18,13 @@ import { lacksUnit } from '../../lib/units.js';
 /** `message` follows the path of the key with the problem. */
 type Problem = (code: ProblemCode, path: string, message: string) => void;
 
-export function checkForManagers(project: Project, stack: string, problem: Problem): void {
+/** `routePorts`: by the keys of the services. */
+export function checkForManagers(
+  project: Project,
+  stack: string,
+  routePorts: ReadonlyMap<string, number[]>,
+  problem: Problem,
+): void {
   const { services, networks } = project;
   for (const [key, service] of Object.entries(services)) {
     const path = `services.${key}`;
@@ -30,7 +36,7 @@ export function checkForManagers(project: Project, stack: string, problem: Probl
     checkOnlyNetwork(project, service, path, problem);
     checkCapabilities(service, path, problem);
     checkMemory(service, path, problem);
-    checkReady(project, service, path, problem);
+    checkReady(project, service, routePorts.get(key) ?? [], path, problem);
     checkTemplates(project, service, path, problem);
   }
   const used = new Set(Object.values(services).flatMap(networkKeysOf));
@@ -96,12 +102,15 @@ function checkMemory(service: ServiceConfig, path: string, problem: Problem): vo
     if (lacksUnit(bytes)) problem('VALUE', `${path}.${key}`, `: ${bytes} bytes are too little: write for example 64M`);
 }
 
-function checkReady(project: Project, service: ServiceConfig, path: string, problem: Problem): void {
+function checkReady(project: Project, service: ServiceConfig, routed: number[], path: string, problem: Problem): void {
   if (!service['x-ready']) return;
   const meshless = meshlessNetwork(service, project);
   const published = (service.ports ?? []).filter(({ mode }) => meshless === undefined || mode === 'host');
   const why = readyProblem(convertReady(service['x-ready']), {
-    ports: published.map(({ protocol = 'tcp', target = 0 }) => ({ protocol, target_port: target })),
+    ports: usualPorts(
+      published.map(({ protocol = 'tcp', target = 0 }) => ({ protocol, target_port: target })),
+      routed,
+    ),
     isJob: service.deploy?.mode?.endsWith('-job') ?? false,
     hasNetwork: meshless !== 'none',
   });

@@ -78,6 +78,7 @@ function untagged<N extends StackNode>(node: N): N {
 }
 
 const replace: Rule = (_base, override) => override;
+const replaceUnlessEmpty: Rule = (base, override) => (isEmptyScalar(override) ? base : override);
 
 /**
  * Merges mappings that may also be written as lists of "key=value". `again` combines the values if a list has a key
@@ -360,6 +361,7 @@ const rules: ReadonlyMap<string, Rule> = new Map([
     configs: matched(grantTarget),
     depends_on: keyed(/(?!)/, startedDependency, merge),
     'deploy.labels': keyed(equals),
+    'deploy.x-route': replaceUnlessEmpty,
     device_cgroup_rules: matched(textOf),
     devices: matched(deviceTarget),
     dns: matched(textOf),

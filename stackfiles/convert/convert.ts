@@ -17,6 +17,7 @@ import { convertConfigs, convertSecrets } from './objects.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { Project } from '../project.js';
 import { convertReady } from './ready.js';
+import { convertRoutes } from './routes.js';
 import { withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
 import { convertVolumePolicies } from './volume-policies.js';
@@ -73,6 +74,7 @@ function convertService(
     schedule: deploy['x-schedule'] ?? '',
     auto_update: deploy['x-auto-update'] ?? '',
     sticky: deploy['x-sticky'] ?? false,
+    routes: convertRoutes(service, project, stack),
     volumes: convertVolumePolicies(names.key, project, stack),
   };
 }

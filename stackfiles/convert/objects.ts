@@ -28,6 +28,14 @@ export function checkContents(project: Project, problems: Problems): void {
   }
 }
 
+/** Returns no data for an external secret, or for one that cannot be read. `checkContents` reports that. */
+export function secretData(project: Project, key: string): Buffer {
+  const definition = project.secrets[key];
+  return definition && !definition.external
+    ? content('secret', key, definition, project, new Problems())
+    : Buffer.alloc(0);
+}
+
 function convertObjects(
   kind: StackObject['kind'],
   definitions: Readonly<Record<string, ObjectConfig>>,
@@ -51,7 +59,8 @@ function convertObjects(
   return objects;
 }
 
-function objectName(definition: ObjectConfig | undefined, key: string, stack: string): string {
+/** Returns the name that the secret or config has in the cluster. */
+export function objectName(definition: ObjectConfig | undefined, key: string, stack: string): string {
   return definition?.name ?? `${stack}_${key}`;
 }
 

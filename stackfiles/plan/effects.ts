@@ -51,6 +51,6 @@ export function effectsOfOperation(
   const effects = outlook ? effectsOf(outlook, most) : [];
   if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
     return [...effects, { kind: 'note', text: 'the job is not run again' }];
-  const isOfPolicies = action === 'update' && changes.every(({ field }) => field.startsWith('Volumes'));
-  return isOfPolicies && effects.length === 0 ? [{ kind: 'note', text: 'restarts no task' }] : effects;
+  const isBesideTasks = action === 'update' && changes.every(({ field }) => /^(Volumes|Routes)/.test(field));
+  return isBesideTasks && effects.length === 0 ? [{ kind: 'note', text: 'restarts no task' }] : effects;
 }

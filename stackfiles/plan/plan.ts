@@ -7,6 +7,7 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Config, Network, Secret, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { Operation, Plan, ServiceOperation } from './operations.js';
 import { mapTargets } from '../../model/network/targets.js';
+import { mapSecrets, secretsOf } from '../../model/route/secrets.js';
 import { NetworkPlanner } from './networks.js';
 import { ObjectPlanner } from './objects.js';
 import { planServices, type ResolvedImages } from './services.js';
@@ -94,12 +95,12 @@ function usedAfter(
     return [operation?.spec, service.spec, before];
   });
   specs.push(...operations.map(({ spec }) => spec));
-  const templates = [...specs.flatMap((spec) => spec?.task_template ?? []), ...tasks.map(({ spec }) => spec)];
+  const users = [...specs.flatMap((spec) => spec ?? []), ...tasks.map(({ spec }) => ({ task_template: spec }))];
   return new Set([
     ...(ofRevisions ?? []),
-    ...templates.flatMap(({ container_spec: { secrets, configs } }) => [
-      ...secrets.map(({ secret_id }) => secret_id),
-      ...configs.map(({ config_id }) => config_id),
+    ...users.flatMap((user) => [
+      ...secretsOf(user).map(({ secret_id }) => secret_id),
+      ...user.task_template.container_spec.configs.map(({ config_id }) => config_id),
     ]),
   ]);
 }
@@ -112,15 +113,13 @@ export function withIds(
   const container = spec.task_template.container_spec;
   const container_spec = {
     ...container,
-    secrets: container.secrets.map((ref) => ({
-      ...ref,
-      secret_id: ref.secret_id || must(idOf('secret', ref.secret_name), ref.secret_name),
-    })),
     configs: container.configs.map((ref) => ({
       ...ref,
       config_id: ref.config_id || must(idOf('config', ref.config_name), ref.config_name),
     })),
   };
-  const named = { ...spec, task_template: { ...spec.task_template, container_spec } };
+  const named = mapSecrets({ ...spec, task_template: { ...spec.task_template, container_spec } }, (ref) => ({
+    secret_id: ref.secret_id || must(idOf('secret', ref.secret_name), ref.secret_name),
+  }));
   return mapTargets(named, (target) => idOf('network', target) ?? target);
 }

@@ -4,6 +4,7 @@ import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
 import { hasDoneItsWork, hasVersion } from '../../model/revision/stack-history.js';
 import { restoredSpec } from '../../model/revision/version.js';
+import { secretsOf } from '../../model/route/secrets.js';
 import { isOneOffJob, modeOf } from '../../model/service/mode.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
@@ -62,11 +63,12 @@ function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackIn
 }
 
 /** Another object with the same name does not count, since it may have other content. */
-function missingObjects({ task_template: task }: ServiceSpec, { secrets, configs, networks }: RollbackInput): string[] {
+function missingObjects(spec: ServiceSpec, { secrets, configs, networks }: RollbackInput): string[] {
+  const { task_template: task } = spec;
   const lacks = (stored: readonly { id: string }[], wanted: string): boolean => !stored.some(({ id }) => id === wanted);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
-    ...task.container_spec.secrets.flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
+    ...secretsOf(spec).flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
     ...task.container_spec.configs.flatMap((ref) => (lacks(configs, ref.config_id) ? `config ${ref.config_name}` : [])),
     ...storedNetworks(task).flatMap(({ target }) => (lacks(usable, target) ? `network ${target}` : [])),
   ].map((what) => `${what} has been removed`);

@@ -3,6 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { isImageOf } from '../../model/image/reference.js';
 import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
+import { mapSecrets } from '../../model/route/secrets.js';
 import { modeOf } from '../../model/service/mode.js';
 import { meaningOf } from '../../model/task/meaning.js';
 import type { Network, Platform, Service, ServiceSpec } from '../../proto/types.js';
@@ -168,16 +169,15 @@ function withReferences(
   const container = spec.task_template.container_spec;
   const container_spec = {
     ...container,
-    secrets: container.secrets.map((ref) => {
-      const { name, id } = secrets.present(ref.secret_name);
-      return { ...ref, secret_name: name, secret_id: id };
-    }),
     configs: container.configs.map((ref) => {
       const { name, id } = configs.present(ref.config_name);
       return { ...ref, config_name: name, config_id: id };
     }),
   };
-  return { ...spec, task_template: { ...spec.task_template, container_spec } };
+  return mapSecrets({ ...spec, task_template: { ...spec.task_template, container_spec } }, ({ secret_name }) => {
+    const { name, id } = secrets.present(secret_name);
+    return { secret_name: name, secret_id: id };
+  });
 }
 
 /**

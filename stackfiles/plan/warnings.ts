@@ -1,5 +1,6 @@
 /** Warnings that only a plan can give. Those about services are in model/warnings/rules.ts. */
 import { optionWarnings } from '../../model/network/options.js';
+import { secretsOf } from '../../model/route/secrets.js';
 import { joinsStoppedStack, stoppedNote } from '../../model/service/stopped.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
@@ -33,10 +34,11 @@ function versionWarnings(operation: Operation, services: readonly Service[]): st
   if ((kind !== 'secret' && kind !== 'config') || !spec) return [];
   if (current && versionOf(current) === versionOf({ spec })) return [];
   const base = baseOf({ spec });
-  const users = services.filter(({ spec: { labels, task_template } }) => {
-    const { secrets, configs } = task_template.container_spec;
-    const names = kind === 'secret' ? secrets.map((ref) => ref.secret_name) : configs.map((ref) => ref.config_name);
-    const isOther = labels[STACK_LABEL] !== spec.labels[STACK_LABEL];
+  const users = services.filter(({ spec: user }) => {
+    const { configs } = user.task_template.container_spec;
+    const names =
+      kind === 'secret' ? secretsOf(user).map((ref) => ref.secret_name) : configs.map((ref) => ref.config_name);
+    const isOther = user.labels[STACK_LABEL] !== spec.labels[STACK_LABEL];
     return isOther && names.some((one) => one !== name && isVersionOf(one, base));
   });
   return users.map(({ spec: { name: user, labels } }) => {

@@ -23,6 +23,7 @@ import {
 } from './read.js';
 import type { Reader } from './read.js';
 import { deviceRequest } from './devices.js';
+import { routes } from './routes.js';
 import { messageOf } from '../../lib/errors.js';
 import { nextTime } from '../../model/service/schedule.js';
 import { formatDuration, parseBytes, parseCpus, parseDuration } from '../../lib/units.js';
@@ -289,6 +290,7 @@ const deployKeys = record({
     oneOf('off', 'on-join'),
     'With `on-join`, tasks are spread again when a node joins or returns. Default: `off`.',
   ),
+  'x-route': field(routes, 'Serves the tasks under a host name, by HTTPS on every node.'),
   'x-schedule': field(schedule, 'When a job runs.'),
   'x-sticky': field(flag, 'Gives each client of a published port the same task, whichever node it comes by.'),
 });

@@ -275,6 +275,7 @@ const serviceFields = {
   'x-autoscale': inDeploy,
   'x-canary': inDeploy,
   'x-rebalance': inDeploy,
+  'x-route': inDeploy,
   'x-schedule': inDeploy,
   'x-sticky': inDeploy,
 };

@@ -50,6 +50,7 @@ Waits until every task has stayed up for half a second, or until the job is comp
 
 Examples:
   swarm service create --name web --replicas 3 --network front --publish 8080:80 nginx:1.27
+  swarm service create --name shop --route shop.example.com:8080 shop/web:2
   swarm service create --name admin --publish 9000:80 --network name=front,alias=panel my/admin
   swarm service create --name agent --mode global --mount type=bind,source=/proc,target=/host/proc,readonly my/agent
   swarm service create --name db --secret source=db-password,target=pw,mode=0400 postgres:16

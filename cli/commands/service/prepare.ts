@@ -2,6 +2,7 @@
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
+import { secretsOf } from '../../../model/route/secrets.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { pinImage } from '../../../stackfiles/deploy/pin-image.js';
 import type { App } from '../../app.js';
@@ -26,8 +27,8 @@ export function addImageOptions(command: Command): Command {
  * Docker's message.
  */
 export async function resolveReferences(app: App, spec: ServiceSpec): Promise<void> {
-  const { secrets, configs } = spec.task_template.container_spec;
-  const newSecrets = secrets.filter(({ secret_id: id }) => id === '');
+  const { configs } = spec.task_template.container_spec;
+  const newSecrets = secretsOf(spec).filter(({ secret_id: id }) => id === '');
   const secretIds = await idsOf(app, 'secret', new Set(newSecrets.map(({ secret_name: name }) => name)));
   for (const reference of newSecrets) reference.secret_id = secretIds.get(reference.secret_name) ?? '';
   const newConfigs = configs.filter(({ config_id: id }) => id === '');

@@ -1,10 +1,13 @@
+import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { warningsAbout } from '../../../model/warnings/rules.js';
+import { sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
-import type { ExitCode } from '../../exit-codes.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { Draft } from '../../flags/draft.js';
 import { converge, type WaitFlags } from '../await-services.js';
+import { tellWhereServed } from '../route/served.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
 import { resolveNetworks } from './resolve-networks.js';
 
@@ -26,6 +29,7 @@ export async function submit(
 ): Promise<ExitCode> {
   const { spec } = draft;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
+  spec.routes = withAllRoutes(spec).routes;
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
   const unresolved = await prepareImage(app, spec, flags);
@@ -37,5 +41,8 @@ export async function submit(
   warn([...ofPorts, ...draft.warnings, ...unresolved]);
   const [id, name] = [stored.id, stored.spec.name];
   app.io.out(`${ref ?? id}\n`);
-  return converge(app, { services: [{ id, name }], hint: `swarm service ps ${name}` }, flags);
+  const code = await converge(app, { services: [{ id, name }], hint: `swarm service ps ${name}` }, flags);
+  const hasNewRoutes = !sameMessage(stored.spec.routes, before?.spec.routes ?? []);
+  if (code === exitCodes.done && hasNewRoutes && !flags.quiet) await tellWhereServed(app, [stored.spec]);
+  return code;
 }

@@ -1,7 +1,9 @@
 import { Option } from 'commander';
 import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
 import { contextOf } from '../../cluster-client.js';
+import { exitCodes } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
+import { tellWhereServed } from '../route/served.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
@@ -41,7 +43,11 @@ Examples:
     app.action<PlanOptions & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
       const request = await readRequest(app, operand, options);
       const planned = await makePlan(contextOf(app), request, printProgress(app.io));
-      return options.dryRun ? printPlan(app, planned, options) : carryOut(app, planned, options);
+      if (options.dryRun) return printPlan(app, planned, options);
+      const code = await carryOut(app, planned, options);
+      const specs = planned.plan.operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one.spec] : []));
+      if (code === exitCodes.done && !options.quiet && !options.detach) await tellWhereServed(app, specs);
+      return code;
     }),
   );
 };

@@ -9,6 +9,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { addFlags, applyFlags, collect, isAnyGiven, text, withoutDefaults } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
+import { routeSettingFlags } from '../../flags/route-settings.js';
 import { parseDuration } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
@@ -48,19 +49,23 @@ function isOff(flag: string, value: string): boolean {
 
 export const addCommand: AddCommand = (command, app) => {
   withoutDefaults(addFlags(command, flags).option(...EXTERNAL_CA, collect));
+  addFlags(command, routeSettingFlags);
   command.addHelpText('after', '\nSettings that you do not name stay as they are.');
   command.action(
-    app.action<{ externalCa?: string[] }>(async (_, { externalCa }) => {
+    app.action<{ externalCa?: string[]; acmeEabKey?: string }>(async (_, { externalCa, acmeEabKey }) => {
       // no setting was given: prints the help, as Docker does
-      if (!externalCa && !isAnyGiven(command, flags)) return app.io.out(command.helpInformation());
+      if (!externalCa && !isAnyGiven(command, flags) && !isAnyGiven(command, routeSettingFlags))
+        return app.io.out(command.helpInformation());
+      const typed = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
+      const readFile = (path: string): string => (path === '-' && typed !== undefined ? typed : app.io.readFile(path));
       const cluster = makeCluster(await unary(app.control, 'GetCluster', {}));
       const locked = cluster.spec.encryption_config?.auto_lock_managers === true;
       const wasOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);
+      applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
       warnOfSnapshots(app, cluster.spec);
       if (externalCa) {
         const root = cluster.root_ca.certificate;
-        const readFile = (path: string): string => app.io.readFile(path);
         cluster.spec.external_cas = externalCa.map((line) => parseExternalCa(line, { root, readFile }));
       }
       await unary(app.control, 'UpdateCluster', { version: cluster.version.index, spec: cluster.spec });

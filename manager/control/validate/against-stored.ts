@@ -1,10 +1,16 @@
-import type { Service } from '../../../proto/types.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { routeConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
-import { checkNetworksExist } from './attachments.js';
+import { checkNetworksExist, withNetworkIds } from './attachments.js';
 import { checkDependencyCycle } from './dependencies.js';
 import { checkPorts } from './ports.js';
 import { checkReferencesExist } from './references.js';
+import { withCertificateIds } from './routes.js';
 import { checkTargetsExist } from './volumes.js';
+
+/** Adds the ids of the stored objects that users may name without one. */
+export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =>
+  withCertificateIds(view, withNetworkIds(view, spec));
 
 /** Throws unless the service's specification is compatible with the stored objects. */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
@@ -13,5 +19,7 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   checkNetworksExist(view, spec);
   checkTargetsExist(view, spec);
   checkPorts(view, service);
+  const conflict = routeConflict(service, view.services.get(service.id), view.services);
+  if (conflict) throw conflict;
   checkDependencyCycle(spec, (name) => view.services.byName(name)?.spec);
 }

@@ -22,7 +22,7 @@ export function checkAttachments(spec: ServiceSpec): void {
       throw problem(`network-scoped alias is supported only for networks of the swarm, not for ${target}`);
   }
   checkDistinct(networks.map(({ target }) => target));
-  const alone = networks.find(({ target }) => target === 'host' || target === 'none')?.target;
+  const alone = meshlessNetwork(spec);
   if (alone === undefined) return;
   if (networks.length > 1) throw problem(`a task in the network ${alone} can be in no other network`);
   // Docker accepts this, and then every task fails, because a container in the host's network cannot also be connected
@@ -32,6 +32,10 @@ export function checkAttachments(spec: ServiceSpec): void {
       `EndpointSpec: port published with ingress mode can't be used with the network ${alone}: use mode=host`,
     );
 }
+
+/** Returns "host" or "none" if the tasks are in that network of their node. */
+export const meshlessNetwork = ({ task_template: { networks } }: ServiceSpec): string | undefined =>
+  networks.find(({ target }) => target === 'host' || target === 'none')?.target;
 
 function checkDistinct(targets: readonly string[], nameOf = (target: string): string => target): void {
   const twice = targets.find((target, at) => targets.indexOf(target) !== at);

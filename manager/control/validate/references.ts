@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { secretsOf } from '../../../model/route/secrets.js';
 import type { Config, ContainerSpec, FileTarget, Secret, Service } from '../../../proto/types.js';
 import { isRemoved, isUser, type PayloadKind } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -73,15 +74,12 @@ function checkFile(kind: string, name: string, file: FileTarget): void {
  * have one that a user has removed. It keeps that, or every change of the service would be refused.
  */
 export function checkReferencesExist(view: StoreView, { id, spec }: Pick<Service, 'id' | 'spec'>): void {
-  const { secrets, configs } = spec.task_template.container_spec;
+  const { configs } = spec.task_template.container_spec;
   const stored = view.services.get(id);
   const isLost = (kind: PayloadKind, payload: Secret | Config | undefined, name: string): boolean =>
     payload?.spec.name !== name && !(payload && isRemoved(payload) && stored && isUser(stored, kind, payload.id));
-  const lost = secrets.filter((ref) => isLost('secret', view.secrets.get(ref.secret_id), ref.secret_name));
-  refuseMissing(
-    'secret',
-    lost.map((ref) => ref.secret_name),
-  );
+  const lost = secretsOf(spec).filter((ref) => isLost('secret', view.secrets.get(ref.secret_id), ref.secret_name));
+  refuseMissing('secret', [...new Set(lost.map((ref) => ref.secret_name))]);
   const gone = configs.filter((ref) => isLost('config', view.configs.get(ref.config_id), ref.config_name));
   refuseMissing(
     'config',

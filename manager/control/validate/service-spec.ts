@@ -17,6 +17,7 @@ import { checkReady } from './ready.js';
 import { checkReferences } from './references.js';
 import { checkRequirements } from './resources.js';
 import { checkRestartPolicy, checkUpdateConfig } from './restart-and-update.js';
+import { checkRoutes } from './routes.js';
 import { checkVolumePolicies } from './volumes.js';
 
 const specCodec = codec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
@@ -45,6 +46,7 @@ export function validateSelf(spec: ServiceSpec): void {
   checkUpdateConfig('update', spec.update_config);
   checkUpdateConfig('rollback', spec.rollback_config);
   checkEndpoint(spec);
+  checkRoutes(spec);
   checkAttachments(spec);
   checkReady(spec);
   checkDependencies(spec);

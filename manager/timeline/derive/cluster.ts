@@ -1,6 +1,6 @@
 /** The cluster's settings. Of its tokens and keys, only the fact of a change is told. */
 import { differences } from '../../../model/words/differences.js';
-import { always, at, duration, list, mapping, message, withDefault } from '../../../model/words/rows.js';
+import { always, at, duration, hidden, list, mapping, message, plain, withDefault } from '../../../model/words/rows.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { EventOf, Told } from './told.js';
 
@@ -17,6 +17,15 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
     list(({ protocol }) => protocol),
   ),
   on_loss: at('on_loss', withDefault('inherit', always)),
+  proxy: message({ image: at('proxy_image'), trusted_networks: at('proxy_trusted') }),
+  acme: message({
+    directory: at('acme_directory'),
+    ca_certificate: at('acme_ca', (pem) => plain(Buffer.from(pem))),
+    email: at('acme_email'),
+    profile: at('acme_profile'),
+    eab_id: at('acme_eab_id'),
+    eab_key: hidden,
+  }),
 });
 const settingsOf = ({ spec, feature_level }: Cluster) => ({ ...spec, feature_level });
 

@@ -50,6 +50,8 @@ import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGr
 import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, ListNetworksResponse as _swarm_v1_ListNetworksResponse } from '../../swarm/v1/ListNetworksResponse.js';
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from '../../swarm/v1/ListNodesResponse.js';
 import type { ListRequestInput as _swarm_v1_ListRequestInput, ListRequest as _swarm_v1_ListRequest } from '../../swarm/v1/ListRequest.js';
+import type { ListRoutesRequestInput as _swarm_v1_ListRoutesRequestInput, ListRoutesRequest as _swarm_v1_ListRoutesRequest } from '../../swarm/v1/ListRoutesRequest.js';
+import type { ListRoutesResponseInput as _swarm_v1_ListRoutesResponseInput, ListRoutesResponse as _swarm_v1_ListRoutesResponse } from '../../swarm/v1/ListRoutesResponse.js';
 import type { ListSecretsResponseInput as _swarm_v1_ListSecretsResponseInput, ListSecretsResponse as _swarm_v1_ListSecretsResponse } from '../../swarm/v1/ListSecretsResponse.js';
 import type { ListServiceRevisionsResponseInput as _swarm_v1_ListServiceRevisionsResponseInput, ListServiceRevisionsResponse as _swarm_v1_ListServiceRevisionsResponse } from '../../swarm/v1/ListServiceRevisionsResponse.js';
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from '../../swarm/v1/ListServicesResponse.js';
@@ -452,6 +454,15 @@ export interface ControlClient extends grpc.Client {
   listNodes(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListNodesResponse>): grpc.ClientUnaryCall;
   listNodes(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListNodesResponse>): grpc.ClientUnaryCall;
   listNodes(argument: _swarm_v1_ListRequestInput, callback: grpc.requestCallback<_swarm_v1_ListNodesResponse>): grpc.ClientUnaryCall;
+  
+  ListRoutes(argument: _swarm_v1_ListRoutesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  ListRoutes(argument: _swarm_v1_ListRoutesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  ListRoutes(argument: _swarm_v1_ListRoutesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  ListRoutes(argument: _swarm_v1_ListRoutesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  listRoutes(argument: _swarm_v1_ListRoutesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  listRoutes(argument: _swarm_v1_ListRoutesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  listRoutes(argument: _swarm_v1_ListRoutesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
+  listRoutes(argument: _swarm_v1_ListRoutesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListRoutesResponse>): grpc.ClientUnaryCall;
   
   ListSecrets(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSecretsResponse>): grpc.ClientUnaryCall;
   ListSecrets(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListSecretsResponse>): grpc.ClientUnaryCall;
@@ -917,6 +928,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListNodes: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListNodesResponseInput>;
   
+  ListRoutes: grpc.handleUnaryCall<_swarm_v1_ListRoutesRequest, _swarm_v1_ListRoutesResponseInput>;
+  
   ListSecrets: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListSecretsResponseInput>;
   
   ListServiceRevisions: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponseInput>;
@@ -1051,6 +1064,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListGrants: MethodDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_ListGrantsRequest, _swarm_v1_Grants>
   ListNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
   ListNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>
+  ListRoutes: MethodDefinition<_swarm_v1_ListRoutesRequestInput, _swarm_v1_ListRoutesResponseInput, _swarm_v1_ListRoutesRequest, _swarm_v1_ListRoutesResponse>
   ListSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
   ListServiceRevisions: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ListServiceRevisionsResponseInput, _swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponse>
   ListServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>

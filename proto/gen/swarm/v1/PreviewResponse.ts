@@ -4,8 +4,10 @@ import type { ServicePreviewInput as _swarm_v1_ServicePreviewInput, ServicePrevi
 
 export interface PreviewResponseInput {
   'services'?: (_swarm_v1_ServicePreviewInput)[];
+  'ingress_addresses_missing'?: (number);
 }
 
 export interface PreviewResponse {
   'services': (_swarm_v1_ServicePreview)[];
+  'ingress_addresses_missing': (number);
 }

@@ -46,6 +46,7 @@ export interface RouteInput {
   'tls'?: (_swarm_v1_Route_TlsInput);
   'secret_id'?: (string);
   'secret_name'?: (string);
+  'from_label'?: (boolean);
 }
 
 export interface Route {
@@ -57,4 +58,5 @@ export interface Route {
   'tls': (_swarm_v1_Route_Tls);
   'secret_id': (string);
   'secret_name': (string);
+  'from_label': (boolean);
 }

@@ -1,0 +1,21 @@
+import { SwarmError } from '../../../lib/errors.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { contextOf } from '../../cluster-client.js';
+import { servedNotes } from '../../render/route.js';
+
+/** Says where the routes of these services are served, and what is still missing. */
+export async function tellWhereServed(app: App, specs: readonly ServiceSpec[]): Promise<void> {
+  const names = new Set(specs.filter(({ routes }) => routes.length > 0).map(({ name }) => name));
+  if (names.size === 0) return;
+  const { cluster, call } = contextOf(app);
+  try {
+    const { routes, proxies } = await cluster.listRoutes({}, call);
+    const own = routes.filter(({ service_name }) => names.has(service_name));
+    for (const note of servedNotes(own, proxies)) app.io.err(`${note}\n`);
+  } catch (error) {
+    // The change itself has succeeded.
+    if (!(error instanceof SwarmError)) throw error;
+    app.io.err(`Warning: cannot tell the state of the routes: ${error.message}\n`);
+  }
+}

@@ -1,0 +1,41 @@
+/** `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. */
+import { ROUTE_LABEL } from '../../model/labels.js';
+import { routeKey } from '../../model/route/hosts.js';
+import { routePortsOf } from '../../model/route/ports.js';
+import { withOnlyPort } from '../../model/route/service-routes.js';
+import { parseRoute, routeOf, splitRoute } from '../../model/route/syntax.js';
+import type { Route } from '../../proto/types.js';
+import { replaceBy, without, type Edit, type Missed } from './edit.js';
+
+export const routeEdit: Edit = {
+  name: 'route',
+  takes: 'host[:port][/path]',
+  says: 'Serve the tasks by HTTPS on every node. Options follow after commas: tls=, certificate=, protocol=, redirect=',
+  addSays: 'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=',
+  rmTakes: 'host[/path]',
+  rmSays: 'Remove a route',
+  add: ({ spec }, values) => {
+    const added = withOnlyPort(values.map(parseRoute), routePortsOf(spec));
+    spec.routes = replaceBy(spec.routes, added, routeKey);
+  },
+  remove: ({ spec }, values) =>
+    values.flatMap((value): Missed[] => {
+      const key = keyOf(value);
+      const found = spec.routes.find((route) => routeKey(route) === key);
+      if (!found || found.from_label) return [{ value, hint: hintFor(found, spec.routes) }];
+      spec.routes = without(spec.routes, (route) => route === found);
+      return [];
+    }),
+};
+
+/** Takes a whole route too. Its options do not matter, so a wildcard needs none. */
+function keyOf(value: string): string {
+  const { host, path } = splitRoute(value);
+  const address = host.replace(/^https?:\/\//i, '');
+  return routeKey(routeOf({ host: address, ...(path !== undefined && { path }), tls: 'none' }, value));
+}
+
+function hintFor(found: Route | undefined, routes: readonly Route[]): string {
+  if (found) return `it comes from the label ${ROUTE_LABEL}, so change or remove that`;
+  return routes.length === 0 ? '' : `the service has ${routes.map(routeKey).join(', ')}`;
+}

@@ -1,0 +1,90 @@
+/** Routes and proxies for people. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import { humanDuration } from '../../lib/human.js';
+import { someOf } from '../../lib/some-of.js';
+import type { RouteState } from '../../model/cluster-api.js';
+import { routeKey } from '../../model/route/hosts.js';
+import { leadsToTasks } from '../../model/route/ports.js';
+import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
+import type { Column } from './list.js';
+
+/** Returns what visitors type: "https://shop.example.com/api". */
+const urlOf = ({ route, certificate }: RouteState): string => `${certificate ? 'https' : 'http'}://${routeKey(route)}`;
+
+const targetOf = ({ route, service_name }: RouteState): string =>
+  leadsToTasks(route) ? `${service_name}:${route.port}` : `redirect to ${route.redirect}`;
+
+const tasksOf = ({ route, tasks_serving, tasks_wanted }: RouteState): string =>
+  leadsToTasks(route) ? `${tasks_serving}/${tasks_wanted}` : '';
+
+function certificateOf({ certificate }: RouteState, now: Millis): string {
+  if (!certificate) return 'none';
+  const { state, not_after } = certificate;
+  if (state === 'pending' || state === 'expired') return state;
+  return `${state}, ${humanDuration(parseTime(not_after) - now).toLowerCase()} left`;
+}
+
+export const routeColumns = (now: Millis): Column<RouteState>[] => [
+  { key: 'ID', header: 'ID', value: ({ route }) => routeKey(route), extra: true },
+  { key: 'Host', header: 'HOST', value: ({ route }) => route.host },
+  { key: 'Path', header: 'PATH', value: ({ route }) => route.path || '/' },
+  { key: 'Service', header: 'SERVICE', value: ({ service_name }) => service_name },
+  { key: 'Port', header: 'PORT', value: ({ route }) => String(route.port || ''), extra: true },
+  { key: 'Redirect', header: 'REDIRECT', value: ({ route }) => route.redirect, extra: true },
+  { key: 'Tasks', header: 'TASKS', value: tasksOf, cell: (one) => tasksOf(one) || targetOf(one) },
+  {
+    key: 'Certificate',
+    header: 'CERTIFICATE',
+    value: ({ certificate }) => certificate?.state ?? 'none',
+    cell: (one) => certificateOf(one, now),
+  },
+  { key: 'Error', header: 'ERROR', value: ({ certificate }) => certificate?.problem ?? '' },
+  { key: 'URL', header: 'URL', value: urlOf, extra: true },
+  { key: 'Stack', header: 'STACK', value: ({ stack }) => stack, extra: true },
+  { key: 'TLS', header: 'TLS', value: ({ route }) => route.tls, extra: true },
+  { key: 'Issuer', header: 'ISSUER', value: ({ certificate }) => certificate?.issuer ?? '', extra: true },
+  { key: 'Expires', header: 'EXPIRES', value: ({ certificate }) => certificate?.not_after ?? '', extra: true },
+  { key: 'NextTry', header: 'NEXT TRY', value: ({ certificate }) => certificate?.next_attempt ?? '', extra: true },
+];
+
+/** Returns one line for each kind of trouble, with the nodes that have it. */
+export function proxyNotes(proxies: readonly ProxyReport[]): string[] {
+  return [...groupBy(proxies, troubleOf)].flatMap(([trouble, nodes]) =>
+    trouble === '' ? [] : [`On ${someOf(nodes.map(placeOf))}, ${trouble}`],
+  );
+}
+
+const placeOf = ({ node_name, addr }: ProxyReport): string => (addr === '' ? node_name : `${node_name} (${addr})`);
+
+function troubleOf({ status, absence }: ProxyReport): string {
+  if (!status) return `no proxy answers: ${absence}. DNS should not lead there`;
+  const { state, problem } = status;
+  if (state === 'serving') return problem && `the proxy serves an earlier configuration: ${problem}`;
+  return `the proxy ${state === 'failed' ? 'has failed' : 'is still starting'}${problem && `: ${problem}`}`;
+}
+
+const ROUTES_TOLD_MAX = 10;
+
+/** Returns the last lines of a deploy: where its routes are served, and what they still wait for. */
+export function servedNotes(routes: readonly RouteState[], proxies: readonly ProxyReport[]): string[] {
+  const told = routes.slice(0, ROUTES_TOLD_MAX);
+  const more = routes.length - told.length;
+  const waits = [...new Set(told.flatMap(certificateNote)), ...proxyNotes(proxies)];
+  const serving = proxies.filter(({ status }) => status?.state === 'serving');
+  return [
+    ...told.map((one) => `Route ${urlOf(one)} -> ${targetOf(one)}`),
+    ...(more > 0 ? [`… and ${more} more`] : []),
+    ...(serving.length > 0 ? [`Served on ${someOf(serving.map(placeOf))}`] : []),
+    ...waits,
+    ...(waits.length + more > 0 ? ['Use "swarm route ls" to see the present state'] : []),
+  ];
+}
+
+function certificateNote({ route: { host, tls }, certificate }: RouteState): string[] {
+  if (!certificate || certificate.state === 'valid') return [];
+  const { state, problem } = certificate;
+  const usual = state === 'pending' && tls === 'acme' ? 'it comes once DNS leads this name to the nodes' : '';
+  const why = problem || usual;
+  return [`The certificate of ${host} is ${state}${why && `: ${why}`}`];
+}

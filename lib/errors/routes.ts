@@ -1,0 +1,26 @@
+import { row } from './row.js';
+
+/** Refusals of routes. */
+export const routes = {
+  INVALID_ROUTE: row('invalid route "{route}": {why}', 'INVALID_ARGUMENT'),
+  ROUTE_IN_USE: row(
+    'the route {route} belongs to service {name}. Remove it there first, or choose another path',
+    'INVALID_ARGUMENT',
+  ),
+  ROUTE_PORT_IN_USE: row(
+    'routes need the ports 80 and 443 of the nodes, but service {name} publishes {port}. Remove that port or service first, or in the same deploy',
+    'INVALID_ARGUMENT',
+  ),
+  PORT_USED_BY_ROUTES: row(
+    'port {port} cannot be published, since the proxies need it for routes, such as {route} of service {name}. Give this service a route too, or publish another port',
+    'INVALID_ARGUMENT',
+  ),
+  NO_INTERNAL_ROOT: row(
+    'the swarm has signed no certificate of a site yet. It creates its root with the first private name, or route with tls=internal',
+    'FAILED_PRECONDITION',
+  ),
+  ROUTES_SWAPPED: row(
+    'services {names} exchange routes, which one deploy cannot do: move the routes in one direction first',
+    'INVALID_ARGUMENT',
+  ),
+};

@@ -1,0 +1,65 @@
+/**
+ * Which services have which routes. Checked when the log is applied, like ports: two services that are written at the
+ * same time must not both get one host and path, nor one of them a route and the other a port of the proxies.
+ */
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
+import { routeKey } from '../../model/route/hosts.js';
+import { PROXY_PORTS } from '../../model/route/ports.js';
+import type { Route, Service } from '../../proto/types.js';
+import { claimKeys, restorableSpec } from './ports.js';
+
+type Claimant = Pick<Service, 'id' | 'spec'> & Partial<Pick<Service, 'update_status' | 'previous_spec'>>;
+
+/** The services of the cluster. */
+export interface RouteLookup {
+  /** May also return services without this host. */
+  byRouteHost(host: string): Iterable<Service>;
+  /** Returns the services that claim a port with this key. */
+  byPort(key: string): Iterable<Service>;
+  values(): Iterable<Service>;
+}
+
+/** Returns the routes that no other service may get. During an update, they include those that a rollback would restore. */
+const claimsOf = (service: Claimant): Route[] => [...service.spec.routes, ...(restorableSpec(service)?.routes ?? [])];
+
+const inWords = (key: string): string => key.split('/').reverse().join('/');
+
+/**
+ * Returns ROUTE_IN_USE, ROUTE_PORT_IN_USE or PORT_USED_BY_ROUTES. Only what `stored` does not claim yet is looked up, so
+ * most writes cost nothing.
+ */
+export function routeConflict(
+  service: Claimant,
+  stored: Service | undefined,
+  lookup: RouteLookup,
+): SwarmError | undefined {
+  const { id, spec } = service;
+  const had = new Set(stored ? claimsOf(stored).map(routeKey) : []);
+  const gained = spec.routes.filter((route) => !had.has(routeKey(route)));
+  for (const [host, routes] of groupBy(gained, (route) => route.host)) {
+    const paths = new Set(routes.map(({ path }) => path));
+    for (const other of lookup.byRouteHost(host)) {
+      const taken = other.id !== id && claimsOf(other).find((route) => route.host === host && paths.has(route.path));
+      if (taken) return swarmError('ROUTE_IN_USE', { route: routeKey(taken), name: other.spec.name });
+    }
+  }
+  for (const key of gained.length > 0 ? PROXY_PORTS : [])
+    for (const other of lookup.byPort(key))
+      if (other.id !== id) return swarmError('ROUTE_PORT_IN_USE', { port: inWords(key), name: other.spec.name });
+  return portRefusal(service, stored, lookup);
+}
+
+function portRefusal({ id, spec }: Claimant, stored: Service | undefined, lookup: RouteLookup): SwarmError | undefined {
+  const key = claimKeys({ id, spec }).find((one) => PROXY_PORTS.includes(one));
+  if (key === undefined) return undefined;
+  const refusal = (route: Route | undefined, name: string): SwarmError | undefined =>
+    route && swarmError('PORT_USED_BY_ROUTES', { port: inWords(key), route: routeKey(route), name });
+  if (spec.routes.length > 0) return refusal(spec.routes[0], spec.name);
+  if (stored && claimKeys(stored).includes(key)) return undefined;
+  for (const other of lookup.values()) {
+    const found = other.id === id ? undefined : refusal(claimsOf(other)[0], other.spec.name);
+    if (found) return found;
+  }
+  return undefined;
+}

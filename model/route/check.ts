@@ -1,0 +1,89 @@
+/**
+ * What a route may contain. Its texts go into the configuration of proxies, so each has a small alphabet: no space,
+ * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written, and agents every one they get.
+ */
+import { parseAddress } from '../../lib/ip.js';
+import type { Route } from '../../proto/types.js';
+import { isWildcard } from './hosts.js';
+
+const PORT_MAX = 65_535;
+/** RFC 1035, section 2.3.4. */
+const HOST_LENGTH_MAX = 253;
+const LABEL = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
+const PATH_LENGTH_MAX = 255;
+/** The unreserved characters of RFC 3986. */
+const SEGMENT = /^[\w.~-]+$/;
+/** The proxy answers these itself. */
+const RESERVED_PATH = /^\/\.well-known\/(acme-challenge|swarm-ts)(\/|$)/;
+
+export const PROTOCOLS = ['http', 'h2c'] as const satisfies readonly Route['protocol'][];
+/** The values of `tls` that users write. `certificate` stands for `secret`. */
+export const TLS_WORDS = ['acme', 'internal', 'none'] as const satisfies readonly Route['tls'][];
+
+/** Each of these returns why the value is refused, or undefined. */
+export function hostProblem(host: string): string | undefined {
+  if (host === '') return 'the host name is missing';
+  if (host.length > HOST_LENGTH_MAX) return `a host name has at most ${HOST_LENGTH_MAX} characters`;
+  const labels = (isWildcard(host) ? host.slice(2) : host).split('.');
+  if (labels.some((label) => label.includes('*'))) return 'a wildcard is the whole first part, as in *.example.com';
+  if (!labels.every((label) => LABEL.test(label)))
+    return 'a host name has parts of up to 63 letters, digits and inner "-", with one dot between two parts';
+  const isNumeric = /^\d+$/.test(labels.at(-1) ?? '');
+  return isNumeric && parseAddress(host)?.family !== 4 ? `${host} is no host name, and no IPv4 address` : undefined;
+}
+
+export function pathProblem(path: string): string | undefined {
+  if (path === '') return undefined;
+  if (path.length > PATH_LENGTH_MAX) return `a path has at most ${PATH_LENGTH_MAX} characters`;
+  const [start, ...segments] = path.split('/');
+  if (start !== '') return 'a path begins with "/"';
+  if (!segments.every((segment) => SEGMENT.test(segment)))
+    return 'a path has letters, digits and any of . _ ~ -, with one "/" between two parts';
+  if (segments.includes('.') || segments.includes('..')) return 'a path has no part "." or ".."';
+  return RESERVED_PATH.test(path) ? 'the proxy needs this path for itself' : undefined;
+}
+
+export interface RedirectTarget {
+  scheme: string;
+  host: string;
+  /** Undefined: that of the scheme. */
+  port: number | undefined;
+  path: string;
+}
+
+/** Only splits the URL. Undefined: it is not one of HTTP or HTTPS. */
+export function redirectTarget(redirect: string): RedirectTarget | undefined {
+  const [, scheme, host = '', port, path = ''] = /^(https?):\/\/([^:/]*)(?::(\d+))?(\/.*)?$/s.exec(redirect) ?? [];
+  return scheme === undefined ? undefined : { scheme, host, port: port === undefined ? undefined : Number(port), path };
+}
+
+export function redirectProblem(redirect: string): string | undefined {
+  const target = redirectTarget(redirect);
+  if (!target || isWildcard(target.host)) return 'a redirect leads to a URL such as https://example.com';
+  const why = hostProblem(target.host) ?? portProblem(target.port ?? 1) ?? pathProblem(target.path);
+  return why && `in its redirect, ${why}`;
+}
+
+export const portProblem = (port: number): string | undefined =>
+  port >= 1 && port <= PORT_MAX ? undefined : `${port} is not a port from 1 to ${PORT_MAX}`;
+
+/** Checks a route by itself. Its port must be known by now. */
+export function routeProblem(route: Route): string | undefined {
+  return hostProblem(route.host) ?? pathProblem(route.path) ?? targetProblem(route) ?? tlsProblem(route);
+}
+
+function targetProblem({ port, protocol, redirect }: Route): string | undefined {
+  if (!PROTOCOLS.includes(protocol)) return `the protocol is one of ${PROTOCOLS.join(', ')}`;
+  if (redirect === '') return portProblem(port);
+  if (port !== 0 || protocol !== 'http') return 'a redirect reaches no task: leave out the port and the protocol';
+  return redirectProblem(redirect);
+}
+
+function tlsProblem({ host, tls, secret_id, secret_name }: Route): string | undefined {
+  if (tls === 'secret') return secret_name === '' ? 'the secret with its certificate is missing' : undefined;
+  if (!TLS_WORDS.includes(tls)) return `"tls" is one of ${TLS_WORDS.join(', ')}`;
+  if (secret_id + secret_name !== '') return '"certificate" and "tls" exclude each other';
+  if (tls === 'acme' && isWildcard(host))
+    return 'certificates for wildcards cannot be ordered. Name a secret with your own as "certificate", or set "tls" to internal';
+  return undefined;
+}

@@ -1,0 +1,24 @@
+/** Finds redirects that never end. Pure. */
+import type { Route } from '../../proto/types.js';
+import { redirectTarget } from './check.js';
+import { routeFor, routeKey } from './hosts.js';
+
+/** Browsers give up after 20. */
+const REDIRECTS_MAX = 20;
+
+/** Follows the redirect, and says so if it comes to no end. `routesOf`: returns all routes of a host. */
+export function loopProblem(start: Route, routesOf: (host: string) => readonly Route[]): string | undefined {
+  const chain: Route[] = [];
+  let path = start.path;
+  for (let route: Route | undefined = start; route;) {
+    const isRepeated = chain.includes(route);
+    chain.push(route);
+    if (isRepeated || chain.length > REDIRECTS_MAX)
+      return `its redirect leads in a circle: ${chain.map(routeKey).join(' > ')}`;
+    const target = redirectTarget(route.redirect);
+    if (!target || ![undefined, 80, 443].includes(target.port)) break;
+    path = target.path + path;
+    route = routeFor(target.host, path, routesOf);
+  }
+  return undefined;
+}

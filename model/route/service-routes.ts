@@ -1,0 +1,104 @@
+/** The routes of one service: how they are completed, and what makes them valid. Pure. */
+import { groupBy } from '../../lib/group-by.js';
+import type { Route, ServiceSpec } from '../../proto/types.js';
+import { ROUTE_LABEL } from '../labels.js';
+import { isVersionOf } from '../stack/payload-versions.js';
+import { routeProblem } from './check.js';
+import { routeKey } from './hosts.js';
+import { leadsToTasks, tcpTargets } from './ports.js';
+import { formatRoute, parseRoutes } from './syntax.js';
+
+/**
+ * Returns the specification with all its routes. Managers store nothing else, and clients do the same to compare with
+ * that. A second call changes nothing. Throws INVALID_ROUTE for the label.
+ */
+export function withAllRoutes(spec: ServiceSpec): ServiceSpec {
+  const label = spec.labels[ROUTE_LABEL];
+  if (label === undefined && spec.routes.length === 0) return spec;
+  return { ...spec, routes: allRoutes(spec.routes, label, tcpTargets(spec.endpoint_spec?.ports ?? [])) };
+}
+
+/**
+ * Replaces the routes of the label by what it says now, fills in ports, and sorts. `targets`: the ports at which the
+ * tasks are known to listen. Throws INVALID_ROUTE for the label.
+ */
+export function allRoutes(routes: readonly Route[], label: string | undefined, targets: readonly number[]): Route[] {
+  const former = routes.filter(({ from_label }) => from_label);
+  const ofLabel = parseRoutes(label ?? '').map((route) => ({ ...withSecretOf(former, route), from_label: true }));
+  const all = withOnlyPort([...routes.filter(({ from_label }) => !from_label), ...ofLabel], targets);
+  const distinct = [...groupBy(all, formatRoute).values()].flatMap((same) => same.slice(0, 1));
+  return distinct.sort(byHostAndPath);
+}
+
+export const byHostAndPath = (a: Route, b: Route): number =>
+  a.host === b.host ? Number(a.path > b.path) - Number(a.path < b.path) : a.host < b.host ? -1 : 1;
+
+/** A label has only the name of a secret. A deploy has chosen its version, and the managers have looked up its id. */
+function withSecretOf(former: readonly Route[], route: Route): Route {
+  if (route.tls !== 'secret') return route;
+  const same = former.find(
+    ({ host, secret_name }) => host === route.host && isVersionOf(secret_name, route.secret_name),
+  );
+  return same ? { ...route, secret_id: same.secret_id, secret_name: same.secret_name } : route;
+}
+
+/** Gives routes without a port the only one that they or `others` name. If there are several, it stays 0. */
+export function withOnlyPort(routes: readonly Route[], others: readonly number[]): Route[] {
+  const [port = 0, second] = new Set([...routes.map((route) => route.port), ...others].filter((one) => one !== 0));
+  return routes.map((route) => (lacksPort(route) && second === undefined ? { ...route, port } : route));
+}
+
+const lacksPort = (route: Route): boolean => leadsToTasks(route) && route.port === 0;
+
+/** Whether both want the same certificate. The versions of a secret count as one, since they follow each other. */
+export const isSameTls = (a: Route, b: Route): boolean => a.tls === b.tls && secretBase(a) === secretBase(b);
+
+const secretBase = ({ secret_name }: Route): string => secret_name.replace(/\.v\d+$/, '');
+
+export const tlsInWords = ({ tls, secret_name }: Route): string =>
+  tls === 'secret' ? `certificate=${secret_name}` : `tls=${tls}`;
+
+export interface RouteFault {
+  route: Route;
+  why: string;
+}
+
+/** What routes need to know about their service. */
+export interface RoutedBy {
+  isJob: boolean;
+  /** "host" or "none", if the tasks are in that network of their node. */
+  meshless: string | undefined;
+}
+
+/** Returns the first route that the service cannot have, in words that fit both a stack file and flags. */
+export function routeFault(routes: readonly Route[], service: RoutedBy): RouteFault | undefined {
+  const keys = new Set<string>();
+  const firstAt = new Map<string, Route>();
+  for (const route of routes) {
+    const first = firstAt.get(route.host) ?? route;
+    const why =
+      serviceProblem(route, service) ??
+      routeProblem(route) ??
+      (keys.has(routeKey(route)) ? `the service has two routes for ${routeKey(route)}: keep one` : undefined) ??
+      tlsDisagreement(route, first, 'another of its routes');
+    if (why !== undefined) return { route, why };
+    keys.add(routeKey(route));
+    firstAt.set(route.host, first);
+  }
+  return undefined;
+}
+
+function serviceProblem(route: Route, { isJob, meshless }: RoutedBy): string | undefined {
+  if (isJob) return 'a job has no routes: its tasks run until they complete';
+  if (meshless !== undefined && leadsToTasks(route))
+    return `the proxies reach no task in the network "${meshless}": use another network`;
+  return lacksPort(route)
+    ? `give the port at which the tasks listen, as in ${route.host}:8080${route.path}`
+    : undefined;
+}
+
+/** `where`: the owner of `other`, for the message. */
+export const tlsDisagreement = (route: Route, other: Route, where: string): string | undefined =>
+  isSameTls(route, other)
+    ? undefined
+    : `${route.host} has ${tlsInWords(other)} in ${where}, and a host has one certificate: write the same in both`;

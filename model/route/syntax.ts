@@ -1,0 +1,133 @@
+/**
+ * Routes as users write them. Stack files, flags and the label share one short form:
+ * `HOST[:PORT][/PATH][,KEY=VALUE…]`, with the keys of the long form.
+ */
+import { domainToASCII } from 'node:url';
+import { cut } from '../../lib/cut.js';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { suggestion } from '../../lib/suggestion.js';
+import { makeRoute } from '../../proto/objects.js';
+import type { Route } from '../../proto/types.js';
+import { portProblem, PROTOCOLS, redirectTarget, routeProblem, TLS_WORDS } from './check.js';
+import { isPrivateHost } from './hosts.js';
+
+/** The long form. `host` may also have the port and the path in it. */
+export interface WrittenRoute {
+  host: string;
+  path?: string;
+  port?: number;
+  protocol?: string;
+  redirect?: string;
+  certificate?: string;
+  tls?: string;
+}
+
+const KEYS = ['host', 'path', 'port', 'protocol', 'redirect', 'certificate', 'tls'];
+const SHOWN_BYTES_MAX = 300;
+
+export const invalidRoute = (route: string, why: string): SwarmError =>
+  swarmError('INVALID_ROUTE', { route: cut(route, SHOWN_BYTES_MAX), why });
+
+/** Reads the short form. A port that is left out is 0. Throws INVALID_ROUTE. */
+export const parseRoute = (text: string): Route => routeOf(splitRoute(text), text);
+
+/** Reads several routes with white space between them. Throws INVALID_ROUTE. */
+export const parseRoutes = (text: string): Route[] =>
+  text
+    .split(',')
+    .map((part) => part.trim())
+    .join(',')
+    .split(/\s+/)
+    .filter(Boolean)
+    .map(parseRoute);
+
+/** Converts the short form to the long one. Throws INVALID_ROUTE. */
+export function splitRoute(text: string): WrittenRoute {
+  const fields = new Map<string, string>();
+  for (const [at, part] of text.split(',').entries()) {
+    const [, key = 'host', value = ''] = /^(?:([a-z]+)\s*=)?(.*)$/s.exec(part.trim()) ?? [];
+    if (at > 0 && !part.includes('='))
+      throw invalidRoute(text, 'a comma begins an option, such as tls=internal. Write each host as a route of its own');
+    if (!KEYS.includes(key))
+      throw invalidRoute(text, `unknown option "${key}"${suggestion(key, KEYS) || `: use one of ${KEYS.join(', ')}`}`);
+    if (fields.has(key)) throw invalidRoute(text, `"${key}" is given twice`);
+    if (value.trim() !== '') fields.set(key, value.trim());
+  }
+  const { host = '', port, ...rest } = Object.fromEntries(fields);
+  if (port !== undefined && !/^\d+$/.test(port)) throw invalidRoute(text, `"${port}" is not a port`);
+  return { host, ...(port !== undefined && { port: Number(port) }), ...rest };
+}
+
+/** The port may also follow the path. */
+const ADDRESS = /^(?:(?<scheme>https?):\/\/)?(?<host>[^:/]*)(?::(?<port>\d+))?(?<path>\/[^:]*)?(?::(?<late>\d+))?$/i;
+
+/** Returns the route in its one normal form. A port that is left out is 0. Throws INVALID_ROUTE. */
+export function routeOf(written: WrittenRoute, shown = written.host): Route {
+  const refuse = (why: string): never => {
+    throw invalidRoute(shown, why);
+  };
+  const only = <Value>(key: string, ...values: (Value | undefined)[]): Value | undefined => {
+    const given = values.filter((value) => value !== undefined);
+    return given.length > 1 ? refuse(`the ${key} is given twice`) : given[0];
+  };
+  const word = <Word extends string>(key: 'tls' | 'protocol', words: readonly Word[]): Word | undefined =>
+    written[key] === undefined
+      ? undefined
+      : (words.find((one) => one === written[key]?.toLowerCase()) ?? refuse(`"${key}" is one of ${words.join(', ')}`));
+
+  const address = ADDRESS.exec(written.host.trim())?.groups ?? refuse(whyNoAddress(written.host));
+  const host = normalHost(address.host ?? '');
+  const inAddress = only('port', address.port, address.late);
+  const port = only('port', inAddress === undefined ? undefined : Number(inAddress), written.port);
+  const { certificate = '', redirect } = written;
+  const tls = word('tls', TLS_WORDS) ?? usualTls(host, certificate);
+  if (address.scheme && (address.scheme.toLowerCase() === 'http') !== (tls === 'none'))
+    refuse(`leave out "${address.scheme}://". A route is served by HTTPS, unless "tls" is none`);
+  const route = {
+    ...makeRoute({ host, tls, secret_name: certificate, protocol: word('protocol', PROTOCOLS) ?? 'http' }),
+    path: normalPath(only('path', normalPath(address.path ?? '') || undefined, written.path) ?? ''),
+    port: port ?? 0,
+    redirect: redirect === undefined ? '' : normalRedirect(redirect),
+  };
+  const isOpen = port === undefined && redirect === undefined;
+  const why = portProblem(port ?? 1) ?? routeProblem(isOpen ? { ...route, port: 1 } : route);
+  return why === undefined ? route : refuse(why);
+}
+
+const whyNoAddress = (text: string): string =>
+  /\[|::/.test(text)
+    ? 'an IPv6 address cannot be a host: use a name'
+    : 'expected HOST[:PORT][/PATH], such as shop.example.com:8080';
+
+function usualTls(host: string, certificate: string): Route['tls'] {
+  if (certificate !== '') return 'secret';
+  return isPrivateHost(host) ? 'internal' : 'acme';
+}
+
+/** Only true international names are converted, since the conversion also decodes `%` and drops invisible characters. */
+function normalHost(text: string): string {
+  const isInternational = /[^ -~]/.test(text) && /^[\p{L}\p{M}\p{N}*.。-]+$/u.test(text);
+  return ((isInternational && domainToASCII(text)) || text.toLowerCase()).replace(/\.$/, '');
+}
+
+/** A path matches all that is below it, so "/api/" and "/api/*" mean "/api". */
+const normalPath = (text: string): string => text.trim().replace(/\/\*?$/, '');
+
+function normalRedirect(text: string): string {
+  const url = text.includes('://') ? text.trim() : `https://${text.trim()}`;
+  const target = redirectTarget(url.replace(/^[a-z]+/i, (scheme) => scheme.toLowerCase()));
+  if (!target) return url;
+  const { scheme, host, port, path } = target;
+  return `${scheme}://${normalHost(host)}${port === undefined ? '' : `:${port}`}${path.replace(/\/$/, '')}`;
+}
+
+/** Returns the short form, without what goes without saying. */
+export function formatRoute({ host, port, path, protocol, redirect, tls, secret_name }: Route): string {
+  return [
+    `${host}${port === 0 ? '' : `:${port}`}${path}`,
+    ...(protocol === 'http' ? [] : [`protocol=${protocol}`]),
+    ...(redirect === '' ? [] : [`redirect=${redirect}`]),
+    ...(secret_name === '' ? [] : [`certificate=${secret_name}`]),
+    ...(tls === usualTls(host, secret_name) ? [] : [`tls=${tls}`]),
+  ].join(',');
+}

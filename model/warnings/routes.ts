@@ -1,0 +1,100 @@
+/** Warnings about what routes change beside the websites. */
+import { SwarmError } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
+import { collect } from '../../lib/listing.js';
+import { someOf } from '../../lib/some-of.js';
+import type { Network, ServiceSpec } from '../../proto/types.js';
+import type { ClusterAccess } from '../cluster-access.js';
+import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
+import { howToMakeRoom } from '../network/room.js';
+import { nodeName } from '../node/name.js';
+import { leadsToTasks, PROXY_PORTS } from '../route/ports.js';
+import { isSameTls, tlsInWords } from '../route/service-routes.js';
+import { PROXY_LABEL, runsProxy } from '../route/settings.js';
+import { forecastOrNone, type ForecastAccess } from '../service/forecast.js';
+import { listenersByUse } from './port-listeners.js';
+import type { Proposal } from './proposal.js';
+
+type Change = Proposal['services'][number];
+
+const isRouted = (spec: ServiceSpec | null): boolean => spec?.routes.some(leadsToTasks) ?? false;
+const becomesRouted = ({ spec, before }: Change): boolean => isRouted(spec) && !isRouted(before);
+
+/** Proxies reach tasks by the ingress network, which may be less closed than the service's own networks. */
+export async function routedNetworkWarnings(
+  { services, networks: created = [] }: Proposal,
+  { cluster, call }: ClusterAccess<'listNetworks'>,
+): Promise<string[]> {
+  const changes = services.filter(becomesRouted);
+  if (changes.length === 0) return [];
+  const stored = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
+  const all: Pick<Network, 'id' | 'spec'>[] = [...stored, ...created.map((spec) => ({ id: spec.name, spec }))];
+  const isPlain = stored.some((network) => network.spec.ingress && !isEncrypted(network));
+  return changes.flatMap(({ spec, before }) => {
+    const targets = storedNetworks(spec.task_template).map(({ target }) => target);
+    const own = all.filter(({ id, spec: { name } }) => targets.includes(id) || targets.includes(name));
+    const joins = !before || !usesMesh(before);
+    const isClosed = own.length > 0 && own.every((network) => network.spec.internal);
+    return [
+      ...(before && joins ? ['its first route restarts its tasks, since they must join the ingress network'] : []),
+      ...(isClosed && joins ? ['its networks are internal, but a route gives its tasks a way out'] : []),
+      ...(isPlain && own.some(isEncrypted) ? [PLAIN_TEXT] : []),
+    ].map((text) => `${spec.name}: ${text}`);
+  });
+}
+
+const PLAIN_TEXT =
+  'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted';
+
+export async function ingressRoomWarnings({ services, forecast }: Proposal, access: ForecastAccess): Promise<string[]> {
+  const specs = services.filter(becomesRouted).map(({ spec }) => spec);
+  const { ingressShortage: missing } = forecast ?? (await forecastOrNone(specs, access));
+  if (missing === 0) return [];
+  const lack = `${missing} ${missing === 1 ? 'address' : 'addresses'}`;
+  const advice = howToMakeRoom({ spec: { name: 'ingress', ingress: true } });
+  return [`the ingress network lacks ${lack} for this change, so tasks will wait. ${advice}`];
+}
+
+/** Services that share a host get another certificate one after the other. */
+export async function sharedHostWarnings(
+  { services, removed = [] }: Proposal,
+  { cluster, call }: ClusterAccess<'listRoutes'>,
+): Promise<string[]> {
+  const changed = services.flatMap(({ spec, before }) => {
+    const had = groupBy(before?.routes ?? [], ({ host }) => host);
+    return spec.routes.filter((route) => had.get(route.host)?.some((old) => !isSameTls(old, route)));
+  });
+  if (changed.length === 0) return [];
+  const replaced = new Set([...removed, ...services.map(({ spec }) => spec.name)]);
+  const others = (await cluster.listRoutes({}, call)).routes.filter(({ service_name }) => !replaced.has(service_name));
+  const texts = others.flatMap(({ route, service_name: name }) =>
+    changed.some((one) => one.host === route.host && !isSameTls(one, route))
+      ? [`${route.host} has one certificate, and service ${name} still has ${tlsInWords(route)}: change that too`]
+      : [],
+  );
+  return [...new Set(texts)];
+}
+
+/** Names the programs that would keep the first proxies from starting. Nothing is said if they cannot be found. */
+export async function proxyPortWarnings(
+  { services }: Proposal,
+  { cluster, call }: ClusterAccess<'listRoutes' | 'listNodes' | 'findListeners'>,
+): Promise<string[]> {
+  if (!services.some(({ spec, before }) => spec.routes.length > 0 && !before?.routes.length)) return [];
+  try {
+    const { proxies } = await cluster.listRoutes({}, call);
+    // From then on, the listeners are the proxies themselves, and `swarm route ls` shows those that cannot start.
+    if (proxies.some(({ status }) => status?.state === 'serving')) return [];
+    const { listeners } = await cluster.findListeners({ ports: [...PROXY_PORTS] }, call);
+    if (listeners.length === 0) return [];
+    const nodes = await collect((await cluster.listNodes({ filters: {} }, call)).nodes);
+    const names = new Set(nodes.filter(runsProxy).map(nodeName));
+    const remedy = `Stop it, or give the node the label ${PROXY_LABEL}=false`;
+    return [...listenersByUse(listeners.filter(({ hostname }) => names.has(hostname)))].map(
+      ([use, hosts]) => `${use} on ${someOf(hosts)}, so routes cannot be served there. ${remedy}`,
+    );
+  } catch (error) {
+    if (error instanceof SwarmError) return [];
+    throw error;
+  }
+}

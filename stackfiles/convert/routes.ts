@@ -1,0 +1,20 @@
+import { ROUTE_LABEL } from '../../model/labels.js';
+import { allRoutes } from '../../model/route/service-routes.js';
+import { routeOf } from '../../model/route/syntax.js';
+import type { Route } from '../../proto/types.js';
+import type { Project } from '../project.js';
+import type { ServiceConfig } from '../schema/service.js';
+import { objectName } from './objects.js';
+
+/**
+ * Returns the routes of `x-route` and of the label, as the managers will store them. `x-route` names a secret by its key,
+ * and the label by its name in the cluster, since Docker's clients pass it on as it is. Throws INVALID_ROUTE for the label.
+ */
+export function convertRoutes({ deploy = {}, ports = [] }: ServiceConfig, project: Project, stack: string): Route[] {
+  const own = (deploy['x-route'] ?? []).map((written) => {
+    const { certificate: key } = written;
+    return routeOf({ ...written, ...(key && { certificate: objectName(project.secrets[key], key, stack) }) });
+  });
+  const targets = ports.flatMap(({ protocol = 'tcp', target = 0 }) => (protocol === 'tcp' ? [target] : []));
+  return allRoutes(own, deploy.labels?.[ROUTE_LABEL], targets);
+}

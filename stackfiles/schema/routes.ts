@@ -1,0 +1,52 @@
+/** The key `x-route`. Whether the routes fit their service and each other is checked later (check/routes.ts). */
+import { messageOf } from '../../lib/errors.js';
+import { PROTOCOLS, TLS_WORDS } from '../../model/route/check.js';
+import { routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
+import { either, listOf, scalar } from './form.js';
+import { accepting, field, invalid, list, missing, oneOf, placed, record, required } from './read.js';
+import { saysNothing, text, whole, withZero, wrong, type Reader } from './read.js';
+
+const keys = record({
+  host: required(text, 'The name that visitors use, or a wildcard such as `*.example.com`.'),
+  path: field(text, 'Only requests for this path and those below it. It is not removed from them. Default: all.'),
+  port: field(withZero(whole), 'The port at which the tasks listen. Default: the only one that the service names.'),
+  protocol: field(oneOf(...PROTOCOLS), 'What the tasks speak. gRPC needs `h2c`. Default: `http`.'),
+  redirect: field(text, 'Sends visitors to this URL, with the path and the query that they asked for.'),
+  certificate: field(text, 'The secret with your own certificate, its chain and its key, as PEM.'),
+  tls: field(
+    oneOf(...TLS_WORDS),
+    'Where the certificate comes from. `none` serves plain HTTP. Default: `acme`, but `internal` for private names.',
+  ),
+});
+
+const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');
+
+const route = placed<WrittenRoute>(either(shortForm, keys.form), (node, context) => {
+  const checked = (read: () => WrittenRoute, shown?: string): WrittenRoute | undefined => {
+    try {
+      const written = read();
+      routeOf(written, shown);
+      return written;
+    } catch (error) {
+      return invalid(node, context, messageOf(error));
+    }
+  };
+  if (saysNothing(node)) return undefined;
+  if (node.kind === 'scalar' && typeof node.value === 'string') {
+    const short = node.value;
+    return checked(() => splitRoute(short), short);
+  }
+  if (node.kind !== 'map') return wrong(node, context, 'a route such as shop.example.com:8080, or a mapping');
+  const { host, ...rest } = keys(node, context) ?? {};
+  if (host === undefined) return missing(node, context, ['host'], '"host" must be given');
+  return context.skipInterpolation ? { host, ...rest } : checked(() => ({ host, ...rest }));
+});
+
+export const routes: Reader<WrittenRoute[]> = accepting(
+  either(shortForm, keys.form, listOf(route.form)),
+  (node, context) => {
+    if (node.kind === 'list') return list(route)(node, context);
+    const only = route(node, context);
+    return only && [only];
+  },
+);
