@@ -4,8 +4,7 @@ import { NetworkRemover } from './cleanup/network-remover.js';
 import { PayloadRemover } from './cleanup/payload-remover.js';
 import { Deployer } from './deploys/deployer.js';
 import { LevelLoop } from './features/level-loop.js';
-import type { LoopOptions } from './keyed-loop.js';
-import { Orchestrator } from './orchestrator/orchestrator.js';
+import { Orchestrator, type OrchestratorOptions } from './orchestrator/orchestrator.js';
 import { Evictor } from './orchestrator/evictor.js';
 import { TaskReaper } from './orchestrator/task-reaper.js';
 import { RebalanceOnJoin } from './rebalance/on-join.js';
@@ -14,8 +13,8 @@ import { Scheduler } from './scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 import { VolumeTracker } from './volumes/tracker.js';
 
-/** The leader's loops that depend on the store alone, in the order in which they start. */
-export const decidingLoops = (options: LoopOptions): LeaderLoop[] => [
+/** The leader's loops that call nobody but the store, in the order in which they start. */
+export const decidingLoops = (options: OrchestratorOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),
   new NetworkRemover(options),

@@ -44,13 +44,13 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
   const cpuUse = new CpuUse({ recent: recentUse, view: store.view, dial, clock, log });
   return [
     recentUse,
-    ...decidingLoops(asLeader),
+    ...decidingLoops({ ...asLeader, answers: recentUse.requests }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
     ...volumeWork({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
-    new IncidentLoop({ ...asLeader, useOf: recentUse.ofNode.bind(recentUse) }),
+    new IncidentLoop({ ...asLeader, measured: recentUse }),
     new NewLeader({ ...asLeader, nodeId }),
     new LastLines({ ...asLeader, lines }),
     new RootRotationLoop(asLeader),

@@ -131,7 +131,7 @@ export class Manager {
       timeline: timeline.stream(barrier),
       getUsage: usage.getUsage,
       group: raft,
-      useOf: recentUse.ofNode.bind(recentUse),
+      measured: recentUse,
     });
     this.control = controlHandlers(this.api);
     this.signIns = new StoredSignIns(ca);
@@ -139,7 +139,7 @@ export class Manager {
     this.renewCertificate = (csr) => renewOwnCertificate(ca, identity.current.nodeId, csr);
     this.recentUse = recentUse;
     this.usage = usage;
-    this.probe = { store, raft, dispatcher, recentUse };
+    this.probe = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
 
     const hangUp = (nodeId: string): void => raftTransport.hangUp(nodeId);
     server.addService(Control.service, this.control);

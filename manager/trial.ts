@@ -4,6 +4,7 @@
  */
 import { swarmError } from '../lib/errors.js';
 import { newId } from '../lib/id.js';
+import { NOTHING_MEASURED } from '../model/health/problem.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
 import { LiveIdentity } from '../proto/rpc/identity.js';
 import { tlsDialer } from '../proto/rpc/transport.js';
@@ -59,7 +60,7 @@ export async function startTrialManager({
     leaderLink: new LeaderLink(dialer),
     barrier,
     leaderAddr: () => undefined,
-    useOf: () => undefined,
+    measured: NOTHING_MEASURED,
     group: {
       status: () => ({ id, role: 'leader', leader: id, commit, membership: { members: [id] } }),
       readBarrier: barrier,

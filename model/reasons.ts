@@ -24,6 +24,7 @@ const TASK_REASONS = [
   'evicted', // it is stopped, since its node no longer has what it has reserved
   'stopped_first', // it is stopped before its successor starts, although the update's order is start-first
   'service_stopped', // it is stopped, since a user has stopped its service. This reason has no message
+  'answered_worse', // it is stopped, since the canaries answer requests worse than the stable tasks
   'start_failed', // its container never ran
   'not_ready', // it starts or runs, and fails its readiness check
   'never_ready', // it is stopped or has failed, since it has not passed that check within its start period
@@ -47,6 +48,7 @@ const UPDATE_REASONS = [
   'in_progress',
   'completed',
   'task_failed',
+  'answered_worse', // its canaries answer requests worse than the stable tasks
   'previous_failed_too', // a task has failed, and a rollback would not help
 ] as const;
 

@@ -223,6 +223,14 @@ test("node ls shows a node's notice to its administrator as a warning, but only 
   assert.equal((await fake.swarm(['node', 'ls', '-q'])).err, '');
 });
 
+test('node ls and node inspect say what is wrong with a proxy', async () => {
+  const proxy = { state: 'failed', problem: 'port 80 is in use', image: 'haproxy:3.2' } as const;
+  fake.nodes.set('n2', makeNode({ id: 'n2', description: { hostname: 'host-2', proxy } }));
+  assert.equal((await fake.swarm(['node', 'ls'])).err, 'Warning: host-2: its proxy has failed: port 80 is in use\n');
+  const { out } = await fake.swarm(['node', 'inspect', '--pretty', 'n2']);
+  assert.match(out, /^Proxy:\n State:\s+Failed\n Image:\s+haproxy:3\.2\n Problem:\s+port 80 is in use$/m);
+});
+
 test('node ls warns while nodes run different versions, as in an upgrade', async () => {
   const add = (id: string, swarm_version: string): void =>
     void fake.nodes.set(id, makeNode({ id, description: { hostname: `host-${id}`, swarm_version } }));

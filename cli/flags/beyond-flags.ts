@@ -47,7 +47,7 @@ const flags: readonly Flag<Draft>[] = [
   ),
   text(
     '--canary <settings>',
-    'Try each new version beside the old one first, such as "tasks=1,promote=5m" or "tasks=all,traffic=0,promote=manual"',
+    'Try each new version beside the old one first, such as "tasks=1,promote=5m", "traffic=10%" with a route, or "tasks=all,traffic=0,promote=manual"',
     (draft, value, flag) => {
       draft.spec.canary = value === '' ? null : parseCanary(flag, value);
     },

@@ -1,4 +1,5 @@
 import { nodeReason } from '../../model/reasons.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { GenericResource, Node, NodeStatus } from '../../proto/types.js';
 import { bytesSize, capital } from '../../lib/human.js';
 import type { Column } from './list.js';
@@ -73,12 +74,17 @@ export function renderNodePretty(node: Node): string {
     if (description.shortcomings.length > 0) {
       lines.push('Shortcomings:', ...description.shortcomings.map((each) => ` - ${each}`));
     }
+    if (description.proxy) lines.push(...proxyLines(description.proxy));
     lines.push(...pluginLines(engine.plugins), `Engine Version:		${engine.engine_version}`);
     if (description.swarm_version) lines.push(`Swarm Version:		${description.swarm_version}`);
     if (description.feature_level > 0) lines.push(`Feature Level:		${description.feature_level}`);
     lines.push(...labelLines('Engine Labels:', engine.labels));
   }
   return asLines(lines);
+}
+
+function proxyLines({ state, image, problem }: ProxyStatus): string[] {
+  return ['Proxy:', ` State:			${capital(state)}`, ` Image:			${image}`, ...(problem ? [` Problem:		${problem}`] : [])];
 }
 
 function labelLines(title: string, labels: Readonly<Record<string, string>>): string[] {

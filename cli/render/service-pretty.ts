@@ -107,7 +107,7 @@ function canaryLines({ canary }: ServiceSpec): string[] {
   return [
     'Canary:',
     ` Tasks:		${tasks || 'all'}`,
-    ` Traffic:	${traffic === undefined ? 'as one task among the others' : `${traffic}%`}`,
+    ` Traffic:	${traffic === undefined ? 'as one task among the others' : `${traffic}%${traffic > 0 ? ' of the requests to its routes' : ''}`}`,
     ` Promote:	${after === 0 ? 'manual' : `after ${formatDuration(after)}`}`,
   ];
 }

@@ -305,6 +305,35 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'swarm_service_requests_total{job="swarm",instance="a",service="web",stack="shop",canary="false"}'
+        values: 0+96x60
+      - series: 'swarm_service_requests_total{job="swarm",instance="a",service="web",stack="shop",canary="true"}'
+        values: 0+32x60
+      - series: 'swarm_service_request_errors_total{job="swarm",instance="a",service="web",stack="shop",canary="true"}'
+        values: 0+32x60
+    alert_rule_test:
+      - alertname: SwarmRequestsFail
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: swarm, service: web, stack: shop }
+            exp_annotations:
+              summary: '25% of the requests to web fail'
+              description: 'Run "swarm service logs web".'
+  - interval: 1m
+    input_series:
+      - series: 'swarm_service_requests_total{job="swarm",instance="a",service="web",stack="shop",canary="false"}'
+        values: 0+1000x60
+      - series: 'swarm_service_request_errors_total{job="swarm",instance="a",service="web",stack="shop",canary="false"}'
+        values: 0+10x60
+      - series: 'swarm_service_requests_total{job="swarm",instance="a",service="quiet",stack="shop",canary="false"}'
+        values: 0+0.5x60
+      - series: 'swarm_service_request_errors_total{job="swarm",instance="a",service="quiet",stack="shop",canary="false"}'
+        values: 0+0.5x60
+    alert_rule_test:
+      - { alertname: SwarmRequestsFail, eval_time: 30m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
       - { series: 'swarm_service_update_paused{job="swarm",instance="a",service="web",stack="shop"}', values: 1x60 }
       - { series: 'swarm_service_update_paused{job="swarm",instance="b",service="web",stack="shop"}', values: 1x60 }
       - { series: 'swarm_manager_quorum{job="swarm",instance="a"}', values: 1x60 }

@@ -119,6 +119,16 @@ groups:
         annotations:
           summary: 'A task of {{ $labels.service }} ran out of memory'
           description: 'Compare its limit with "swarm stats".'
+      - alert: SwarmRequestsFail
+        expr: |
+          sum without (instance, canary) (increase(swarm_service_request_errors_total[5m]))
+          / sum without (instance, canary) (increase(swarm_service_requests_total[5m])) > 0.05
+          and sum without (instance, canary) (increase(swarm_service_request_errors_total[5m])) >= 5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.service }} fail'
+          description: 'Run "swarm service logs {{ $labels.service }}".'
       - alert: SwarmUpdatePaused
         expr: max without (instance) (swarm_service_update_paused and on (job, instance) swarm_manager_quorum == 1) == 1
         for: 2m

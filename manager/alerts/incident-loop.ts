@@ -26,7 +26,7 @@ const KEY = 'cluster';
 const LOOKS_PER_DELAY = 6;
 const PAUSE = { least: 500, most: 5_000 };
 
-export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'useOf'>> {
+export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'>> {
   readonly name = 'incidents';
   #seen = new Sightings();
   #leadsSince: Millis = 0;
@@ -51,7 +51,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'useOf'>> 
     const early = this.#leadsSince + settle - clock.monotonic();
     if (early > 0) return this.markAfter(KEY, early);
     this.markAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
-    const facts = { view: store.view, now: clock.now(), times, useOf: this.options.useOf };
+    const facts = { view: store.view, now: clock.now(), times, measured: this.options.measured };
     try {
       const traced = await inSlices(this.#look(facts), clock);
       await store.update((view) => this.#decide(traced, { ...facts, view }));

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { atOnce } from '../../lib/slices.js';
 import type { Call } from '../../model/cluster-api.js';
+import { NOTHING_MEASURED } from '../../model/health/problem.js';
 import { healthOf as healthSteps } from '../../model/health/report.js';
 import { timesOf } from '../../model/health/times.js';
 import { makeBackupTarget, makeNode } from '../../proto/objects.js';
@@ -192,7 +193,7 @@ test('health: a service that is removed between two steps is no problem', async 
     for (const id of ['db', 'web']) await world.addService(id, { mode: { replicated: { replicas: 1 } } });
     await world.settle();
     const { view } = world.store;
-    const work = healthSteps({ view, now: world.clock.now(), times: timesOf(undefined), useOf: () => undefined });
+    const work = healthSteps({ view, now: world.clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED });
     let step = work.next();
     for (let i = 0; i < steps && !step.done; i++) step = work.next();
     isOver = step.done === true;

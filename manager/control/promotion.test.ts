@@ -13,6 +13,7 @@ import type { Promotion } from '../../proto/gen/swarm/v1/Promotion.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, makeStackRevision } from '../../proto/objects.js';
 import { BLUE_GREEN, canaryWorld, imageOf, MINUTE, pass, phaseOf, promote, rest } from '../testing/canary.js';
+import { ROUTED } from '../testing/requests.js';
 import type { World } from '../testing/orchestrator.js';
 import { failsOn, setImage } from '../testing/update.js';
 import { taskCounts } from '../../model/service/task-counts.js';
@@ -62,13 +63,16 @@ test('canaries are refused where a second task cannot run, and with a share that
     [{ mode: { global: {} } }, /a global service cannot have canaries/],
     [port('host'), /port 80 is published in host mode/],
     [volume(false), /both would write to the local volume db/],
-    [{ canary: { traffic: 10 } }, /10%.*as one task among the others/],
+    [{ canary: { traffic: 10 } }, /10% needs a route.*as one task among the others/],
+    [{ ...ROUTED, canary: { traffic: 100 } }, /100%.*0% to 99%/],
     [{ canary: { promote_after: -1 } }, /canary promote/],
     [{ canary: BLUE_GREEN, labels: traefik }, /traefik\.swarm\.lbswarm=true/],
   ];
   for (const [more, message] of refused) assert.throws(check(more), message);
   const byAddress = { canary: BLUE_GREEN, labels: { ...traefik, 'traefik.swarm.lbswarm': 'true' } };
-  for (const more of [port('ingress'), volume(true), { labels: traefik }, byAddress]) assert.doesNotThrow(check(more));
+  const shared = { ...ROUTED, canary: { traffic: 10 } };
+  for (const more of [port('ingress'), volume(true), { labels: traefik }, byAddress, shared])
+    assert.doesNotThrow(check(more));
 });
 
 test('a promotion by revision needs the tasks of that revision, whatever else has changed since', async () => {

@@ -7,6 +7,7 @@ import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { Features } from '../../model/features/features.js';
+import { NOTHING_MEASURED } from '../../model/health/problem.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { Control, NodeCa } from '../../proto/load.js';
 import { methodsOf } from '../../proto/messages.js';
@@ -63,7 +64,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     ...parts,
     features,
     leaderAddr: () => undefined,
-    useOf: () => undefined,
+    measured: NOTHING_MEASURED,
     group: {
       status: () => ({ id: 'a', role: 'leader', leader: 'a', commit, membership: { members: ['a'] } }),
       readBarrier: barrier,

@@ -9,6 +9,7 @@ import type { Store } from '../store/types.js';
 import { DeployWorld, shop } from '../testing/deploys.js';
 import { startCluster, until, type TestHost } from '../testing/managers.js';
 import { World } from '../testing/orchestrator.js';
+import { ROUTED } from '../testing/requests.js';
 import { failsOn, setImage, world } from '../testing/update.js';
 import { ManagerMetrics } from './manager-metrics.js';
 
@@ -18,6 +19,11 @@ const scraper = (metrics: ManagerMetrics) => async (pattern: string) => {
   return lines.map((line) => line.replace(',stack=""', '').replace('swarm_', ''));
 };
 const aboveZero = (lines: string[]): string[] => lines.filter((line) => !line.endsWith(' 0'));
+
+const ANSWERED = {
+  stable: { requests: 90, errors: 1, timed: 80, waited: 20 },
+  canary: { requests: 10, errors: 10, timed: 0, waited: 0 },
+};
 
 function managerOf({ store, clock }: { store: Store; clock: Clock }, { leads = true } = {}) {
   const [leading, leader] = [new Announced(leads), new Announced<string | undefined>('a')];
@@ -32,6 +38,7 @@ function managerOf({ store, clock }: { store: Store; clock: Clock }, { leads = t
         onLeadership: (listener) => leading.follow(listener),
       },
       dispatcher: { sessions: { open: 1, opened: 1 } },
+      requests: { ofService: () => [{ ...ANSWERED, at: clock.now() }], totalOf: () => ANSWERED },
       recentUse: {
         ofNode: (id) => (id === 'n1' ? { use: { cpu: 0.5 }, engine_disk: null, state_disk: null } : undefined),
         ofServices: () => new Map([['web', { memory: 9 }]]),
@@ -164,4 +171,19 @@ test('metrics of real managers: writes are timed, and a change of leader is coun
   await a.stop();
   await a.start();
   await until('b has seen the change', async () => aboveZero(await ofB('raft_leader_changes')).length === 1);
+});
+
+test('metrics of a manager: only the leader tells the requests, of services with routes and of their canaries', async () => {
+  const w = await world(1);
+  await w.keepRevisions();
+  await w.addNetwork('ingress');
+  await w.addService('site', { ...ROUTED, canary: { tasks: 1 } });
+  assert.deepEqual(await managerOf(w)('service_request'), [
+    'service_requests_total{service="site",canary="false"} 90',
+    'service_requests_total{service="site",canary="true"} 10',
+    'service_request_errors_total{service="site",canary="false"} 1',
+    'service_request_errors_total{service="site",canary="true"} 10',
+    'service_request_latency_seconds{service="site",canary="false"} 0.25',
+  ]);
+  assert.deepEqual(await managerOf(w, { leads: false })('service_request'), []);
 });

@@ -15,6 +15,7 @@ import { leaderPrinters } from './leader.js';
 import { outcomeOf } from './outcomes.js';
 import type { Probe } from './probe.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from './raft.js';
+import { requestPrinters } from './requests.js';
 import { STATE_METRICS } from './state.js';
 
 export class ManagerMetrics {
@@ -55,6 +56,7 @@ export class ManagerMetrics {
       ...printers([...STATE_METRICS, ...BACKUP_METRICS], store.view),
       ...this.#counts.printers(store.view),
       ...(this.#isLeading ? leaderPrinters(this.#probe, this.#runs) : []),
+      ...(this.#isLeading ? requestPrinters(this.#probe, this.#clock.now()) : []),
     ];
   }
 

@@ -3,6 +3,7 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { Dispatcher } from '../dispatcher/dispatcher.js';
 import type { Proposer, Store } from '../store/types.js';
+import type { RecentRequests } from '../usage/recent-requests.js';
 import type { RecentUse } from '../usage/recent-use.js';
 
 export interface Probe {
@@ -10,6 +11,7 @@ export interface Probe {
   raft: Pick<RaftNode<unknown>, 'status' | 'compaction' | 'onLeader' | 'onLeadership'>;
   dispatcher: Pick<Dispatcher, 'sessions'>;
   recentUse: Pick<RecentUse, 'ofNode' | 'ofServices'>;
+  requests: Pick<RecentRequests, 'ofService' | 'totalOf'>;
   /** Set by whoever wants to know. */
   onProposal?: ((took: Millis, isCommitted: boolean) => void) | undefined;
 }

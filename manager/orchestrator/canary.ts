@@ -3,7 +3,7 @@
  *
  * The canaries of a slot are tended like a slot of their own, which runs the new version. The slot's other tasks keep
  * the stable version (slot-version.ts). So each side is restarted and moved by the usual rules, and neither ever stops
- * for the other. All input is stored, so a new leader continues the hold.
+ * for the other. The hold is stored, so a new leader continues it.
  */
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -17,6 +17,7 @@ import { runsUnready } from '../../model/task/readiness.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Canary, CanaryStatus, Service, Task, TaskSpec } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
+import { abortForAnswers, allowsPromotion, judgeAnswers, type Judged } from './canary-answers.js';
 import type { Plan, Slot } from './plan.js';
 import { removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
@@ -115,6 +116,8 @@ export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[
   if (plan.changes.length > 0) return;
   const failure = judge(plan, trial);
   if (failure) return pauseOrRollBack(plan, service, failure);
+  const answers = judgeAnswers(plan, service);
+  if (answers?.kind === 'worse') return abortForAnswers(plan, service, wantedOf(trial.canaries), answers.figures);
   // That is within the limits, but the time for the promotion counts again.
   if (status.phase === 'holding' && hasFaltered(trial.canaries))
     return plan.updateService(inPhase(service, 'starting', plan.now));
@@ -124,7 +127,7 @@ export function tryCanaries(plan: Plan, service: Service, stable: readonly Slot[
   const busy = (): number =>
     turnsTaken(plan, stableVersion(service, plan.view) ?? service, stable) + turnsTaken(plan, service, trial.canaries);
   relocateService(plan, service, [...stable, ...trial.canaries], busy);
-  if (plan.changes.length === 0 && status.phase !== 'switched') hold(plan, trial);
+  if (plan.changes.length === 0 && status.phase !== 'switched') hold(plan, trial, answers);
 }
 
 /**
@@ -193,7 +196,7 @@ function lateOf(plan: Plan, tasks: readonly Task[]): Failure | undefined {
   if (!isOver(plan, { since: task.created_at }, patience)) return undefined;
   const why = task.status.err || `it is ${task.status.state}`;
   const because = `because canary ${task.id} has not started within ${formatDuration(patience * 1e6)}: ${why}`;
-  return { culprit: task, because };
+  return { culprit: task, because, reason_code: 'task_failed' };
 }
 
 /** Whether the time has passed. If not, the next decision comes then. */
@@ -204,16 +207,23 @@ function isOver(plan: Plan, { since }: { since: string }, time: Millis): boolean
 }
 
 /** Begins the hold when all canaries serve, and promotes them when its time is over. */
-function hold(plan: Plan, { service, config, status, canaries }: Trial): void {
+function hold(plan: Plan, { service, config, status, canaries }: Trial, answers: Judged | undefined): void {
   const alive = canaries.filter((slot) => !isGivenUp(plan, service, slot));
   const isServing = (task: Task): boolean => isWanted(task) && isUp(task) && !isLost(task, plan.view);
   const allServe = alive.length > 0 && alive.every(({ tasks }) => tasks.some(isServing));
+  const time = nanosToMillis(config.promote_after);
+  const isDue = (): boolean => isOver(plan, status, time) && allowsPromotion(answers, parseTime(status.since) + time);
   if (status.phase === 'starting') {
     if (allServe && !hasFaltered(canaries)) plan.updateService(inPhase(service, 'holding', plan.now));
   } else if (alive.length === 0) plan.updateService(inPhase(service, 'starting', plan.now));
-  else if (config.promote_after > 0 && isOver(plan, status, nanosToMillis(config.promote_after)) && allServe)
-    plan.updateService(promoted(service, plan.now));
+  else if (time > 0 && isDue() && allServe) promoteByTime(plan, service, answers);
   else if (service.update_status?.message !== holdMessage(service)) setStatus(plan, service, say(holdMessage(service)));
+}
+
+function promoteByTime(plan: Plan, service: Service, answers: Judged | undefined): void {
+  const next = promoted(service, plan.now);
+  if (answers?.kind !== 'too_few') return plan.updateService(next);
+  setStatus(plan, next, say(`${next.update_status?.message}; ${TOO_FEW}`));
 }
 
 /**
@@ -247,6 +257,7 @@ export function inPhase(service: Service, phase: CanaryStatus['phase'], now: Mil
 const STARTING = 'update waits for its canaries to start';
 const SWITCHED = 'the new version gets all connections; the old tasks stay while it is watched';
 const IN_PROGRESS = 'update in progress';
+const TOO_FEW = 'the canaries had too few requests to judge their answers, so their health alone has decided';
 
 function holdMessage({ spec: { name, canary } }: Service): string {
   if (canary?.promote_after)

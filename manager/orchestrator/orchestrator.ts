@@ -13,18 +13,18 @@
  * - Never: places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
  *   task reaper does), waits inside a decision.
  *
- * `reconcile` makes all decisions. It is a pure function of the stored state and the time. This loop marks the services
- * that an event concerns, commits the decisions, and repeats them until no change is left.
+ * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the answers of canaries.
+ * This loop marks the services that an event concerns, commits the decisions, and repeats them until no change is left.
  */
 import { newId } from '../../lib/id.js';
 import { sameMessage } from '../../proto/objects.js';
 import { isAfter, isWanted } from '../../model/task/state.js';
 import type { Cluster, Node, Service, Task } from '../../proto/types.js';
-import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
+import { KeyedLoop, SIDE_BY_SIDE, type LoopOptions } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreEvent } from '../store/types.js';
 import { isGlobal } from '../../model/service/job-runs.js';
-import type { Plan } from './plan.js';
+import type { Context, Plan } from './plan.js';
 import { reconcile } from './reconcile.js';
 import { hasEnded } from './task.js';
 import { Waiters } from './waiters.js';
@@ -36,7 +36,9 @@ import { hostZoneWarnings } from './zone-check.js';
  */
 export const REST_MS = 10;
 
-export class Orchestrator extends KeyedLoop {
+export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
+
+export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
   protected override readonly rest = REST_MS;
   /** A decision writes only its own service and the tasks of that. */
@@ -59,10 +61,10 @@ export class Orchestrator extends KeyedLoop {
   }
 
   protected async reconcile(serviceId: string): Promise<void> {
-    const { store, clock, random } = this.options;
+    const { store, clock, random, answers } = this.options;
     let plan: Plan | undefined;
     await store.update((view) => {
-      plan = reconcile({ view, now: clock.now(), newId: () => newId(random) }, serviceId, this.#zoneWarning);
+      plan = reconcile({ view, now: clock.now(), newId: () => newId(random), answers }, serviceId, this.#zoneWarning);
       this.#heed(serviceId, plan);
       return fitTransaction(plan.changes);
     });

@@ -4,6 +4,7 @@ import { NO_ERROR, taskReason, type TaskError } from '../../model/reasons.js';
 import { isAtLeast } from '../../model/task/state.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../proto/types.js';
 import type { StoreChange, StoreView } from '../store/types.js';
+import type { CanaryAnswers } from './canary-answers.js';
 
 /** Input of every decision. */
 export interface Moment {
@@ -13,6 +14,8 @@ export interface Moment {
 export interface Context extends Moment {
   /** Creates the id of a new object. */
   newId: () => string;
+  /** Without it, canaries are judged by their health alone. */
+  answers?: CanaryAnswers | undefined;
 }
 
 /** Place of one running task: a replica's number, or one node of a global service. */
@@ -67,6 +70,7 @@ export class Plan implements Context {
   readonly view: StoreView;
   readonly now: Millis;
   readonly newId: () => string;
+  readonly answers: CanaryAnswers | undefined;
   readonly changes: StoreChange[] = [];
   /** Time of the next decision. Undefined: after the next change only. */
   wakeAt: Millis | undefined;
@@ -92,10 +96,11 @@ export class Plan implements Context {
   #trial: Millis | undefined;
   #outage: { waits: Waits | undefined } | undefined;
 
-  constructor({ view, now, newId }: Context, template?: TaskSpec) {
+  constructor({ view, now, newId, answers }: Context, template?: TaskSpec) {
     this.view = view;
     this.now = now;
     this.newId = newId;
+    this.answers = answers;
     this.#template = template;
   }
   /** Whether the transaction is full. Later decisions make the remaining changes. */

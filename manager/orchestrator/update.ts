@@ -223,30 +223,33 @@ function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: r
 
 /** Why an update cannot continue. `because` continues a sentence such as "update paused". */
 export interface Failure {
-  culprit: Task;
+  /** Undefined: no single task is to blame. */
+  culprit?: Task;
   because: string;
+  reason_code: 'task_failed' | 'answered_worse';
 }
 
 export const failureOf = (culprit: Task): Failure => ({
   culprit,
+  reason_code: 'task_failed',
   because: runsUnready(culprit)
     ? `since task ${culprit.id} is ${culprit.status.err}`
     : `due to failure or early termination of task ${culprit.id}`,
 });
 
-export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because }: Failure): void {
+export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because, reason_code }: Failure): void {
   const { previous_spec: previous } = service;
   const mayRollBack = rulesOf(service).failureAction === 'rollback';
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
     // `rollback`.
     const message = `${mayRollBack ? 'rollback' : 'update'} paused ${because}`;
-    setStatus(plan, service, { state: 'rollback_paused', message, reason_code: 'task_failed' });
+    setStatus(plan, service, { state: 'rollback_paused', message, reason_code });
   } else if (mayRollBack && previousStanding(plan, service) === 'failed') {
     const message = `update paused ${because}; the version before has failed too`;
     setStatus(plan, service, { state: 'paused', message, reason_code: 'previous_failed_too' });
   } else if (mayRollBack && previous) {
-    const isUntried = culprit.status.state === 'rejected' && !culprit.status.final;
+    const isUntried = culprit?.status.state === 'rejected' && !culprit.status.final;
     const auto_update_status = isUntried
       ? statusToRetry(service, culprit.status.err, plan.now)
       : statusWithLeftImage(service, previous);
@@ -262,10 +265,10 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
       state: 'rollback_started',
       started_at: rfc3339(plan.now),
       message: `update rolled back ${because}`,
-      reason_code: 'task_failed',
+      reason_code,
     });
     plan.changes.push(...withRevision(plan, service, next, { cause: 'rolled_back', hasFailed: !isUntried }));
-  } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code: 'task_failed' });
+  } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
 }
 
 /** A message changes only together with its code. */

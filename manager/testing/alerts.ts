@@ -3,7 +3,6 @@ import { rfc3339, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
-import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { Notice, Task } from '../../proto/types.js';
 import { IncidentLoop } from '../alerts/incident-loop.js';
 import { DeployWorld } from './deploys.js';
@@ -63,10 +62,9 @@ export class AlertWorld extends DeployWorld {
   }
   override async changeLeader(): Promise<void> {
     await super.changeLeader();
-    const { store, clock, random } = this;
+    const { store, clock, random, measured } = this;
     const log = { ...silentLog, error: (fields: object) => assert.fail(String(Object.values(fields))) };
-    const useOf = (id: string): HostSample | undefined => this.use.get(id);
-    this.#loop = new IncidentLoop({ store, clock, random, log, useOf, onFatal: (error) => assert.ifError(error) });
+    this.#loop = new IncidentLoop({ store, clock, random, log, measured, onFatal: (error) => assert.ifError(error) });
     this.#loop.start();
   }
   override async tick(ms?: Millis): Promise<void> {

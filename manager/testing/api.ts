@@ -1,5 +1,6 @@
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
+import { NOTHING_MEASURED } from '../../model/health/problem.js';
 import { clusterApi } from '../control/api.js';
 
 type Options = Parameters<typeof clusterApi>[0];
@@ -10,7 +11,7 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     log: silentLog,
     barrier: () => Promise.resolve(),
     leaderAddr: () => undefined,
-    useOf: () => undefined,
+    measured: NOTHING_MEASURED,
     group: { status: () => ({ leader: undefined }) },
   };
   return clusterApi({ ...usual, ...given } as unknown as Options);

@@ -21,6 +21,7 @@ export async function canaryWorld(
   const w = new World(seed);
   await w.keepRevisions();
   for (const id of ['n1', 'n2', 'n3']) await w.addNode(id);
+  if (more.routes) await w.addNetwork('ingress');
   const task_template = { container_spec: { image: 'v1' } };
   await w.addService('web', { mode: { replicated: { replicas } }, task_template, canary, ...more });
   await w.settle();

@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
+import type { Measured } from '../../model/health/problem.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay, lastRequested } from '../../model/revision/stack-history.js';
 import { isWanted } from '../../model/task/state.js';
@@ -43,6 +44,9 @@ export class DeployWorld extends World {
   readonly services = new ServiceApi(this);
   /** What each node uses. */
   readonly use = new Map<string, HostSample>();
+  /** The requests to each service. */
+  requestsOf: Measured['requestsOf'] = () => [];
+  readonly measured: Measured = { ofNode: (id) => this.use.get(id), requestsOf: (id) => this.requestsOf(id) };
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
   override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
   #loops: LeaderLoop[] = [];
@@ -58,7 +62,7 @@ export class DeployWorld extends World {
 
   api(): ClusterApi {
     const { store, clock, random } = this;
-    return apiWith({ store, clock, random, useOf: (nodeId) => this.use.get(nodeId) });
+    return apiWith({ store, clock, random, measured: this.measured });
   }
 
   async stopLeader(): Promise<void> {

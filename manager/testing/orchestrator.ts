@@ -8,6 +8,7 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
+import type { CanaryAnswers } from '../orchestrator/canary-answers.js';
 import { allocateAll } from './allocator.js';
 import { changeOf, rollbackOf } from '../control/service-changes.js';
 import { withRevision, type Origin } from '../revisions/service-history.js';
@@ -47,6 +48,7 @@ export class World {
   /** Whether the node has room for the task. */
   fitsNode: (task: Task, nodeId: string) => boolean = () => true;
   zoneWarning: ZoneWarning = () => '';
+  answers: CanaryAnswers | undefined;
   /** Called after each commit of a decision. */
   afterDecision: () => void = () => undefined;
 
@@ -134,7 +136,8 @@ export class World {
     const wakes: Millis[] = [];
     if (await allocateAll(this.store)) changed = true;
     for (const id of ids) {
-      const plan = reconcile({ view, now: this.clock.now(), newId: () => newId(this.random) }, id, this.zoneWarning);
+      const context = { view, now: this.clock.now(), newId: () => newId(this.random), answers: this.answers };
+      const plan = reconcile(context, id, this.zoneWarning);
       if (plan.wakeAt !== undefined) wakes.push(plan.wakeAt);
       if (plan.changes.length === 0) continue;
       changed = true;

@@ -1,6 +1,7 @@
 /** Sums up the samples of one minute. Pure. */
 import type { Millis } from '../../lib/clock.js';
-import { addUse, meanOf, peakOf, type Use } from '../../model/usage/use.js';
+import { bothSides, scaled, sumOfSides, type Sides, type Tally } from '../../model/usage/requests.js';
+import { addUse, meanOf, peakOf, SAMPLE_EVERY, type Use } from '../../model/usage/use.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { Frame } from './frame.js';
 
@@ -13,6 +14,12 @@ export interface NodeMinute extends MeanAndPeak {
   /** The minute's last sample: load, size of the memory, and how full the disks are. */
   last: HostSample;
 }
+/** The requests of a service, per second. */
+export interface RequestMinute {
+  mean: Tally;
+  /** Those that were measured. */
+  periods: readonly Tally[];
+}
 
 /**
  * A minute of the nodes that report to this manager. What has no sample in it has no entry. Minutes of managers with
@@ -24,6 +31,8 @@ export interface Minute {
   nodes: ReadonlyMap<string, NodeMinute>;
   /** The sum of each service's tasks, by the service's id. */
   services: ReadonlyMap<string, MeanAndPeak>;
+  /** Of the services with routes, by their ids. */
+  requests: ReadonlyMap<string, RequestMinute>;
 }
 
 export class MinuteSums {
@@ -32,6 +41,7 @@ export class MinuteSums {
   readonly #means = new Map<string, Use>();
   /** By slot, then by service. */
   readonly #sums = new Map<number, Map<string, Use>>();
+  readonly #requests = new Map<string, RequestMinute>();
 
   /** A node's share of a mean is taken over the samples that it has sent, so a lost one does not count as 0. */
   add(nodeId: string, frames: readonly Frame[]): void {
@@ -53,6 +63,12 @@ export class MinuteSums {
     }
   }
 
+  addRequests(serviceId: string, periods: readonly Sides[]): void {
+    const rates = (sides: Sides, count: number): Tally => scaled(bothSides(sides), 1000 / (count * SAMPLE_EVERY));
+    const mean = rates(sumOfSides(periods), periods.length);
+    this.#requests.set(serviceId, { mean, periods: periods.map((period) => rates(period, 1)) });
+  }
+
   result(at: Millis): Minute {
     const services = new Map<string, MeanAndPeak>();
     for (const [id, mean] of this.#means) {
@@ -60,6 +76,6 @@ export class MinuteSums {
       // If each slot lacks the sample of some node, all their sums may be below the mean.
       services.set(id, { mean, peak: peakOf([mean, ...sums]) });
     }
-    return { at, nodes: this.#nodes, services };
+    return { at, nodes: this.#nodes, services, requests: this.#requests };
   }
 }

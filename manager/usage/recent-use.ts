@@ -5,13 +5,16 @@
  * Never: believes a node about a task of another one, or keeps more than one sample of a node for each period.
  */
 import { sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
-import { SAMPLE_EVERY, type Use } from '../../model/usage/use.js';
+import { eachInSteps, inSlices } from '../../lib/slices.js';
+import type { Period } from '../../model/usage/requests.js';
+import { SAMPLE_EVERY, SAMPLES_RETURN, type Use } from '../../model/usage/use.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
 import type { Task } from '../../proto/types.js';
 import type { LeaderLoop, StoreView } from '../store/types.js';
 import { Frame } from './frame.js';
 import { MinuteSums, type Minute } from './minute.js';
+import { RecentRequests } from './recent-requests.js';
 
 const MINUTE: Millis = 60_000;
 const WINDOW: Millis = 15 * MINUTE;
@@ -19,9 +22,7 @@ const WINDOW: Millis = 15 * MINUTE;
 const FRESH: Millis = 3.5 * SAMPLE_EVERY;
 /** Time for the samples of a minute to arrive after its end. */
 const LATE: Millis = 15_000;
-/** Time for agents to find a new leader, and to repeat their samples. */
-const RETURN: Millis = 30_000;
-/** A new leader tells the minutes that began this long before it. With RETURN, that is less than SAMPLES_KEPT. */
+/** A new leader tells the minutes that began this long before it. With SAMPLES_RETURN, it is below SAMPLES_KEPT. */
 const REPEATED: Millis = 140_000;
 
 export type TaskPlace = Pick<Task, 'id' | 'node_id'>;
@@ -35,6 +36,7 @@ interface Track {
 
 export class RecentUse implements LeaderLoop {
   readonly name = 'recent use';
+  readonly requests: RecentRequests;
   readonly #view: StoreView;
   readonly #clock: Clock;
   readonly #tracks = new Map<string, Track>();
@@ -44,9 +46,11 @@ export class RecentUse implements LeaderLoop {
   constructor({ view, clock }: { view: StoreView; clock: Clock }) {
     this.#view = view;
     this.#clock = clock;
+    this.requests = new RecentRequests(view, clock);
   }
 
   start(): void {
+    this.requests.reset();
     this.#term = new AbortController();
     const { signal } = this.#term;
     this.#tellMinutes(signal).catch((error: unknown) => {
@@ -56,11 +60,12 @@ export class RecentUse implements LeaderLoop {
   stop(): Promise<void> {
     this.#term.abort();
     this.#tracks.clear();
+    this.requests.reset();
     return Promise.resolve();
   }
 
   /** Keeps a sample that has passed sample-check.ts, unless it has one of that period or a later one. */
-  take(nodeId: string, { age, host, tasks }: Sample): void {
+  take(nodeId: string, { age, host, tasks, requests }: Sample): void {
     if (age > WINDOW) return;
     const now = this.#clock.now();
     const at = now - age;
@@ -77,6 +82,7 @@ export class RecentUse implements LeaderLoop {
     track.frames.push(new Frame(slot, host, uses, before));
     track.at = at;
     this.#tracks.set(nodeId, track);
+    this.requests.take(nodeId, { at, slot }, requests);
   }
 
   /** What a node uses now. Undefined: it is silent, or its agent is of a version without samples. */
@@ -92,6 +98,9 @@ export class RecentUse implements LeaderLoop {
     const services = new Map<string, Use>();
     for (const nodeId of this.#tracks.keys()) this.#latest(nodeId)?.addTo(services);
     return services;
+  }
+  requestsOf(serviceId: string): Period[] {
+    return this.requests.ofService(serviceId);
   }
   /** A task's samples of the last `span`, oldest first. */
   pastOfTask({ id, node_id }: TaskPlace, span: Millis): { at: Millis; use: Use }[] {
@@ -123,7 +132,7 @@ export class RecentUse implements LeaderLoop {
   async #tellMinutes(signal: AbortSignal): Promise<void> {
     const clock = this.#clock;
     let next = Math.ceil((clock.now() - REPEATED) / MINUTE) * MINUTE;
-    await sleep(clock, RETURN, signal);
+    await sleep(clock, SAMPLES_RETURN, signal);
     for (;;) {
       this.#forgetOld();
       // The clock may have jumped either way.
@@ -143,10 +152,18 @@ export class RecentUse implements LeaderLoop {
       sums.add(nodeId, this.#framesOf(nodeId, at, at + MINUTE));
       await sleep(this.#clock, 0, signal); // all nodes in one turn would hold up the leader
     }
+    const routed = this.requests.between(at, at + MINUTE);
+    await inSlices(
+      eachInSteps(routed, ([id, periods]) => sums.addRequests(id, periods)),
+      this.#clock,
+      signal,
+    );
     const minute = sums.result(at);
-    if (minute.nodes.size + minute.services.size > 0) for (const listener of this.#listeners) listener(minute);
+    const isEmpty = minute.nodes.size + minute.services.size + minute.requests.size === 0;
+    if (!isEmpty) for (const listener of this.#listeners) listener(minute);
   }
   #forgetOld(): void {
+    this.requests.forgetOld();
     for (const [nodeId, track] of this.#tracks) {
       track.frames = this.#framesOf(nodeId, this.#clock.now() - WINDOW, Infinity);
       if (track.frames.length === 0) this.#tracks.delete(nodeId);

@@ -1,6 +1,7 @@
 /** The rules in plain words, for those who want to know what they will be told. */
 import type { Incident } from '../../proto/types.js';
 import { FULL, percent } from './nodes.js';
+import { MOST_FAIL, SOME_FAIL } from './requests.js';
 import { RULES } from './rules.js';
 import { START_MAX } from './slots.js';
 import { LOOP_MIN, SHORT_LIFE } from './tasks.js';
@@ -11,6 +12,8 @@ type Group = keyof typeof RULES;
 const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
   manager_unreachable: 'the other managers cannot reach a manager',
+  proxy_failed: 'the proxy of a node has failed',
+  proxy_outdated: 'the proxy of a node serves an outdated configuration',
   disk_full: `a node uses more than ${percent(FULL)} of a disk`,
   node_notice: 'a manager reports that its disk has too little room',
   memory_full: `a node uses more than ${percent(FULL)} of its memory`,
@@ -22,6 +25,8 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   no_task: 'no task of a service is ready',
   too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${spanText(START_MAX)}`,
   task_pending: 'no node fits a task',
+  most_requests_fail: `${percent(MOST_FAIL)} or more of the requests to a service get an answer from 500 to 599`,
+  some_requests_fail: `${percent(SOME_FAIL)} or more of the requests to a service get such an answer`,
   update_paused: 'a new version has failed, and its update is paused',
   update_rolled_back: 'a new version has failed, and was rolled back',
   deploy_failed: 'a deploy has failed',

@@ -93,12 +93,25 @@ class Tracer {
       const first = this.#losses.find(({ since }) => own.since - since <= TOGETHER);
       return first === own ? undefined : first;
     }
+    // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
+    if (problem.rule.topic === 'proxy') return this.#firstProxyWith(problem);
     if (kind === 'volume') return this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
     if (kind === 'stack') return this.#lossDuringDeploy(problem);
     const state = kind === 'service' ? this.#found.services.get(id) : undefined;
     if (!state) return undefined;
+    const lack = problem.rule.topic === 'requests' && state.up === 0 ? this.#lackOfTasks(id) : undefined;
+    if (lack) return lack;
     const direct = problem.rule.topic === 'tasks' ? this.#lossOfTasks(id) : undefined;
     return direct ?? this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service);
+  }
+
+  #firstProxyWith(problem: Problem): Problem | undefined {
+    const first = this.#found.problems.find(({ rule }) => rule === problem.rule);
+    return first === problem ? undefined : first;
+  }
+
+  #lackOfTasks(serviceId: string): Problem | undefined {
+    return this.#problemsOf(serviceId).find(({ rule }) => rule.topic === 'tasks');
   }
 
   #lossOf(nodeId: string): Problem | undefined {

@@ -49,9 +49,9 @@ export function managerUnreachable(node: Node): Finding | undefined {
 
 const DISK_ADVICE = 'Free some space there. "docker system df" shows what images and volumes use';
 
-export function diskFull(node: Node, { useOf, now }: Facts): Finding | undefined {
+export function diskFull(node: Node, { measured, now }: Facts): Finding | undefined {
   if (node.status.state === 'down') return undefined;
-  const { engine_disk, state_disk } = useOf(node.id) ?? {};
+  const { engine_disk, state_disk } = measured.ofNode(node.id) ?? {};
   const part = Math.max(...[engine_disk, state_disk].map((disk) => (disk?.total ? disk.used / disk.total : 0)));
   if (part <= FULL) return undefined;
   const title = `the disk of node ${nodeName(node)} is nearly full`;
@@ -66,8 +66,8 @@ export function nodeNotice(node: Node): Finding | undefined {
   return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: DISK_ADVICE };
 }
 
-export function memoryFull(node: Node, { useOf, now }: Facts): Finding | undefined {
-  const { use, memory_total: total } = useOf(node.id) ?? {};
+export function memoryFull(node: Node, { measured, now }: Facts): Finding | undefined {
+  const { use, memory_total: total } = measured.ofNode(node.id) ?? {};
   const part = total ? (use?.memory ?? 0) / total : 0;
   if (part <= FULL || node.status.state === 'down') return undefined;
   const title = `the memory of node ${nodeName(node)} is nearly full`;

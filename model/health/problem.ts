@@ -15,6 +15,7 @@ import type {
   Task,
   Volume,
 } from '../../proto/types.js';
+import type { Period } from '../usage/requests.js';
 import type { Times } from './times.js';
 
 interface All<T> {
@@ -38,12 +39,21 @@ export interface HealthView {
   cluster(): Cluster | undefined;
 }
 
+/** What the samples of the nodes tell. Only the leader has them. */
+export interface Measured {
+  /** What a node uses now. */
+  ofNode(nodeId: string): HostSample | undefined;
+  /** The requests to a service's routes in the last minutes, the oldest first. */
+  requestsOf(serviceId: string): readonly Period[];
+}
+
+export const NOTHING_MEASURED: Measured = { ofNode: () => undefined, requestsOf: () => [] };
+
 export interface Facts {
   view: HealthView;
   now: Millis;
   times: Times;
-  /** What a node uses now. Only the leader knows. */
-  useOf: (nodeId: string) => HostSample | undefined;
+  measured: Measured;
 }
 
 export interface Subject {

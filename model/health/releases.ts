@@ -3,6 +3,7 @@ import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
 import { nextSteps } from '../convergence/paused.js';
+import { taskReason } from '../reasons.js';
 import { isUnderWay } from '../revision/stack-history.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { isUpdatePaused } from '../service/update-state.js';
@@ -110,7 +111,7 @@ const seeHistory = (stack: string): string => `Use "swarm stack history ${shellQ
 const failedTask = (services: readonly Service[], from: string, { view }: Facts): Task | undefined =>
   services
     .flatMap(({ id }) => [...view.tasks.byService(id)])
-    .find((task) => task.created_at >= from && hasFailed(task));
+    .find((task) => task.created_at >= from && (hasFailed(task) || taskReason(task.status) === 'answered_worse'));
 
 function withFailure(title: string, services: readonly Service[], from: string, facts: Facts): string {
   const task = failedTask(services, from, facts);

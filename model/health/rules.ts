@@ -12,13 +12,17 @@ import { backupRule, type BackupState } from './backups.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown, nodeNotice } from './nodes.js';
 import { keyOf, type Facts, type Problem, type Rule, type Subject } from './problem.js';
+import { proxyRule } from './proxies.js';
 import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type StackState } from './releases.js';
+import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
 import { stateOf, type ServiceState } from './slots.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
 
 const NODE_RULES = [
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
+  { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: proxyRule('failed') },
+  { code: 'proxy_outdated', topic: 'proxy', severity: 'warning', waits: 4, find: proxyRule('outdated') },
   { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: diskFull },
   { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: nodeNotice },
   { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: memoryFull },
@@ -35,6 +39,8 @@ const SERVICE_RULES = [
   { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: taskPending },
   { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: updatePaused },
   { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: updateRolledBack },
+  { code: 'most_requests_fail', topic: 'requests', severity: 'critical', waits: 2, find: requestsFail(MOST_FAIL) },
+  { code: 'some_requests_fail', topic: 'requests', severity: 'warning', waits: 4, find: requestsFail(SOME_FAIL) },
 ] as const satisfies readonly Rule<ServiceState>[];
 
 const STACK_RULES = [

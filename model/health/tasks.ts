@@ -187,6 +187,7 @@ export function failureOf({ status }: Task): string {
   if (reason === 'unhealthy') return 'its health check fails';
   if (reason === 'never_ready') return 'it does not become ready';
   if (reason === 'start_failed') return 'its container does not start';
+  if (reason === 'answered_worse') return status.err; // the leader's words and figures
   if (status.state === 'rejected')
     return status.final ? 'its templates are invalid' : cut(status.err, REASON_BYTES_MAX);
   const code = status.container_status?.exit_code ?? 0;

@@ -18,3 +18,6 @@ export type RequestMeasure = (typeof REQUEST_MEASURES)[number];
 
 export const KEPT_MEASURES = [...RESOURCE_MEASURES, ...REQUEST_MEASURES] as const;
 export type KeptMeasure = (typeof KEPT_MEASURES)[number];
+
+export const isOfRequests = (measure: KeptMeasure): measure is RequestMeasure =>
+  REQUEST_MEASURES.some((each) => each === measure);

@@ -8,6 +8,8 @@ export type { Use };
 export const SAMPLE_EVERY: Millis = 10_000;
 /** Agents keep their samples for this long, and send them again to a new leader. */
 export const SAMPLES_KEPT: Millis = 180_000;
+/** Time for agents to find a new leader, and to do that. */
+export const SAMPLES_RETURN: Millis = 30_000;
 
 export const MEASURES = ['cpu', 'memory', 'received', 'sent', 'read', 'written'] as const satisfies (keyof Use)[];
 export type Measure = (typeof MEASURES)[number];

@@ -91,6 +91,28 @@ const SERVICES: Panel[] = [
   }),
 ];
 
+const requests = (name: string): string => `sum by (service) (${rate(`swarm_service_${name}_total{${SERVICE}}`)})`;
+
+const REQUESTS: Panel[] = [
+  chart('Requests per second', 'none', [[requests('requests'), '{{service}}']], { noValue: 'no routes' }),
+  chart('Errors', 'percentunit', [[`${requests('request_errors')} / (${requests('requests')} > 0)`, '{{service}}']], {
+    limit: 0.05,
+    description: 'The share of answers from 500 to 599',
+    noValue: 'no requests',
+  }),
+  chart(
+    'Time to answer',
+    's',
+    [
+      [
+        `max by (service, canary) (swarm_service_request_latency_seconds{${SERVICE}})`,
+        '{{service}} (canary: {{canary}})',
+      ],
+    ],
+    { description: 'The mean of a minute', noValue: 'no requests' },
+  ),
+];
+
 const NODES: Panel[] = [
   chart('Processors', 'percentunit', [
     [`${ofNode('swarm_node_cpu_cores')} / ${ofNode('swarm_node_cpu_capacity_cores')}`, '{{node}}'],
@@ -261,6 +283,7 @@ export const DASHBOARD = {
   panels: laidOut({
     Health: HEALTH,
     Services: SERVICES,
+    Requests: REQUESTS,
     Nodes: NODES,
     Deploys: DEPLOYS,
     'Jobs and backups': JOBS,

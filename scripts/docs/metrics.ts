@@ -5,6 +5,7 @@ import { BACKUP_METRICS } from '../../manager/metrics/backups.js';
 import { COUNT_METRICS, DURATION_METRICS } from '../../manager/metrics/counts.js';
 import { LEADER_METRICS, NODE_USE_METRICS, SERVICE_USE_METRICS } from '../../manager/metrics/leader.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from '../../manager/metrics/raft.js';
+import { REQUEST_METRICS } from '../../manager/metrics/requests.js';
 import { STATE_METRICS } from '../../manager/metrics/state.js';
 import { DAEMON_METRICS, LOOP_DELAY } from '../../node/metrics/exporter.js';
 
@@ -33,6 +34,13 @@ series begins with 0. Prometheus misses what a new service does before its first
     text: `**Only the leader** serves these, from the samples that agents send every 10 seconds. So it is
 enough to scrape the managers. A service has the sum of its tasks. A silent node has no series.`,
     metrics: [...NODE_USE_METRICS, ...SERVICE_USE_METRICS],
+  },
+  {
+    title: 'Requests',
+    text: `**Only the leader** serves these, for each service with routes, as the sum of all proxies. Its counters
+begin with its term and grow every 10 seconds, so add up the rates of all managers:
+\`sum without (instance) (rate(swarm_service_requests_total[2m]))\`. \`canary\` is \`true\` or \`false\`.`,
+    metrics: REQUEST_METRICS,
   },
   {
     title: 'Raft',

@@ -216,7 +216,7 @@ const canary = record({
   ),
   traffic: field(
     withZero(percentage),
-    'With 0, canaries get no connections before their promotion. Default: each counts as one task among the others.',
+    "The canaries' share of the requests to the service's routes, up to 99%. With 0, which needs no route, they get no connections before their promotion. Default: each counts as one task among the others.",
   ),
   promote: field(
     aboveZeroOr('manual', duration, 'a duration such as 5m'),

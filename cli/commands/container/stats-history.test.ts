@@ -75,6 +75,15 @@ Network out: mean 24KiB/s, peak 80KiB/s at 12-31 18:00
   );
 });
 
+test('stats --since: a service with routes has charts of its requests', () => {
+  const lines = [line('requests', 10), line('errors', 0.001), line('latency', 0.02)];
+  assert.deepEqual(renderCharts(usageOf({ ...web, lines }), SCREEN).match(/^.*: mean \S+ peak \S+/gm), [
+    'Requests: mean 240/s, peak 800/s',
+    'Errors (500 to 599): mean 0.02/s, peak 0.08/s',
+    'Time to answer: mean 480ms, peak 1.6s',
+  ]);
+});
+
 test('stats --since: the summary has a table for each kind, and a stack one for its services', () => {
   assert.equal(
     renderSummary(usageOf(host, web), SCREEN),

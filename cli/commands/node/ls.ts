@@ -1,4 +1,5 @@
 import { nodeReason } from '../../../model/reasons.js';
+import { proxyNotice, proxyTrouble } from '../../../model/route/proxy-trouble.js';
 import { storedNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import { unary } from '../../call.js';
@@ -25,6 +26,8 @@ export const addCommand: AddCommand = (command, app) => {
         if (reason === 'refused' || reason === 'copied' || reason === 'in_another_swarm')
           app.io.err(asLines([`Warning: ${nodeName(node)} is ${node.status.message}`]));
         else if (notice !== '') app.io.err(asLines([`Warning: ${nodeName(node)}: ${notice}`]));
+        const proxy = proxyTrouble(node);
+        if (proxy) app.io.err(asLines([`Warning: ${nodeName(node)}: ${proxyNotice(proxy)}`]));
       }
       const versions = differentVersions(rows);
       if (versions !== '') app.io.err(`Warning: nodes run different versions of swarm-ts: ${versions}\n`);

@@ -1,5 +1,6 @@
 import { limits } from '../../../lib/limits.js';
 import { isMeshPort, portsOf } from '../../../model/network/needs.js';
+import { routePortsOf } from '../../../model/route/ports.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isFoundByTasks } from '../../../model/service/traefik.js';
@@ -18,13 +19,14 @@ export function checkCanary(spec: ServiceSpec): void {
   checkRunsBeside(spec);
 }
 
-function checkTraffic({ labels }: ServiceSpec, { traffic }: Canary): void {
+function checkTraffic(spec: ServiceSpec, { traffic }: Canary): void {
   if (traffic === undefined) return;
-  if (traffic > 0) {
+  if (traffic > 99) throw invalid('canary traffic', `${traffic}%`, '0% to 99%');
+  if (traffic > 0 && routePortsOf(spec).length === 0) {
     const why = 'a virtual address or a published port counts a canary as one task among the others, or not at all';
-    throw invalid('canary traffic', `${traffic}%`, `0, or no value: ${why}`);
+    throw problem(`canary traffic ${traffic}% needs a route: ${why}. Add a route, or set the traffic to 0 or no value`);
   }
-  if (isFoundByTasks(labels)) {
+  if (traffic === 0 && isFoundByTasks(spec.labels)) {
     const way = 'Add the label traefik.swarm.lbswarm=true, so that it uses the virtual address';
     throw problem(`canaries with traffic 0 would get requests from Traefik, which connects to all tasks. ${way}`);
   }

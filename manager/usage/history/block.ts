@@ -34,8 +34,8 @@ export const TIERS = [FINE, COARSE];
 
 export const roundDown = (at: Millis, unit: Millis): Millis => Math.floor(at / unit) * unit;
 
-/** Names a node or a service. A service that is removed and created again has the same key. */
-export const keyOf = (kind: 'node' | 'service', name: string): string => `${kind}/${name}`;
+/** Names a node, a service or its requests. A service that is removed and created again has the same key. */
+export const keyOf = (kind: 'node' | 'service' | 'requests', name: string): string => `${kind}/${name}`;
 export function subjectOf(key: string): { kind: string; name: string } {
   const slash = key.indexOf('/');
   return { kind: key.slice(0, slash), name: key.slice(slash + 1) };

@@ -56,6 +56,7 @@ function minuteOf(at: Millis, means: Record<string, Use>, nodes: readonly string
   const twice = (use: Use): Use => Object.fromEntries(Object.entries(use).map(([key, n = 0]) => [key, 2 * n]));
   return {
     at,
+    requests: new Map(),
     nodes: new Map(nodes.map((id) => [id, HOST])),
     services: new Map(Object.entries(means).map(([id, mean]) => [id, { mean, peak: twice(mean) }])),
   };

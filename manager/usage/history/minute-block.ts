@@ -7,8 +7,9 @@ import type { StoreView } from '../../store/types.js';
 import type { Minute } from '../minute.js';
 import { Block, keyOf, MINUTE } from './block.js';
 import { pointOfMinute, type Values } from './point.js';
+import { pointOfRequests } from './request-point.js';
 
-export function blockOf({ at, nodes, services }: Minute, view: StoreView): Block {
+export function blockOf({ at, nodes, services, requests }: Minute, view: StoreView): Block {
   const block = new Block({ start: at, step: MINUTE, covered: Buffer.of(1) });
   const measured = [...nodes].flatMap(([id, minute]) => {
     const node = view.nodes.get(id);
@@ -30,6 +31,11 @@ export function blockOf({ at, nodes, services }: Minute, view: StoreView): Block
     const { name, labels } = service.spec;
     const points = pointOfMinute(mean, peak, limitsOf(service, view));
     block.chunks.set(keyOf('service', name), { stack: labels[STACK_LABEL] ?? '', points });
+  }
+  for (const [id, minute] of requests) {
+    const service = view.services.get(id);
+    // Without a stack: older managers would add the series to that of the stack.
+    if (service) block.chunks.set(keyOf('requests', service.spec.name), { stack: '', points: pointOfRequests(minute) });
   }
   return block;
 }

@@ -91,6 +91,11 @@ export class Buckets {
     return minutes === 0 ? NaN : (this.#values[bucket * WIDTH + column] ?? NaN) / (column < PEAKS ? minutes : 1);
   }
 
+  /** Returns the value of each bucket. */
+  values(column: number): number[] {
+    return Array.from({ length: this.#values.length / WIDTH }, (_, bucket) => this.value(bucket, column));
+  }
+
   toPoints(): Uint16Array {
     return new Uint16Array(this.#values.length).map((_, at) => {
       const [bucket, column] = [Math.floor(at / WIDTH), at % WIDTH];
@@ -101,9 +106,10 @@ export class Buckets {
 
 /**
  * Adds up the points of several services, step by step. A service that ran for a part of a step counts with that part
- * of its mean. The sum has a limit only if each service that ran has one.
+ * of its mean. The sum has a limit only if each service that ran has one. In the column `highest`, it has the
+ * highest value instead.
  */
-export function sumOfPoints(all: readonly Uint16Array[], steps: number): Uint16Array {
+export function sumOfPoints(all: readonly Uint16Array[], steps: number, highest?: number): Uint16Array {
   const sum = new Uint16Array(steps * WIDTH);
   for (let at = 0; at < sum.length; at += WIDTH) {
     const minutesOf = (points: Uint16Array): number => points[at + MINUTES] ?? 0;
@@ -115,7 +121,8 @@ export function sumOfPoints(all: readonly Uint16Array[], steps: number): Uint16A
       for (const points of parts) {
         const code = points[at + column] ?? HOLE;
         if (code === HOLE) continue;
-        total += unpack(code) * (column < PEAKS ? minutesOf(points) / minutes : 1);
+        if (column === highest) total = Math.max(total, unpack(code));
+        else total += unpack(code) * (column < PEAKS ? minutesOf(points) / minutes : 1);
         known++;
       }
       if (known > 0 && (column < LIMITS || known === parts.length)) sum[at + column] = pack(total);

@@ -85,12 +85,21 @@ export interface Selected {
   keys: string[];
 }
 
+/** Returns the keys of a series' requests that the history has. */
+export const requestKeysOf = ({ kind, keys }: Selected, stored: ReadonlyMap<string, string>): string[] =>
+  kind === 'node' ? [] : keys.map((key) => keyOf('requests', subjectOf(key).name)).filter((key) => stored.has(key));
+
 /** `stored`: the keys that the history has for the time, each with its stack. Throws NOT_FOUND, AMBIGUOUS. */
 export function select({ ref, kinds }: Query, stored: ReadonlyMap<string, string>, view: StoreView): Selected[] {
   const known = new Map<string, string>();
   for (const node of view.nodes.values()) known.set(keyOf('node', nodeName(node)), '');
   for (const { spec } of view.services.values()) known.set(keyOf('service', spec.name), spec.labels[STACK_LABEL] ?? '');
-  for (const [key, stack] of stored) known.set(key, stack);
+  for (const [key, stack] of stored) {
+    const { kind, name } = subjectOf(key);
+    if (kind !== 'requests') known.set(key, stack);
+    // A service that never had a task still gets requests.
+    else if (!known.has(keyOf('service', name))) known.set(keyOf('service', name), '');
+  }
 
   const singles = [...known].map(([key, stack]): Selected => ({ ...subjectOf(key), stack, keys: [key] }));
   const members = groupBy(singles, ({ stack }) => stack);

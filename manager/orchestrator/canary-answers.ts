@@ -1,0 +1,46 @@
+/** Decides what follows from the answers of a routed service's canaries. Pure, apart from reading the samples. */
+import type { Millis } from '../../lib/clock.js';
+import { routePortsOf } from '../../model/route/ports.js';
+import { canaryVerdict, type CanaryVerdict } from '../../model/service/canary-verdict.js';
+import { awaitsPromotion } from '../../model/service/canary.js';
+import type { Sides } from '../../model/usage/requests.js';
+import type { Service, Task } from '../../proto/types.js';
+import type { Plan } from './plan.js';
+import { dismiss } from './slot.js';
+import { pauseOrRollBack } from './update.js';
+import { rulesOf } from './update-rules.js';
+
+/** Samples pass the store by, so nothing else causes the next decision. */
+const LOOK_EVERY: Millis = 2_000;
+
+/** What the leader has in its memory. A new one gets the last three minutes again. */
+export interface CanaryAnswers {
+  /** Returns the requests to both versions since the service's update began, by period, the oldest first. */
+  ofTrial(service: Service): readonly Sides[];
+  /** Returns the time up to which the samples of all connected nodes have arrived. */
+  knownUntil(): Millis;
+}
+
+export type Judged = CanaryVerdict & { knownUntil: Millis };
+
+/** Returns undefined if answers do not count for this service. */
+export function judgeAnswers(plan: Plan, service: Service): Judged | undefined {
+  const { answers } = plan;
+  const { spec } = service;
+  const getsRequests = awaitsPromotion(service) && spec.canary?.traffic !== 0 && routePortsOf(spec).length > 0;
+  if (!answers || !getsRequests || rulesOf(service).failureAction === 'continue') return undefined;
+  plan.wake(plan.now + LOOK_EVERY);
+  return { ...canaryVerdict(answers.ofTrial(service)), knownUntil: answers.knownUntil() };
+}
+
+/** Whether the answers up to the end of a hold are known, and leave no doubt. */
+export const allowsPromotion = (judged: Judged | undefined, holdEnd: Millis): boolean =>
+  !judged || (judged.kind !== 'doubtful' && judged.knownUntil >= holdEnd);
+
+/** The canaries keep the figures, since the message of the update ends with its rollback. */
+export function abortForAnswers(plan: Plan, service: Service, canaries: readonly Task[], figures: string): void {
+  const why = `canaries answered worse than the stable tasks: ${figures}`;
+  pauseOrRollBack(plan, service, { because: `because its ${why}`, reason_code: 'answered_worse' });
+  for (const task of canaries)
+    if (!plan.full) dismiss(plan, task, { err: `the ${why}`, reason_code: 'answered_worse' });
+}

@@ -1,0 +1,26 @@
+/** The rules about the proxies of nodes. */
+import { parseTime } from '../../lib/clock.js';
+import type { Node } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
+import { proxyTrouble, type ProxyTrouble } from '../route/proxy-trouble.js';
+import type { Finding } from './problem.js';
+
+const EFFECTS: Record<ProxyTrouble['kind'], string> = {
+  failed: 'Visitors who reach that node get no answer',
+  outdated: 'New routes, tasks or certificates may be missing there',
+};
+
+export const proxyRule =
+  (kind: ProxyTrouble['kind']) =>
+  (node: Node): Finding | undefined => {
+    const trouble = proxyTrouble(node);
+    if (trouble?.kind !== kind) return undefined;
+    const title = `the proxy of node ${nodeName(node)} ${trouble.what}`;
+    return {
+      title,
+      text: `${title}. ${EFFECTS[kind]}`,
+      detail: trouble.why,
+      since: parseTime(node.updated_at),
+      advice: 'Use "swarm route ls" to see why',
+    };
+  };

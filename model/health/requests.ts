@@ -1,0 +1,53 @@
+/** The rules about the answers of services with routes. */
+import type { Millis } from '../../lib/clock.js';
+import { wantsNoTasks } from '../service/stopped.js';
+import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
+import { SAMPLE_EVERY } from '../usage/use.js';
+import { percent } from './nodes.js';
+import type { Facts, Finding } from './problem.js';
+import type { ServiceState } from './slots.js';
+import { spanText } from './times.js';
+
+/** The shares of errors at which the two rules begin. */
+export const SOME_FAIL = 0.05;
+export const MOST_FAIL = 0.5;
+/** The rules look at the last minute, and further back until they have enough requests. */
+const SPAN = { least: 60_000, most: 300_000 };
+const ENOUGH_REQUESTS = 20;
+const LEAST_ERRORS = 5;
+
+export const requestsFail =
+  (least: number) =>
+  ({ service }: ServiceState, { measured, now }: Facts): Finding | undefined => {
+    // Without tasks, 503 is the answer that the user has asked for.
+    if (service.spec.routes.length === 0 || wantsNoTasks(service)) return undefined;
+    const periods = measured.requestsOf(service.id);
+    const { tally, from } = latestOf(periods, now);
+    if (tally.errors < LEAST_ERRORS || errorShare(tally) < least) return undefined;
+    const { name } = service.spec;
+    const title = `${least < MOST_FAIL ? 'some' : 'most'} requests to ${name} fail`;
+    const figures = `${percent(errorShare(tally))} of ${Math.round(tally.requests)}`;
+    return {
+      title,
+      text: `${title}: in the last ${spanText(now - from)}, ${figures} got an answer from 500 to 599`,
+      since: beginningOf(periods, from),
+      advice: `Use "swarm service logs ${name}" and "swarm route ls" to see why`,
+    };
+  };
+
+function latestOf(periods: readonly Period[], now: Millis): { tally: Tally; from: Millis } {
+  let [tally, from] = [NO_REQUESTS, now];
+  for (const period of periods.toReversed()) {
+    const age = now - period.at;
+    if (age >= SPAN.most || (age >= SPAN.least && tally.requests >= ENOUGH_REQUESTS)) break;
+    [tally, from] = [addTallies(tally, bothSides(period)), period.at - SAMPLE_EVERY];
+  }
+  return { tally, from };
+}
+
+/** Returns when the errors began: after the last period before `from` that had requests, and nearly no errors. */
+function beginningOf(periods: readonly Period[], from: Millis): Millis {
+  const shareIn = (period: Period): number => errorShare(bothSides(period));
+  const good = periods.findLastIndex((period) => period.at <= from && shareIn(period) < SOME_FAIL);
+  return periods.slice(good + 1).find((period) => shareIn(period) >= SOME_FAIL)?.at ?? from;
+}

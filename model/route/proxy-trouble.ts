@@ -1,0 +1,23 @@
+/** What is wrong with a node's proxy, by its own report. */
+import type { Node } from '../../proto/types.js';
+
+export interface ProxyTrouble {
+  /** `outdated`: it serves, but not all changes are in force. */
+  kind: 'failed' | 'outdated';
+  /** Continues "its proxy". */
+  what: string;
+  /** It may quote the proxy or the engine. */
+  why: string;
+}
+
+/** A node that is down has none, since its report is old. */
+export function proxyTrouble({ description, status }: Node): ProxyTrouble | undefined {
+  const proxy = description?.proxy;
+  if (!proxy || status.state === 'down' || (proxy.state !== 'failed' && proxy.problem === '')) return undefined;
+  return proxy.state === 'serving'
+    ? { kind: 'outdated', what: 'serves an outdated configuration', why: proxy.problem }
+    : { kind: 'failed', what: 'has failed', why: proxy.problem };
+}
+
+/** Returns "its proxy has failed: port 80 is in use". */
+export const proxyNotice = ({ what, why }: ProxyTrouble): string => `its proxy ${what}${why && `: ${why}`}`;
