@@ -7,6 +7,9 @@ import { digestOnHub } from './auto-update/docker-hub.js';
 import { Autoscaler } from './autoscale/autoscaler.js';
 import { CpuUse } from './autoscale/cpu-use.js';
 import { RootRotationLoop } from './ca/root-rotation.js';
+import { connectByAcme } from './certificates/acme/connect.js';
+import { CertificateLoop } from './certificates/certificate-loop.js';
+import { NetworkProbe } from './certificates/probe.js';
 import { Deliverer } from './channels/deliverer.js';
 import { sender } from './channels/send.js';
 import { decidingLoops } from './deciding-loops.js';
@@ -49,6 +52,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
     ...volumeWork({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
+    new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
     new IncidentLoop({ ...asLeader, measured: recentUse }),
     new NewLeader({ ...asLeader, nodeId }),

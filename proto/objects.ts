@@ -23,6 +23,8 @@ import type {
   ServiceRevision as ServiceRevisionMessage,
 } from './gen/swarm/v1/ServiceRevision.js';
 import type { StackRevisionInput, StackRevision as StackRevisionMessage } from './gen/swarm/v1/StackRevision.js';
+import type { IssuerInput } from './gen/swarm/v1/Issuer.js';
+import type { SiteCertificateInput } from './gen/swarm/v1/SiteCertificate.js';
 import type { TaskInput, Task as TaskMessage } from './gen/swarm/v1/Task.js';
 import type { VolumeInput, Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
 import type { BackupTargetInput, BackupTarget as BackupTargetMessage } from './gen/swarm/v1/BackupTarget.js';
@@ -30,6 +32,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  Issuer,
   Network,
   Node,
   NodeDescription,
@@ -37,6 +40,7 @@ import type {
   Service,
   ServiceRevision,
   ServiceSpec,
+  SiteCertificate,
   StackRevision,
   Task,
   Volume,
@@ -130,6 +134,12 @@ export function makeServiceRevision(input: ServiceRevisionInput): ServiceRevisio
 export function makeStackRevision(input: StackRevisionInput): StackRevision {
   const parts = { version: input.version ?? {}, services: (input.services ?? []).map(completeServiceSpec) };
   return stackRevisionCodec.canonical({ ...input, ...parts }) as StackRevision;
+}
+export function makeSiteCertificate(input: SiteCertificateInput): SiteCertificate {
+  return codec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical({ version: {}, ...input });
+}
+export function makeIssuer(input: IssuerInput): Issuer {
+  return codec<IssuerInput, Issuer>('Issuer').canonical({ version: {}, ...input });
 }
 
 /** Messages from a manager's store are complete. Completing them again would take half the time of a short command. */

@@ -4,8 +4,14 @@
  * Required") before it is loaded.
  */
 import 'reflect-metadata';
-import { createPrivateKey, webcrypto } from 'node:crypto';
-import { PemConverter, Pkcs10CertificateRequestGenerator, X509Certificate } from '@peculiar/x509';
+import { createPrivateKey, createPublicKey, webcrypto } from 'node:crypto';
+import { isIP } from 'node:net';
+import {
+  PemConverter,
+  Pkcs10CertificateRequestGenerator,
+  SubjectAlternativeNameExtension,
+  X509Certificate,
+} from '@peculiar/x509';
 import { messageOf, swarmError } from '../lib/errors.js';
 
 export {
@@ -95,4 +101,16 @@ export async function requestAnother(certificatePem: string, keyPem: string): Pr
 export async function createRequest(keys: KeyPair): Promise<string> {
   const request = await Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm: SIGNATURE_ALGORITHM });
   return `${request.toString('pem')}\n`;
+}
+
+/** Returns a request (PKCS #10, in DER) for the certificate of a website. */
+export async function requestForHost(host: string, keyPem: string): Promise<Uint8Array> {
+  const { key: privateKey, algorithm: signingAlgorithm } = await signerFromPem(keyPem);
+  const spki = createPublicKey(keyPem).export({ type: 'spki', format: 'der' });
+  const publicKey = await webcrypto.subtle.importKey('spki', spki, KEY_ALGORITHM, true, ['verify']);
+  const extensions = [new SubjectAlternativeNameExtension([{ type: isIP(host) ? 'ip' : 'dns', value: host }], true)];
+  const keys = { privateKey, publicKey };
+  return new Uint8Array(
+    (await Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm, extensions })).rawData,
+  );
 }

@@ -6,4 +6,14 @@ export const routes = {
   trusted_networks_max: 1_000,
   /** Milliseconds that a task may work on its open requests, WebSockets included, before it is told to stop. */
   route_drain_ms: 30_000,
+  /** Milliseconds that an ACME authority has for one answer. */
+  acme_request_ms: 60_000,
+  /** Bytes of one such answer. */
+  acme_answer_bytes_max: 256 * 1024,
+  /** Bytes that are kept of the reason that it gives for a failure. */
+  acme_problem_bytes_max: 600,
+  /** Milliseconds of the longest wait for which it can ask. The longest limit of Let's Encrypt is one of a week. */
+  acme_retry_after_ms_max: 7 * 86_400_000,
+  /** Milliseconds that a name server or an address has to answer the leader's own check of a name. */
+  name_check_ms: 3_000,
 } as const;

@@ -26,7 +26,7 @@ export async function checkedLookup(
     process.nextTick(() => (all ? found(null, addresses) : found(null, first.address, first.family)));
 }
 
-function isLinkLocal({ address, family }: LookupAddress): boolean {
+export function isLinkLocal({ address, family }: LookupAddress): boolean {
   const blocks = new BlockList(); // it also finds IPv4 addresses that are written as IPv6
   blocks.addSubnet('169.254.0.0', 16, 'ipv4');
   blocks.addSubnet('fe80::', 10, 'ipv6');

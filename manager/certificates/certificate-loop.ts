@@ -1,0 +1,202 @@
+/**
+ * Gets one certificate for each routed host, and renews it. Its keys are the hosts.
+ *
+ * - Owns: certificates of sites, and issuers.
+ * - Watches: the routes of services, and the cluster's settings for ACME.
+ * - Never: contacts an authority for which no route asks; sends a request whose step is not stored.
+ */
+import { setMaxListeners } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { Turns } from '../../lib/turns.js';
+import { issuerAt } from '../../model/route/certificate-report.js';
+import { makeIssuer, makeSiteCertificate } from '../../proto/objects.js';
+import type { Issuer, Service, SiteCertificate } from '../../proto/types.js';
+import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
+import type { StoreEvent } from '../store/types.js';
+import { AuthorityFailure, type Authority, type Connect } from './authority.js';
+import { askingAgain, withAdvice, withIssued } from './issued.js';
+import { keysOfIssuer, newKey, signOwn } from './issuers.js';
+import { Lookout } from './lookout.js';
+import { nextStep, type Job, type Step } from './next-step.js';
+import { OrderRun, withNewOrder } from './order.js';
+import { HOUR, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
+import type { Probe } from './probe.js';
+import { wishFor, type Wish } from './wish.js';
+import { write, type Writes } from './write.js';
+
+interface Options extends LoopOptions {
+  connect: Connect;
+  probe: Probe;
+}
+
+type StepOf<Name extends Step['do']> = Step & { do: Name };
+type Work = Exclude<Step, { do: 'rest' | 'wait' }>;
+type Outcome = Writes & { pause?: Millis };
+
+export class CertificateLoop extends KeyedLoop<Options> {
+  readonly name = 'certificates';
+  /** Most hosts only wait for the network. The client sends one request at a time to the authority. */
+  protected override readonly width = 64;
+  readonly #lookout = new Lookout(this.options.probe, this.options.store, this.options.clock);
+  /** By directory. */
+  readonly #turns = new Map<string, Turns>();
+  #authority: { digest: string; client: Promise<Authority> } | undefined;
+  #stop = new AbortController();
+
+  override start(): void {
+    this.#stop = new AbortController();
+    setMaxListeners(0, this.#stop.signal);
+    super.start();
+  }
+  override async stop(): Promise<void> {
+    const stopped = super.stop();
+    this.#stop.abort();
+    await stopped;
+    this.#authority = undefined;
+  }
+
+  protected markAll(): void {
+    const { services, certificates } = this.options.store.view;
+    this.markEach(services.values(), (service) => this.#markHosts(service));
+    this.markEach(certificates.values(), ({ host }) => this.mark(host));
+  }
+
+  protected take(event: StoreEvent): void {
+    if (event.kind === 'cluster' && event.action === 'update') {
+      if (!isDeepStrictEqual(event.old.spec.acme, event.object.spec.acme)) this.markAll();
+    }
+    if (event.kind !== 'service') return;
+    if (event.action === 'update') {
+      if (isDeepStrictEqual(event.old.spec.routes, event.object.spec.routes)) return;
+      this.#markHosts(event.old);
+    }
+    this.#markHosts(event.object);
+  }
+
+  #markHosts({ spec }: Service): void {
+    for (const { host } of spec.routes) this.mark(host);
+  }
+
+  protected async reconcile(host: string): Promise<void> {
+    for (;;) {
+      const step = this.#decide(host);
+      if (step.do === 'rest') return;
+      // Timers do not follow a wall clock that is set, or a machine that sleeps.
+      if (step.do === 'wait') return this.markAfter(host, Math.min(step.until - this.options.clock.now(), HOUR));
+      const pause = await this.#inTurn(host, step);
+      if (pause !== undefined) return this.markAfter(host, pause);
+    }
+  }
+
+  #decide(host: string): Step {
+    this.#stop.signal.throwIfAborted();
+    const { store, clock } = this.options;
+    const record = store.view.certificates.byHost(host) ?? makeSiteCertificate({ host });
+    const wish = wishFor(host, store.view);
+    if (!wish) this.#lookout.forget(host);
+    const issuer = wish && issuerAt(wish.directory, store.view);
+    return nextStep({ record, wish, issuer, seen: this.#lookout.seen(host), now: clock.now() });
+  }
+
+  /** Steps that change an issuer, or need much CPU, run one at a time. By its turn, a step may be needless. */
+  #inTurn(host: string, step: Work): Promise<Millis | undefined> {
+    if (step.do !== 'create_issuer' && step.do !== 'register' && step.do !== 'begin' && step.do !== 'sign')
+      return this.#carryOut(step);
+    const turns = this.#turns.get(step.wish.directory) ?? new Turns();
+    this.#turns.set(step.wish.directory, turns);
+    return turns.take(async () => {
+      const present = this.#decide(host);
+      return present.do === step.do ? this.#carryOut(present) : undefined;
+    });
+  }
+
+  /** Returns a pause if the next step must not follow at once. */
+  async #carryOut(step: Work): Promise<Millis | undefined> {
+    const { pause, ...writes } = await this.#outcomeOf(step);
+    this.#stop.signal.throwIfAborted();
+    await write(this.options, writes);
+    return pause;
+  }
+
+  async #outcomeOf(step: Work): Promise<Outcome> {
+    const { store, clock, random } = this.options;
+    const { signal } = this.#stop;
+    switch (step.do) {
+      case 'store':
+        return { record: step.record };
+      case 'remove':
+        return { removed: step.record };
+      case 'resolve':
+        return { record: await this.#lookout.resolve(step.record, signal) };
+      case 'look':
+        await this.#lookout.look(step.record.host, step.issuer.thumbprint, signal);
+        return {};
+      case 'create_issuer': {
+        const keys = await keysOfIssuer(step.wish, store.view.cluster()?.id ?? '', clock.now(), random);
+        return { issuer: { ...(step.issuer ?? makeIssuer({ directory: step.wish.directory })), ...keys } };
+      }
+      case 'sign': {
+        const issued = await signOwn(step.issuer, step.record.host, clock.now(), random);
+        return { record: withIssued({ ...step.record, node_addresses: [] }, issued, clock.now()) };
+      }
+      case 'begin': {
+        const record = withNewOrder(step, await newKey(), step.sight, clock.now());
+        const isRenewal = step.record.issued?.issuer_id === step.issuer.id;
+        return isRenewal ? { record } : { record, issuer: withOrderPaid(step.issuer, clock.now()) };
+      }
+      case 'register':
+        return this.#register(step).catch((error: unknown) => this.#afterOutage(step, error));
+      case 'continue':
+        return this.#continue(step).catch((error: unknown) => this.#afterOutage(step, error));
+      case 'ask_advice':
+        return { record: await this.#advised(step) };
+    }
+  }
+
+  async #register({ wish, issuer }: Job): Promise<Writes> {
+    const authority = await this.#authorityOf(wish);
+    const account_url = await authority.register(issuer);
+    return { issuer: { ...issuer, account_url, settings: wish.digest, setback: null } };
+  }
+
+  async #continue(step: StepOf<'continue'>): Promise<Outcome> {
+    const { clock } = this.options;
+    const record = await new OrderRun(step, step.order, await this.#authorityOf(step.wish), clock).advance();
+    return record ? { record } : { pause: pauseAfter(clock.now() - parseTime(step.order.since)) };
+  }
+
+  /** Of the names that meet the same outage, only the first counts it. */
+  #afterOutage({ wish, issuer: used }: Job, error: unknown): Writes {
+    if (!(error instanceof AuthorityFailure)) throw error;
+    const now = this.options.clock.now();
+    const issuer: Issuer = this.options.store.view.issuers.get(used.id) ?? used;
+    if (now < retryAtOf(issuer.setback, wish.digest)) return {};
+    const failure = { problem: error.message, retryAt: error.retryAt, settings: wish.digest };
+    const setback = setbackAfter(issuer.setback, failure, pauseOfIssuer, now);
+    return { issuer: { ...issuer, setback, ...(error.kind === 'no_account' && { account_url: '' }) } };
+  }
+
+  /** Without advice, the certificate is renewed as planned. */
+  async #advised({ record, wish, issued }: StepOf<'ask_advice'>): Promise<SiteCertificate> {
+    const { clock, random, log } = this.options;
+    try {
+      const authority = await this.#authorityOf(wish);
+      const advice = await authority.advise(issued.renewal_id);
+      return {
+        ...record,
+        issued: advice ? withAdvice(issued, advice, clock.now(), random) : { ...issued, advice_at: '' },
+      };
+    } catch (error) {
+      if (!(error instanceof AuthorityFailure)) throw error;
+      log.debug({ host: record.host, reason: error.message }, 'got no advice on the renewal of a certificate');
+      return { ...record, issued: askingAgain(issued, error.retryAt, clock.now()) };
+    }
+  }
+
+  #authorityOf(wish: Wish): Promise<Authority> {
+    if (this.#authority?.digest !== wish.digest)
+      this.#authority = { digest: wish.digest, client: this.options.connect(wish, this.#stop.signal) };
+    return this.#authority.client;
+  }
+}

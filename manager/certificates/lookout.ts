@@ -1,0 +1,58 @@
+/** Remembers what this leader has seen of each host, and sets the time of the next look. */
+import type { Clock, Millis } from '../../lib/clock.js';
+import type { SiteCertificate } from '../../proto/types.js';
+import type { Store } from '../store/types.js';
+import type { Seen } from './next-step.js';
+import { HOUR, MINUTE, pauseAfter } from './pace.js';
+import type { Probe } from './probe.js';
+import { look, nodeAddressesAmong } from './sight.js';
+
+const WAIT_FOR_ALL_PROXIES: Millis = 2 * MINUTE;
+/** However many names wait, they cause about 20 looks a second at most. */
+const SPACING: Millis = 50;
+
+export class Lookout {
+  readonly #probe: Probe;
+  readonly #store: Store;
+  readonly #clock: Clock;
+  readonly #looks = new Map<string, NonNullable<Seen['look']>>();
+  readonly #resolveAt = new Map<string, Millis>();
+  /** The latest time that was given to a look. */
+  #lastTurn: Millis = 0;
+
+  constructor(probe: Probe, store: Store, clock: Clock) {
+    this.#probe = probe;
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  seen(host: string): Seen {
+    return { look: this.#looks.get(host), resolveAt: this.#resolveAt.get(host) ?? 0 };
+  }
+
+  forget(host: string): void {
+    this.#looks.delete(host);
+    this.#resolveAt.delete(host);
+  }
+
+  /** For a host whose certificate is due. */
+  async look(host: string, thumbprint: string, signal: AbortSignal): Promise<void> {
+    const since = this.#looks.get(host)?.since ?? this.#clock.now();
+    const awaitsAll = this.#clock.now() < since + WAIT_FOR_ALL_PROXIES;
+    const nodes = [...this.#store.view.nodes.values()];
+    const sight = await look(this.#probe, { host, thumbprint, nodes, awaitsAll }, signal);
+    const now = this.#clock.now();
+    this.#lastTurn = Math.max(this.#lastTurn, now) + SPACING;
+    this.#resolveAt.delete(host);
+    this.#looks.set(host, { sight, since, staleAt: Math.max(now + pauseAfter(now - since), this.#lastTurn) });
+  }
+
+  /** For a host whose certificate is valid. Returns its record with the nodes to which DNS leads now. */
+  async resolve(record: SiteCertificate, signal: AbortSignal): Promise<SiteCertificate> {
+    const addresses = await this.#probe.resolve(record.host, signal);
+    this.#looks.delete(record.host);
+    this.#resolveAt.set(record.host, this.#clock.now() + HOUR);
+    if (!Array.isArray(addresses)) return record;
+    return { ...record, node_addresses: nodeAddressesAmong(addresses, [...this.#store.view.nodes.values()]) };
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Takes an order one request further. The authority knows how far the order is, so each step begins by reading it. A
+ * request that changes something there is sent only once the store has its step.
+ */
+import { parseTime, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { covers, readSitePem } from '../../model/route/certificate-pem.js';
+import type { CertificateOrder } from '../../proto/gen/swarm/v1/CertificateOrder.js';
+import type { SiteCertificate } from '../../proto/types.js';
+import { requestForHost } from '../../proto/x509.js';
+import { AuthorityFailure, type Authority } from './authority.js';
+import { expectingAdvice, issuedFrom, withIssued } from './issued.js';
+import type { Job } from './next-step.js';
+import { HOUR, pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
+import type { Sight } from './sight.js';
+
+/** For each step. */
+const PATIENCE: Millis = HOUR;
+
+export function withNewOrder({ record, wish, issuer }: Job, key: string, sight: Sight, now: Millis): SiteCertificate {
+  const { issued } = record;
+  const replaces = issued?.issuer_id === issuer.id && now < parseTime(issued.not_after) ? issued.renewal_id : '';
+  const order = { step: 'placing', since: rfc3339(now), url: '', poll_at: '', sight: sight.digest } as const;
+  return {
+    ...record,
+    order: { ...order, issuer_id: issuer.id, profile: wish.profile, key, replaces },
+    obstacle: sight.obstacle,
+    node_addresses: sight.nodeAddresses,
+  };
+}
+
+export class OrderRun {
+  readonly #job: Job;
+  readonly #order: CertificateOrder;
+  readonly #authority: Authority;
+  readonly #clock: Clock;
+
+  constructor(job: Job, order: CertificateOrder, authority: Authority, clock: Clock) {
+    this.#job = job;
+    this.#order = order;
+    this.#authority = authority;
+    this.#clock = clock;
+  }
+
+  /**
+   * Returns the record to store, or undefined if the authority is at work. Throws the AuthorityFailures that concern
+   * all names.
+   */
+  async advance(): Promise<SiteCertificate | undefined> {
+    try {
+      return await (this.#order.step === 'placing' ? this.#place() : this.#follow());
+    } catch (error) {
+      if (!isAboutName(error)) throw error;
+      return this.#failed({ problem: error.message, retryAt: error.retryAt }, error.kind === 'postponed');
+    }
+  }
+
+  async #place(): Promise<SiteCertificate> {
+    const { record, issuer } = this.#job;
+    const { profile, replaces } = this.#order;
+    try {
+      const url = await this.#authority.place(issuer, { host: record.host, profile, replaces });
+      return this.#with({ step: 'placed', since: rfc3339(this.#clock.now()), url });
+    } catch (error) {
+      // An earlier order may have named the same certificate, or the account is another one now.
+      if (isAboutName(error) && error.kind === 'refused' && replaces !== '') return this.#with({ replaces: '' });
+      throw error;
+    }
+  }
+
+  async #follow(): Promise<SiteCertificate | undefined> {
+    const { record, issuer } = this.#job;
+    const { step, url, key, sight } = this.#order;
+    const state = await this.#authority.read(issuer, url);
+    const now = this.#clock.now();
+    if (state.is === 'valid') return this.#take(await this.#authority.download(issuer, state.url));
+    if (state.is === 'invalid')
+      return this.#failed({ problem: state.problem, sight: step === 'validating' ? sight : '' });
+    if ((step !== 'placed' || state.is === 'busy') && now > parseTime(this.#order.since) + PATIENCE)
+      return this.#failed({
+        problem: record.setback?.problem ?? 'the authority has not finished the order in an hour',
+      });
+    if (state.is === 'busy') return this.#polling(state.pollAt);
+    if (state.is === 'ready') {
+      if (step !== 'finalizing') return this.#with({ step: 'finalizing', since: rfc3339(now) }, this.#unspent());
+      return this.#ask(this.#authority.finalize(issuer, state.url, await requestForHost(record.host, key)));
+    }
+    if (step === 'validating') return this.#ask(this.#authority.validate(issuer, state.url));
+    const validations = withExpense(record.validations, issuer.id, now);
+    return this.#with({ step: 'validating', since: rfc3339(now) }, { validations });
+  }
+
+  /** A validation that has succeeded counts against no limit. */
+  #unspent(): Partial<SiteCertificate> {
+    return this.#order.step === 'validating' ? { validations: this.#job.record.validations.slice(0, -1) } : {};
+  }
+
+  /** A refusal does not end the order: the same request of the last leader may have arrived just before. */
+  async #ask(request: Promise<Millis | undefined>): Promise<SiteCertificate | undefined> {
+    try {
+      return this.#polling(await request);
+    } catch (error) {
+      if (!isAboutName(error)) throw error;
+      return this.#failed({ problem: error.message, retryAt: error.retryAt }, true);
+    }
+  }
+
+  #take(chain: string): SiteCertificate {
+    const { record } = this.#job;
+    const now = this.#clock.now();
+    const site = readSitePem(Buffer.from(`${chain}\n${this.#order.key}`));
+    const unusable = (why: string) => this.#failed({ problem: `the answer of the authority cannot be used: ${why}` });
+    if ('fault' in site) return unusable(site.why);
+    if (!covers(site.leaf, record.host)) return unusable('its certificate is for another name');
+    if (now >= site.notAfter) return unusable("its certificate has expired. Check the leader's clock");
+    return withIssued(record, expectingAdvice(issuedFrom(site, this.#order), site, now), now);
+  }
+
+  #polling(at: Millis | undefined): SiteCertificate | undefined {
+    return at === undefined ? undefined : this.#with({ poll_at: rfc3339(at) });
+  }
+
+  #with(order: Partial<CertificateOrder>, rest: Partial<SiteCertificate> = {}): SiteCertificate {
+    return { ...this.#job.record, ...rest, order: { ...this.#order, ...order } };
+  }
+
+  #failed(failure: Omit<Failure, 'settings'>, keepsOrder = false): SiteCertificate {
+    const { record, wish } = this.#job;
+    const setback = setbackAfter(record.setback, { ...failure, settings: wish.digest }, pauseOfName, this.#clock.now());
+    return { ...record, setback, order: keepsOrder ? this.#order : null };
+  }
+}
+
+const isAboutName = (error: unknown): error is AuthorityFailure =>
+  error instanceof AuthorityFailure && (error.kind === 'refused' || error.kind === 'postponed');
