@@ -1,0 +1,61 @@
+/** An ACME authority and a name server on a host of a lab. Both end with the host. */
+import { writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { accepts } from '../lab/host.js';
+import type { Lab } from '../lab/lab.js';
+import { patiently } from '../lab/patience.js';
+import { until } from '../lab/run.js';
+import { hostDir } from '../lab/state.js';
+import type { AcmeRequest, Loss } from './acme-front.js';
+import { pebbleOf, type AuthorityOptions } from './authority.js';
+import type { Calls } from './pebble-main.js';
+
+const MAIN = fileURLToPath(import.meta.resolve('./pebble-main.js'));
+/** Each host's own folder, as it is named there. */
+const FOLDER = '/run/lab';
+
+export interface Pebble {
+  /** For `swarm update`, on any host. */
+  flags: string[];
+  /** What clients must trust: as PEM, and as a file on every host. */
+  root: string;
+  rootFile: string;
+  /** Without addresses, the name does not exist. */
+  setName(name: string, addresses: readonly string[]): Promise<void>;
+  /** How many requests of each kind pebble has accepted, such as `orders` and `validations`. */
+  counts(): Promise<Record<AcmeRequest, number>>;
+  /** Makes the next such request hang. `lost` resolves when it does. */
+  lose(loss: Loss): Promise<void>;
+  lost(): Promise<void>;
+}
+
+/** From now on, all hosts of the lab use its name server. Throws SoftwareUnavailable. */
+export async function startPebble(lab: Lab, host: string, release: 'installed' | 'sid' = 'installed'): Promise<Pebble> {
+  const address = lab.address(host);
+  const ports = { acme: 14_000, dns: 53, http: 80 };
+  const options: AuthorityOptions = { program: await pebbleOf(release), folder: FOLDER, address, ports };
+  await lab.startProgram(host, 'pebble', [process.execPath, MAIN, JSON.stringify(options)]);
+  const path = join(hostDir(lab.name, host), 'pebble.sock');
+  await until(`pebble runs on ${host}`, () => accepts(path), { everyMs: 100 });
+  const call = async <Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>) => {
+    const socket = connect({ path });
+    socket.write(`${JSON.stringify([name, ...args])}\n`);
+    return JSON.parse(await patiently(`pebble answers "${name}"`, text(socket))) as Awaited<ReturnType<Calls[Name]>>;
+  };
+  const { directory, ca, root } = await call('describe');
+  const files = { 'resolv.conf': `nameserver ${address}\n`, 'pebble-ca.pem': ca, 'pebble-root.pem': root };
+  for (const { name } of lab.hosts)
+    for (const [file, content] of Object.entries(files)) writeFileSync(join(hostDir(lab.name, name), file), content);
+  return {
+    flags: ['--acme-directory', directory, '--acme-ca', `${FOLDER}/pebble-ca.pem`],
+    root,
+    rootFile: `${FOLDER}/pebble-root.pem`,
+    setName: (name, addresses) => call('setName', name, addresses),
+    counts: () => call('counts'),
+    lose: (loss) => call('lose', loss),
+    lost: async () => call('lost'),
+  };
+}
