@@ -4,13 +4,10 @@ import { groupBy } from '../../lib/group-by.js';
 import { humanDuration } from '../../lib/human.js';
 import { someOf } from '../../lib/some-of.js';
 import type { RouteState } from '../../model/cluster-api.js';
-import { routeKey } from '../../model/route/hosts.js';
+import { routeKey, routeUrl } from '../../model/route/hosts.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
 import type { Column } from './list.js';
-
-/** Returns what visitors type: "https://shop.example.com/api". */
-const urlOf = ({ route, certificate }: RouteState): string => `${certificate ? 'https' : 'http'}://${routeKey(route)}`;
 
 const targetOf = ({ route, service_name }: RouteState): string =>
   leadsToTasks(route) ? `${service_name}:${route.port}` : `redirect to ${route.redirect}`;
@@ -40,7 +37,7 @@ export const routeColumns = (now: Millis): Column<RouteState>[] => [
     cell: (one) => certificateOf(one, now),
   },
   { key: 'Error', header: 'ERROR', value: ({ certificate }) => certificate?.problem ?? '' },
-  { key: 'URL', header: 'URL', value: urlOf, extra: true },
+  { key: 'URL', header: 'URL', value: ({ route }) => routeUrl(route), extra: true },
   { key: 'Stack', header: 'STACK', value: ({ stack }) => stack, extra: true },
   { key: 'TLS', header: 'TLS', value: ({ route }) => route.tls, extra: true },
   { key: 'Issuer', header: 'ISSUER', value: ({ certificate }) => certificate?.issuer ?? '', extra: true },
@@ -73,7 +70,7 @@ export function servedNotes(routes: readonly RouteState[], proxies: readonly Pro
   const waits = [...new Set(told.flatMap(certificateNote)), ...proxyNotes(proxies)];
   const serving = proxies.filter(({ status }) => status?.state === 'serving');
   return [
-    ...told.map((one) => `Route ${urlOf(one)} -> ${targetOf(one)}`),
+    ...told.map((one) => `Route ${routeUrl(one.route)} -> ${targetOf(one)}`),
     ...(more > 0 ? [`… and ${more} more`] : []),
     ...(serving.length > 0 ? [`Served on ${someOf(serving.map(placeOf))}`] : []),
     ...waits,

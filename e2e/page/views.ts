@@ -19,6 +19,7 @@ export function viewsOf({ service, stack, node, network, volume }: Partial<Subje
     service: service && `/services/${service}`,
     stacks: '/stacks',
     stack: stack && `/stacks/${stack}`,
+    routes: '/routes',
     nodes: '/nodes',
     node: node && `/nodes/${node}`,
     networks: '/networks',

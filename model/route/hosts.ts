@@ -18,6 +18,9 @@ export const isPrivateHost = (host: string): boolean => PRIVATE.test(host);
 /** Returns "shop.example.com/api". No two routes of a cluster have the same. */
 export const routeKey = ({ host, path }: Pick<Route, 'host' | 'path'>): string => host + path;
 
+/** Returns what visitors type: "https://shop.example.com/api". */
+export const routeUrl = (route: Route): string => `${route.tls === 'none' ? 'http' : 'https'}://${routeKey(route)}`;
+
 /** Returns the hosts of the service's present and previous specification. */
 export const claimedHosts = ({ spec, previous_spec: previous }: Service): string[] => [
   ...new Set([...spec.routes, ...(previous?.routes ?? [])].map(({ host }) => host)),

@@ -1,4 +1,5 @@
 /** What is wrong with a node's proxy, by its own report. */
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { Node } from '../../proto/types.js';
 
 export interface ProxyTrouble {
@@ -11,9 +12,11 @@ export interface ProxyTrouble {
 }
 
 /** A node that is down has none, since its report is old. */
-export function proxyTrouble({ description, status }: Node): ProxyTrouble | undefined {
-  const proxy = description?.proxy;
-  if (!proxy || status.state === 'down' || (proxy.state !== 'failed' && proxy.problem === '')) return undefined;
+export const proxyTrouble = ({ description, status }: Node): ProxyTrouble | undefined =>
+  description?.proxy && status.state !== 'down' ? reportedTrouble(description.proxy) : undefined;
+
+export function reportedTrouble(proxy: ProxyStatus): ProxyTrouble | undefined {
+  if (proxy.state !== 'failed' && proxy.problem === '') return undefined;
   return proxy.state === 'serving'
     ? { kind: 'outdated', what: 'serves an outdated configuration', why: proxy.problem }
     : { kind: 'failed', what: 'has failed', why: proxy.problem };

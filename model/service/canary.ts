@@ -21,6 +21,10 @@ export function awaitsPromotion(service: Updated): boolean {
   return phase === 'starting' || phase === 'holding';
 }
 
+/** Returns the canaries' share of the requests to the routes. Undefined: they count like other tasks, or there are none. */
+export const canaryPercent = (service: Updated): number | undefined =>
+  awaitsPromotion(service) ? service.spec.canary?.traffic : undefined;
+
 /** Whether the update continues only when a user promotes it. */
 export const awaitsUser = (service: Updated): boolean =>
   canaryPhase(service) === 'holding' && service.spec.canary?.promote_after === 0;

@@ -32,6 +32,8 @@ export const to = {
   volume: named('/volumes'),
   /** `task`: the id of a task whose details are open. */
   map: (params: { service?: string; stack?: string; task?: string } = {}) => at('/map', params),
+  /** `q`: the words of the filter. */
+  routes: (params: { q?: string } = {}) => at('/routes', params),
   deploy: (params: { stack?: string } = {}) => at('/deploy', params),
   /** `subject`: the name of a service, stack or node. */
   timeline: (params: { subject?: string | undefined } & Range = {}) => at('/timeline', params),

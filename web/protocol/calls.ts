@@ -7,6 +7,7 @@ import type { LogCalls } from './logs.js';
 import type { NetworkCalls } from './networks.js';
 import type { NodeCalls } from './nodes.js';
 import type { PictureCalls } from './picture.js';
+import type { RouteCalls } from './routes.js';
 import type { ServiceCalls } from './services.js';
 import type { StackCalls } from './stacks.js';
 import type { TaskCalls } from './tasks.js';
@@ -24,6 +25,7 @@ export type Calls =
   & NetworkCalls
   & NodeCalls
   & PictureCalls
+  & RouteCalls
   & ServiceCalls
   & StackCalls
   & TaskCalls

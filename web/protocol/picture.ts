@@ -29,6 +29,10 @@ export interface ServiceSummary {
   activity: 'none' | 'stopped' | 'updating' | 'rolling_back' | 'paused' | 'canary';
   /** "8080:80/tcp". */
   ports: string[];
+  /** Of its routes. */
+  hosts: string[];
+  /** The share of the requests to its routes that canaries get now. Null: there are none, or they count like other tasks. */
+  canaryPercent: number | null;
 }
 
 /** Tasks that have ended are left out, unless they are the last word of their slot. */

@@ -76,7 +76,7 @@ export interface Line {
 
 export interface Chart {
   title: string;
-  unit: 'cpus' | 'bytes' | 'bytes/s';
+  unit: 'cpus' | 'bytes' | 'bytes/s' | 'requests/s' | 'seconds';
   lines: Line[];
   /** The sum of the tasks' limits, or what a node has. */
   limit?: { name: string; values: Values };

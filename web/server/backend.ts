@@ -19,6 +19,7 @@ export type PageMethod =
   | 'explainTask'
   | 'listServiceRevisions'
   | 'listBackups'
+  | 'listRoutes'
   | 'listGrants'
   | 'revokeGrants'
   | 'moveVolume'

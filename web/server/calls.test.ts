@@ -28,6 +28,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'node.volumes': 'view',
   'nodes.use': 'view',
   picture: 'view',
+  routes: 'view',
   'service.details': 'view',
   'service.revisions': 'view',
   'service.tasks': 'view',

@@ -8,6 +8,7 @@ import { networkRows } from './networks.js';
 import { nodeRows } from './nodes/rows.js';
 import { accessRows } from './access/rows.js';
 import { pictureRows } from './picture/rows.js';
+import { routeRows } from './routes.js';
 import type { Rows } from './row.js';
 import { serviceRows } from './services/rows.js';
 import { stackRows } from './stacks/rows.js';
@@ -25,6 +26,7 @@ export const rows: Rows<Calls> = {
   ...nodeRows,
   ...accessRows,
   ...pictureRows,
+  ...routeRows,
   ...serviceRows,
   ...stackRows,
   ...taskRows,

@@ -2,7 +2,7 @@
 import { readSitePem } from '../../../model/route/certificate-pem.js';
 import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../model/route/settings.js';
-import { awaitsPromotion } from '../../../model/service/canary.js';
+import { canaryPercent } from '../../../model/service/canary.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isServing, PROXY, withoutPrefix, type ProjectedRecord } from './records.js';
@@ -19,9 +19,9 @@ export function proxyRecord(view: StoreView): ProjectedRecord {
 }
 
 export function routeRecords(service: Service): ProjectedRecord[] {
-  const { name, routes, sticky, canary } = service.spec;
+  const { name, routes, sticky } = service.spec;
   if (routes.length === 0) return [];
-  const percent = awaitsPromotion(service) ? canary?.traffic : undefined;
+  const percent = canaryPercent(service);
   const share = percent === undefined ? {} : { canary_percent: percent };
   return [{ group: PROXY, kind: 'routes', value: { key: service.id, name, routes, sticky, ...share } }];
 }

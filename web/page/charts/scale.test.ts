@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Chart } from '../../protocol/timeline.js';
-import { summaryOf, topOf } from './scale.js';
+import { amountText, summaryOf, topOf } from './scale.js';
 
 const MIB = 2 ** 20;
 const memory = (peak: number, limit: number): Chart => ({
@@ -19,4 +19,15 @@ test('scale: a chart reaches up to its limit, unless that would press the line f
 
 test('scale: the summary has the mean, the peak and the last limit', () => {
   assert.match(summaryOf(memory(10 * MIB, 512 * MIB)), /^Memory: mean 5\sMiB, peak 10\sMiB; limit 512\sMiB$/);
+});
+
+test('scale: one error in a minute is not shown as none, and short times are in milliseconds', () => {
+  assert.deepEqual(
+    [1 / 60, 1234.5].map((rate) => amountText('requests/s', rate)),
+    ['0.017/s', '1235/s'],
+  );
+  assert.deepEqual(
+    [0.0004, 0.25, 2.5].map((time) => amountText('seconds', time)),
+    ['0.4\u00a0ms', '250\u00a0ms', '2.5\u00a0s'],
+  );
 });

@@ -1,34 +1,55 @@
 /** The height of a chart, and the words for its values. Pure. */
 import type { Chart, Values } from '../../protocol/timeline.js';
-import { bytesText } from '../ui/words.js';
+import { bytesText, rounded } from '../ui/words.js';
 
 type Unit = Chart['unit'];
 
-/** As in `swarm stats`, 100% is one CPU. */
-export function amountText(unit: Unit, value: number): string {
-  if (unit !== 'cpus') return bytesText(Math.round(value)) + (unit === 'bytes/s' ? '/s' : '');
-  return `${Number((value * 100).toFixed(value < 0.01 ? 2 : value < 0.1 ? 1 : 0))}%`;
-}
-
-/** A chart reaches at least this high, so that noise does not look like load. */
-const LEAST: Record<Unit, number> = { cpus: 0.01, bytes: 2 ** 20, 'bytes/s': 1024 };
 /** A limit that is further above the use would press the line flat. */
 const LIMIT_FACTOR_MAX = 20;
 /** Their halves are round too. */
-const ROUND = [1, 2, 3, 4, 5, 6, 8, 10];
-const ROUND_BYTES = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024];
+const ROUND = {
+  10: [1, 2, 3, 4, 5, 6, 8, 10],
+  1024: [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024],
+};
+
+interface Scale {
+  text: (value: number) => string;
+  /** A chart reaches at least this high, so that noise does not look like load. */
+  least: number;
+  /** Its top is a round multiple of a power of this. */
+  base: keyof typeof ROUND;
+}
+
+const SCALES: Record<Unit, Scale> = {
+  cpus: { text: percentText, least: 0.01, base: 10 },
+  bytes: { text: (value) => bytesText(Math.round(value)), least: 2 ** 20, base: 1024 },
+  'bytes/s': { text: (value) => `${bytesText(Math.round(value))}/s`, least: 1024, base: 1024 },
+  'requests/s': { text: (value) => `${rounded(value)}/s`, least: 1, base: 10 },
+  seconds: {
+    text: (value) => (value < 1 ? `${rounded(value * 1000)}\u00a0ms` : `${rounded(value)}\u00a0s`),
+    least: 0.01,
+    base: 10,
+  },
+};
+
+/** As in `swarm stats`, 100% is one CPU. */
+function percentText(cpus: number): string {
+  return `${Number((cpus * 100).toFixed(cpus < 0.01 ? 2 : cpus < 0.1 ? 1 : 0))}%`;
+}
+
+export const amountText = (unit: Unit, value: number): string => SCALES[unit].text(value);
 
 const highest = (values: Values): number => Math.max(0, ...values.map((value) => value ?? 0));
 
 /** Returns the round value at the top of the chart. */
 export function topOf({ unit, lines, limit }: Chart): number {
-  const used = Math.max(LEAST[unit], ...lines.flatMap(({ means, peaks }) => [highest(means), highest(peaks)]));
+  const { least, base } = SCALES[unit];
+  const used = Math.max(least, ...lines.flatMap(({ means, peaks }) => [highest(means), highest(peaks)]));
   const allowed = highest(limit?.values ?? []);
   // Values have four digits, so a limit of 512 MiB may arrive as a little more.
   const needed = 0.999 * Math.max(used, allowed <= LIMIT_FACTOR_MAX * used ? allowed : 0);
-  const [base, factors] = unit === 'cpus' ? [10, ROUND] : [1024, ROUND_BYTES];
   const power = base ** Math.floor(Math.log(needed) / Math.log(base));
-  return power * (factors.find((factor) => factor * power >= needed) ?? base);
+  return power * (ROUND[base].find((factor) => factor * power >= needed) ?? base);
 }
 
 /** Returns the chart in words, for those who do not see it. */

@@ -1,5 +1,5 @@
 /** All that can be found. */
-import { Boxes, HardDrive, Layers, Network, ScrollText, Server, Zap, type LucideIcon } from 'lucide-preact';
+import { Boxes, Globe, HardDrive, Layers, Network, ScrollText, Server, Zap, type LucideIcon } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { Action } from '../../protocol/actions.js';
 import type { NetworkSummary } from '../../protocol/networks.js';
@@ -33,12 +33,14 @@ const byName = (a: { name: string }, b: { name: string }): number => naturalOrde
 export function entriesWith(networks: readonly NetworkSummary[], volumes: readonly VolumeSummary[]): Entry[] {
   const [allServices, allNodes] = [services.all().sort(byName), nodes.all().sort(byName)];
   const stacks = [...new Set(allServices.map(({ stack }) => stack))].filter(Boolean);
+  const hosts = [...new Set(allServices.flatMap((service) => service.hosts))].sort(naturalOrder);
   const places = PLACES.filter(({ needs = 'view' }) => hasRole(needs));
   return [
     ...places.map(({ title, icon, path }) => link(title, 'View', icon, path)),
     ...stacks.map((stack) => link(stack, 'Stack', Layers, to.stack(stack))),
     ...allServices.map(({ name }) => link(name, 'Service', Boxes, to.service(name))),
     ...allNodes.map(({ name }) => link(name, 'Node', Server, to.node(name))),
+    ...hosts.map((host) => link(host, 'Route', Globe, to.routes({ q: host }))),
     ...networks.map(({ name }) => link(name, 'Network', Network, to.network(name))),
     ...volumes.map(({ id }) => link(id, 'Volume', HardDrive, to.volume(id))),
     ...stacks.map((stack) => link(`Logs of stack ${stack}`, 'View', ScrollText, to.logs({ stack }))),

@@ -9,6 +9,7 @@ import { UsageCard } from '../charts/usage.js';
 import { useAnswer } from '../link/calls.js';
 import { serviceNamed } from '../link/cluster.js';
 import { TaskDetails } from '../map/task-details.js';
+import { RoutesCard } from '../routes/of-service.js';
 import { RecentCard } from '../story/recent.js';
 import { Choice, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
@@ -58,6 +59,7 @@ export function ServiceView({ name }: { name: string }) {
         <div class="column">
           {progress && <ProgressCard service={service} progress={progress} />}
           <Slots service={service} more={tasks.data} />
+          {service.hosts.length > 0 && <RoutesCard service={name} />}
           <Records service={service} details={details.data} tasks={tasks.data} />
         </div>
         <div class="column">

@@ -1,15 +1,15 @@
 /** All services, with a filter. */
-import { Boxes, CircleCheck, SearchX } from 'lucide-preact';
+import { Boxes } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import { param, setParams, to } from '../address.js';
+import { to } from '../address.js';
 import { isLoaded, services } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
-import { Button, Choice, LinkButton } from '../ui/button.js';
+import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
+import { Sifted } from '../ui/sifted.js';
 import { standingOfService } from '../ui/standing.js';
 import { Empty, Loading } from '../ui/states.js';
-import { Filter, matches } from '../ui/table.js';
 import { Command } from '../ui/text.js';
 import { ServiceTable } from './table.js';
 
@@ -27,35 +27,17 @@ export function ServicesView() {
         <Card>{isLoaded.value ? <FirstService /> : <Loading lines={5} />}</Card>
       </View>
     );
-  const [query, show] = [param('q'), param('show') === 'attention' ? 'attention' : ''];
-  const found = all.filter(({ name, image, stack, ports }) => matches(query, name, image, stack, ...ports));
-  const needy = found.filter(needsAttention);
-  const shown = (show ? needy : found).sort(byName);
   return (
     <View title="Services">
-      <div class="row">
-        <Filter label="Name, image or port" />
-        <Choice
-          label="Show"
-          value={show}
-          options={[
-            ['', `All · ${found.length}`],
-            ['attention', `Needs attention · ${needy.length}`],
-          ]}
-          onChange={(value) => setParams({ show: value })}
-        />
-      </div>
-      <Card isFlush>
-        {shown.length > 0 ? (
-          <ServiceTable services={shown} />
-        ) : found.length > 0 ? (
-          <Empty icon={CircleCheck} title={query ? 'None of these needs attention' : 'No service needs attention'} />
-        ) : (
-          <Empty icon={SearchX} title="No service matches">
-            <Button onClick={() => setParams({ q: '' })}>Clear the filter</Button>
-          </Empty>
-        )}
-      </Card>
+      <Sifted
+        noun="service"
+        label="Name, image, port or host"
+        rows={all}
+        textsOf={({ name, image, stack, ports, hosts }) => [name, image, stack, ...ports, ...hosts]}
+        needsAttention={needsAttention}
+      >
+        {(shown) => <ServiceTable services={shown.sort(byName)} />}
+      </Sifted>
     </View>
   );
 }

@@ -15,6 +15,7 @@ import { Button, LinkButton } from '../ui/button.js';
 import { Cell, Cells, phasesText } from '../ui/cells.js';
 import { Card } from '../ui/layout.js';
 import { byUrgency, isJob, PHASES } from '../ui/standing.js';
+import { Tag } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 import { countText, spanText } from '../ui/words.js';
 
@@ -61,6 +62,9 @@ export function Slots({ service, more }: { service: ServiceSummary; more: Servic
                 {isMixed && (
                   <h3 class="slots-title">
                     {title} <span class="code soft">{image}</span>
+                    {version === 'canary' && service.canaryPercent !== null && (
+                      <Tag tone="busy">{service.canaryPercent}% of the requests</Tag>
+                    )}
                   </h3>
                 )}
                 <Group service={service.name} tasks={tasks} notes={more.present} />

@@ -3,6 +3,7 @@ import {
   Activity,
   Bell,
   Boxes,
+  Globe,
   HardDrive,
   History,
   KeyRound,
@@ -75,6 +76,13 @@ export const PLACES: readonly Place[] = [
     group: 'objects',
     view: lazy(async () => (await import('../stacks/stacks.js')).StacksView),
     detail: lazy(async () => (await import('../stacks/stack.js')).StackView),
+  },
+  {
+    path: '/routes',
+    title: 'Routes',
+    icon: Globe,
+    group: 'objects',
+    view: lazy(async () => (await import('../routes/routes.js')).RoutesView),
   },
   {
     path: '/nodes',

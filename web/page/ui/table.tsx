@@ -1,6 +1,6 @@
 import './table.css';
 import { Search } from 'lucide-preact';
-import type { ComponentChildren } from 'preact';
+import { Fragment, type ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { param, setParams } from '../address.js';
 import { Button } from './button.js';
@@ -17,11 +17,13 @@ interface TableProps<Row> {
   columns: readonly Column<Row>[];
   rows: readonly Row[];
   keyOf: (row: Row) => string | number;
+  /** A remark below a row, across all columns. Most rows should have none. */
+  noteOf?: (row: Row) => ComponentChildren;
   /** More rows are shown on request, so that a large cluster draws as fast as a small one. */
   most?: number;
 }
 
-export function Table<Row>({ label, columns, rows, keyOf, most = 100 }: TableProps<Row>) {
+export function Table<Row>({ label, columns, rows, keyOf, noteOf, most = 100 }: TableProps<Row>) {
   const [pages, setPages] = useState(1);
   const rest = rows.length - pages * most;
   return (
@@ -37,15 +39,25 @@ export function Table<Row>({ label, columns, rows, keyOf, most = 100 }: TablePro
           </tr>
         </thead>
         <tbody>
-          {rows.slice(0, pages * most).map((row) => (
-            <tr key={keyOf(row)}>
-              {columns.map(({ header, class: kind, cell }) => (
-                <td key={header} class={kind}>
-                  {cell(row)}
-                </td>
-              ))}
-            </tr>
-          ))}
+          {rows.slice(0, pages * most).map((row) => {
+            const note = noteOf?.(row);
+            return (
+              <Fragment key={keyOf(row)}>
+                <tr>
+                  {columns.map(({ header, class: kind, cell }) => (
+                    <td key={header} class={kind}>
+                      {cell(row)}
+                    </td>
+                  ))}
+                </tr>
+                {note && (
+                  <tr class="table-note">
+                    <td colSpan={columns.length}>{note}</td>
+                  </tr>
+                )}
+              </Fragment>
+            );
+          })}
         </tbody>
       </table>
       {rest > 0 && (

@@ -3,7 +3,7 @@ import type { Millis } from '../../../lib/clock.js';
 
 /** The cluster's messages begin in lower case. Only known first words get a capital, since a name must keep its letters. */
 const FIRST_WORD =
-  /^(an?|the|this|these|there|it|its|no|not|all|only|cannot|invalid|nodes?|managers?|services?|stacks?|tasks?|jobs?|volumes?|networks?|secrets?|configs?|alerts|updates?|rollback|deploy|stopped|waiting|waits|another|somebody|internal|local)[ :]/;
+  /^(an?|the|this|these|there|it|its|no|not|all|only|cannot|invalid|nodes?|managers?|services?|stacks?|tasks?|jobs?|volumes?|networks?|ports?|secrets?|configs?|alerts|updates?|rollback|deploy|stopped|waiting|waits|another|somebody|internal|local)[ :]/;
 
 export const sentenceCase = (text: string): string =>
   FIRST_WORD.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
@@ -25,7 +25,8 @@ export function agoText(age: Millis): string {
   return age > 0 ? `${spanText(age)} ago` : `in ${spanText(-age)}`;
 }
 
-const rounded = (value: number): string =>
+/** Keeps two or three digits, and all that stand before the point. */
+export const rounded = (value: number): string =>
   String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
 
 /** Returns "1.5 GiB". */

@@ -5,7 +5,7 @@ import { isCurrent } from '../../../model/convergence/converge.js';
 import { waitsFor } from '../../../model/convergence/observed.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
-import { awaitsPromotion, isUp } from '../../../model/service/canary.js';
+import { awaitsPromotion, canaryPercent, isUp } from '../../../model/service/canary.js';
 import { isJob, jobSize, modeOf } from '../../../model/service/mode.js';
 import { taskCounts } from '../../../model/service/task-counts.js';
 import { isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
@@ -48,6 +48,8 @@ export function serviceSummary(service: Service, state: State): ServiceSummary {
     wanted: isJob(spec) ? completions : desired,
     activity: activityOf(service),
     ports: (endpoint?.ports ?? []).map(portText),
+    hosts: [...new Set(spec.routes.map(({ host }) => host))],
+    canaryPercent: canaryPercent(service) ?? null,
   };
 }
 

@@ -16,6 +16,9 @@ const ALWAYS = [
   { title: 'Memory', unit: 'bytes', measure: 'memory' },
 ] as const;
 const WHERE_MEASURED: readonly Plan[] = [
+  { title: 'Requests', unit: 'requests/s', names: { requests: '' } },
+  { title: 'Errors', unit: 'requests/s', names: { errors: '' } },
+  { title: 'Latency', unit: 'seconds', names: { latency: '' } },
   { title: 'Network', unit: 'bytes/s', names: { received: 'in', sent: 'out' } },
   { title: 'Disk', unit: 'bytes/s', names: { read: 'reads', written: 'writes' } },
   { title: 'Fullest disk', unit: 'bytes', names: { disk: '' } },

@@ -1,0 +1,54 @@
+/** A list with a filter, and with a switch for those that need attention. Both are in the address. */
+import { CircleCheck, SearchX } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { param, setParams } from '../address.js';
+import { Button, Choice } from './button.js';
+import { Card } from './layout.js';
+import { Empty } from './states.js';
+import { Filter, matches } from './table.js';
+
+interface SiftedProps<Row> {
+  /** What a row is: "service". */
+  noun: string;
+  /** Says what the filter looks at. */
+  label: string;
+  rows: readonly Row[];
+  textsOf: (row: Row) => string[];
+  needsAttention: (row: Row) => boolean;
+  /** Shows the rows that are left, in a flush card. */
+  children: (rows: Row[]) => ComponentChildren;
+}
+
+export function Sifted<Row>({ noun, label, rows, textsOf, needsAttention, children }: SiftedProps<Row>) {
+  const [query, show] = [param('q'), param('show') === 'attention' ? 'attention' : ''];
+  const found = rows.filter((row) => matches(query, ...textsOf(row)));
+  const needy = found.filter(needsAttention);
+  const shown = show ? needy : found;
+  return (
+    <>
+      <div class="row">
+        <Filter label={label} />
+        <Choice
+          label="Show"
+          value={show}
+          options={[
+            ['', `All · ${found.length}`],
+            ['attention', `Needs attention · ${needy.length}`],
+          ]}
+          onChange={(value) => setParams({ show: value })}
+        />
+      </div>
+      <Card isFlush>
+        {shown.length > 0 ? (
+          children(shown)
+        ) : found.length > 0 ? (
+          <Empty icon={CircleCheck} title={query ? 'None of these needs attention' : `No ${noun} needs attention`} />
+        ) : (
+          <Empty icon={SearchX} title={`No ${noun} matches`}>
+            <Button onClick={() => setParams({ q: '' })}>Clear the filter</Button>
+          </Empty>
+        )}
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,53 @@
+/** The routes of services, and the proxies that serve them. */
+import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
+import type { Call } from './messages.js';
+
+export interface RouteSummary {
+  /** The host with the path: "shop.example.com/api". */
+  name: string;
+  /** Where a browser reaches it. "": its host has a wildcard. */
+  url: string;
+  service: string;
+  target: Tasks | Redirect;
+  /** Null: it is served by plain HTTP only. */
+  certificate: Certificate | null;
+}
+
+export interface Tasks {
+  port: number;
+  serving: number;
+  wanted: number;
+}
+
+export interface Redirect {
+  redirect: string;
+}
+
+export interface Certificate extends Pick<CertificateReport, 'state' | 'issuer' | 'problem'> {
+  /** "": there is none yet. */
+  expiresAt: string;
+  /** "": none is planned. */
+  nextAttemptAt: string;
+}
+
+export interface ProxySummary {
+  nodeId: string;
+  address: string;
+  /** `outdated`: it serves an older configuration. `absent`: the node runs none, or does not answer. */
+  state: ProxyStatus['state'] | 'outdated' | 'absent';
+  /** Why it is in this state. "": there is nothing to say. */
+  why: string;
+  image: string;
+}
+
+export interface Routes {
+  /** Sorted by host and path. */
+  routes: RouteSummary[];
+  proxies: ProxySummary[];
+}
+
+export interface RouteCalls {
+  /** `service`: only the routes of this one. "": all. */
+  routes: Call<{ service: string }, Routes>;
+}

@@ -1,0 +1,53 @@
+/** What `swarm route ls` shows. */
+import * as v from 'valibot';
+import type { RouteState } from '../../model/cluster-api.js';
+import { routeKey, routeUrl } from '../../model/route/hosts.js';
+import { leadsToTasks } from '../../model/route/ports.js';
+import { reportedTrouble } from '../../model/route/proxy-trouble.js';
+import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
+import type { ProxySummary, RouteCalls, Routes, RouteSummary } from '../protocol/routes.js';
+import type { Context } from './context.js';
+import type { Pace } from './repeat.js';
+import { live, name, type Rows } from './row.js';
+
+/** The mirror has no certificates, so it does not tell when one has come. */
+const PACE: Pace = { least: 1_000, most: 3_000 };
+
+export const routeRows: Rows<RouteCalls> = {
+  routes: live('view', v.object({ service: v.union([v.literal(''), name]) }), routesOf, PACE),
+};
+
+async function routesOf({ service }: { service: string }, { cluster, call, mirror }: Context): Promise<Routes> {
+  // Without routes there is nothing to ask, which also holds for managers that are too old to know the call.
+  if (![...mirror.state.services.values()].some(({ spec }) => spec.routes.length > 0))
+    return { routes: [], proxies: [] };
+  const { routes, proxies } = await cluster.listRoutes({}, call);
+  return {
+    routes: routes.filter(({ service_name }) => service === '' || service_name === service).map(routeSummary),
+    proxies: proxies.map(proxySummary),
+  };
+}
+
+function routeSummary(report: RouteState): RouteSummary {
+  const { route, service_name: service, tasks_serving: serving, tasks_wanted: wanted, certificate } = report;
+  const { host, port, redirect } = route;
+  return {
+    name: routeKey(route),
+    url: host.startsWith('*') ? '' : routeUrl(route),
+    service,
+    target: leadsToTasks(route) ? { port, serving, wanted } : { redirect },
+    certificate: certificate && {
+      state: certificate.state,
+      issuer: certificate.issuer,
+      problem: certificate.problem,
+      expiresAt: certificate.not_after,
+      nextAttemptAt: certificate.next_attempt,
+    },
+  };
+}
+
+function proxySummary({ node_id: nodeId, addr: address, status, absence }: ProxyReport): ProxySummary {
+  if (!status) return { nodeId, address, state: 'absent', why: absence, image: '' };
+  const { state, problem: why, image } = status;
+  return { nodeId, address, state: reportedTrouble(status)?.kind ?? state, why, image };
+}
