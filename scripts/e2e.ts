@@ -74,6 +74,7 @@ const LONG = [
   'node-add',
   'overlay',
   'page-actions',
+  'page-routes',
   'page-team',
   'page-tours',
   'placement',

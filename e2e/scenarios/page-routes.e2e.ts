@@ -1,0 +1,100 @@
+/** Routes in a browser, with the real proxy. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { PROXY_LABEL } from '../../model/route/settings.js';
+import { haproxyImage } from '../images/haproxy.js';
+import { loadImage } from '../images/load.js';
+import { until } from '../lab/run.js';
+import { browserProblem } from '../page/browser.js';
+import { deploy } from '../page/shop.js';
+import { Stage, type Tour } from '../page/stage.js';
+import { STEP_PATIENCE } from '../page/tab.js';
+import { inVenue } from '../page/tours.js';
+import { available } from './available.js';
+import { Cluster } from './cluster.js';
+
+const skip = process.env['CI'] !== 'true' && (browserProblem() ?? false);
+
+const HOST = 'blog.example.test';
+const SERVICE = 'blog_web';
+const FILE = {
+  services: {
+    web: {
+      image: 'busybox',
+      init: true,
+      command: ['sh', '-c', 'echo hello >/tmp/index.html; exec httpd -f -p 8000 -h /tmp'],
+      deploy: {
+        'x-route': [
+          { host: HOST, port: 8000, tls: 'internal' },
+          { host: `www.${HOST}`, redirect: `https://${HOST}`, tls: 'internal' },
+          { host: 'plain.example.test', path: '/api', port: 8000, tls: 'none' },
+        ],
+      },
+    },
+  },
+};
+
+const tour: Tour = async (stage) => {
+  const { cluster } = stage;
+  const tab = await stage.open('/routes', 'view');
+  const { page } = tab;
+  const routes = page.getByRole('table', { name: 'Routes' });
+  const link = routes.getByRole('link', { name: HOST, exact: true });
+  const site = routes.getByRole('row').filter({ has: page.getByRole('link', { name: HOST, exact: true }) });
+
+  await stage.step('a first route appears by itself, with its task, its certificate and the proxies', async () => {
+    await tab.sees('x-route: shop.example.com:8080');
+    await cluster.swarm('node', 'update', '--label-add', `${PROXY_LABEL}=false`, 'h2');
+    await deploy(cluster, 'blog', FILE);
+    for (const text of ['1/1 at port 8000', 'Valid', /^in \d+\sd$/]) await tab.sees(text, site);
+    assert.equal(await link.getAttribute('href'), `https://${HOST}`);
+    await tab.sees(`redirects to https://${HOST}`, routes);
+    await tab.sees('Served by 1 of 2 nodes');
+    await tab.sees(PROXY_LABEL, page.getByRole('table', { name: 'Proxies' }));
+    await tab.check();
+  });
+
+  await stage.step('the finder leads from a host name to its route', async () => {
+    await page.keyboard.press('Control+k');
+    await page.getByRole('dialog').getByRole('combobox').fill('plain.example');
+    await page.getByRole('option', { name: 'plain.example.test' }).click();
+    await link.waitFor({ state: 'detached' });
+    await tab.sees('No TLS', routes);
+  });
+
+  await stage.step('the service shows its routes, its requests, and the share of its canary', async () => {
+    await routes.getByRole('link', { name: SERVICE }).click();
+    await link.waitFor();
+    const curl = ['curl', '-sk', '--noproxy', '*', '--resolve', `${HOST}:443:${cluster.address('h1')}`];
+    const latency = page.getByRole('slider', { name: /^Latency: mean/ });
+    const isCharted = async (): Promise<boolean> => {
+      assert.equal(await cluster.lab.must('h2', [...curl, `https://${HOST}/`]), 'hello\n');
+      return latency.isVisible();
+    };
+    await until('the requests are in the charts', isCharted, { everyMs: 1000 });
+    await page.getByRole('slider', { name: /^Requests: mean 0\.\d+\/s/ }).waitFor();
+    await page.getByRole('slider', { name: /^Errors: mean 0\/s/ }).waitFor();
+
+    const canary = ['--canary', 'tasks=1,traffic=10,promote=manual', '--env-add', 'NEW=1'];
+    await cluster.swarm('service', 'update', '--detach', '--no-resolve-image', ...canary, SERVICE);
+    await tab.sees('10% of the requests', page.getByRole('region', { name: 'Tasks' }));
+    await tab.sees('10% to canaries', site);
+    await tab.check();
+  });
+
+  await stage.step('a route without a task needs attention, and a redirect does not', async () => {
+    await tab.open('/routes?show=attention');
+    await tab.sees('No route needs attention');
+    await cluster.swarm('service', 'stop', '--detach', SERVICE);
+    await tab.sees('No task', site);
+    await tab.sees('Needs attention · 2');
+  });
+};
+
+test('page-routes', { skip }, async (t) => {
+  const image = await available(t, haproxyImage());
+  if (!image) return;
+  const cluster = await Cluster.up(t, 2);
+  await loadImage(cluster.lab, image, ['h1']);
+  await inVenue(cluster, STEP_PATIENCE, (venue) => Stage.run(t, venue, tour));
+});
