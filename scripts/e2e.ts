@@ -92,6 +92,7 @@ const LONG = [
   'restic',
   'roles',
   'root-rotation',
+  'route-canary',
   'samples',
   'schedule',
   'shutdown',

@@ -19,6 +19,8 @@ const settings = {
    * milliseconds.
    */
   drain: Number(process.env['DRAIN_MS'] ?? 500),
+  /** Default status of an answer at `/`. */
+  status: Number(process.env['STATUS'] ?? 200),
   /** It ends at SIGTERM, whatever it is doing. */
   isAbrupt: process.env['ABRUPT'] === '1',
 };
@@ -42,7 +44,8 @@ function serve(request: IncomingMessage, response: ServerResponse): void {
   const client = plain(request.socket.remoteAddress);
   request.resume();
   if (pathname === '/health/fail' || pathname === '/health/ok') healthy = pathname === '/health/ok';
-  const status = pathname === '/health' && !healthy ? 503 : 200;
+  const asked = Number(searchParams.get('status') ?? (pathname === '/' ? settings.status : 200));
+  const status = pathname === '/health' && !healthy ? 503 : asked;
   const body = { server, version: settings.version, client, port: request.socket.remotePort, healthy, path: pathname };
   after(Number(searchParams.get('delay') ?? (pathname === '/' ? settings.delay : 0)), () => {
     const text = `${JSON.stringify(body)}\n`;

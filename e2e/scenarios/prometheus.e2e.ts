@@ -7,10 +7,12 @@ import { DASHBOARD } from '../../scripts/docs/dashboard.js';
 import { ROOT } from '../../scripts/tidy/project.js';
 import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../backups/s3.js';
 import { BACKUP_PASSWORD } from '../backups/store.js';
+import { haproxyImage } from '../images/haproxy.js';
 import { loadImage } from '../images/load.js';
 import { resticImage } from '../images/restic.js';
 import { hear } from '../lab/patience.js';
 import { until } from '../lab/run.js';
+import { Load, PATIENT } from '../load/load.js';
 import { read, serve, writeOn } from '../receivers/receiver.js';
 import { available } from './available.js';
 import { chapters } from './chapters.js';
@@ -52,14 +54,19 @@ const QUERIES = [
 
 test('prometheus: the rules pass promtool, and each query of the dashboard returns data', async (t) => {
   const restic = await available(t, resticImage());
-  if (!restic) return;
+  const proxy = restic && (await available(t, haproxyImage()));
+  if (!restic || !proxy) return;
   const cluster = await Cluster.up(t, 4, 0);
   const { lab } = cluster;
   const s3 = await available(t, S3Store.start(lab, 'h1'));
   if (!s3) return;
   const [chapter, write] = [chapters(t), folder(t)];
   const hosts = [...MANAGERS, WORKER];
-  await Promise.all([loadImage(lab, restic), ...hosts.map((host) => lab.startSwarmd(host, METRICS))]);
+  await Promise.all([
+    loadImage(lab, restic),
+    loadImage(lab, proxy),
+    ...hosts.map((host) => lab.startSwarmd(host, METRICS)),
+  ]);
   await cluster.form(4, 3);
   await cluster.swarm('update', '--alert-delay', '2s');
   await cluster.agreed(MANAGERS);
@@ -112,6 +119,11 @@ test('prometheus: the rules pass promtool, and each query of the dashboard retur
   await chapter('each query of the dashboard returns data', async () => {
     const crashing = ['--label', 'com.docker.stack.namespace=shop', '--name', 'shop_bad', 'busybox', 'false'];
     await cluster.swarm('service', 'create', '--detach', ...crashing);
+    const site = ['--label', 'com.docker.stack.namespace=shop', '--name', 'shop_site', '--init'];
+    const route = ['--route', 'shop.example.com:80,tls=none'];
+    await cluster.swarm('service', 'create', ...site, ...route, 'busybox', 'httpd', '-f');
+    const visits = { ...PATIENT, rate: 2, site: 'shop.example.com', url: `http://${lab.address(WORKER)}/` };
+    const load = await Load.start(lab, WORKER, visits);
     const keys = ['--access-key-id-file', write('id', ACCESS_KEY_ID)];
     keys.push('--secret-access-key-file', write('key', SECRET_ACCESS_KEY));
     const target = ['--password-file', write('password', BACKUP_PASSWORD), '--managers-schedule', '@daily'];
@@ -128,6 +140,7 @@ test('prometheus: the rules pass promtool, and each query of the dashboard retur
     await until('all queries return data', allAnswer, { everyMs: 3_000 }).catch((cause: unknown) => {
       throw new Error(`these queries return no data:\n${empty.join('\n')}`, { cause });
     });
+    await load.stop();
     t.diagnostic(`${QUERIES.length} queries`);
     await becomes('count(ALERTS{alertname="SwarmServiceDown", service="shop_bad"})', 1);
     assert.doesNotMatch(await read(lab, 'h1', 9090, '/api/v1/rules'), /"health":"err"/);
