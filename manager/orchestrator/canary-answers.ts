@@ -3,7 +3,6 @@ import type { Millis } from '../../lib/clock.js';
 import { routePortsOf } from '../../model/route/ports.js';
 import { canaryVerdict, type CanaryVerdict } from '../../model/service/canary-verdict.js';
 import { awaitsPromotion } from '../../model/service/canary.js';
-import type { Sides } from '../../model/usage/requests.js';
 import type { Service, Task } from '../../proto/types.js';
 import type { Plan } from './plan.js';
 import { dismiss } from './slot.js';
@@ -12,14 +11,6 @@ import { rulesOf } from './update-rules.js';
 
 /** Samples pass the store by, so nothing else causes the next decision. */
 const LOOK_EVERY: Millis = 2_000;
-
-/** What the leader has in its memory. A new one gets the last three minutes again. */
-export interface CanaryAnswers {
-  /** Returns the requests to both versions since the service's update began, by period, the oldest first. */
-  ofTrial(service: Service): readonly Sides[];
-  /** Returns the time up to which the samples of all connected nodes have arrived. */
-  knownUntil(): Millis;
-}
 
 export type Judged = CanaryVerdict & { knownUntil: Millis };
 

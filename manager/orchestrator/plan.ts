@@ -2,9 +2,9 @@ import { rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { NO_ERROR, taskReason, type TaskError } from '../../model/reasons.js';
 import { isAtLeast } from '../../model/task/state.js';
+import type { Sides } from '../../model/usage/requests.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../proto/types.js';
 import type { StoreChange, StoreView } from '../store/types.js';
-import type { CanaryAnswers } from './canary-answers.js';
 
 /** Input of every decision. */
 export interface Moment {
@@ -16,6 +16,14 @@ export interface Context extends Moment {
   newId: () => string;
   /** Without it, canaries are judged by their health alone. */
   answers?: CanaryAnswers | undefined;
+}
+
+/** The one input that is only in the leader's memory. A new leader gets the last three minutes again. */
+export interface CanaryAnswers {
+  /** Returns the requests to both versions since the service's update began, by period, the oldest first. */
+  ofTrial(service: Service): readonly Sides[];
+  /** Returns the time up to which the samples of all connected nodes have arrived. */
+  knownUntil(): Millis;
 }
 
 /** Place of one running task: a replica's number, or one node of a global service. */

@@ -21,7 +21,7 @@ import {
 import { SAMPLE_EVERY, SAMPLES_KEPT, SAMPLES_RETURN } from '../../model/usage/use.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Service } from '../../proto/types.js';
-import type { CanaryAnswers } from '../orchestrator/canary-answers.js';
+import type { CanaryAnswers } from '../orchestrator/plan.js';
 import type { StoreView } from '../store/types.js';
 import { Periods } from './periods.js';
 

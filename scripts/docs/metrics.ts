@@ -37,8 +37,8 @@ enough to scrape the managers. A service has the sum of its tasks. A silent node
   },
   {
     title: 'Requests',
-    text: `**Only the leader** serves these, for each service with routes, as the sum of all proxies. Its counters
-begin with its term and grow every 10 seconds, so add up the rates of all managers:
+    text: `**Only the leader** serves these, for each service with routes, as the sum of all proxies.
+Its counters begin with its term and grow every 10 seconds, so add up the rates of all managers:
 \`sum without (instance) (rate(swarm_service_requests_total[2m]))\`. \`canary\` is \`true\` or \`false\`.`,
     metrics: REQUEST_METRICS,
   },

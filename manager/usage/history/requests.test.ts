@@ -15,7 +15,7 @@ import { MINUTE } from './block.js';
 import { blockOf } from './minute-block.js';
 
 /** The folder that version 0.7.0 has left after the minutes 58 to 61, and what that version answered from it. */
-const RELEASED = new URL('../../../../manager/usage/history/testdata/0.7.0.json', import.meta.url);
+const RELEASED = new URL('../../../../manager/usage/testdata/history-0.7.0.json', import.meta.url);
 
 const service = (id: string): StoreChange => ({
   action: 'create',
