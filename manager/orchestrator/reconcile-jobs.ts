@@ -23,6 +23,13 @@ export function endEarlierRuns(plan: Plan, job: Service): void {
     if (!plan.full && isWanted(task) && !isOfCurrentRun(task, job)) dismiss(plan, task);
 }
 
+/** A run can end while one of its nodes is away. If that node is removed, it never reports the end of its task. */
+export function endTasksOfRemovedNodes(plan: Plan, job: Service): void {
+  const { tasks, nodes } = plan.view;
+  for (const task of tasks.byService(job.id))
+    if (!plan.full && isWanted(task) && task.node_id !== '' && !nodes.get(task.node_id)) dismiss(plan, task);
+}
+
 export function reconcileReplicatedJob(plan: Plan, job: Service): void {
   const { concurrent, completions } = jobSize(job.spec);
   const working: NumberedSlot[] = [];

@@ -21,7 +21,7 @@ import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { Plan, type Context, type Waits } from './plan.js';
 import { reconcileGlobal } from './reconcile-global.js';
-import { endEarlierRuns, reconcileReplicatedJob } from './reconcile-jobs.js';
+import { endEarlierRuns, endTasksOfRemovedNodes, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { carryOver, endRun, followSchedule, isBetweenRuns } from './schedule.js';
@@ -59,7 +59,8 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
 /** Jobs have no rolling updates. A change of the job or its schedule starts a new run. */
 function reconcileJob(plan: Plan, job: Service): void {
   const isScheduled = job.spec.schedule !== '';
-  if (isScheduled && (carryOver(plan, job) || followSchedule(plan, job) || isBetweenRuns(job))) return;
+  if (isScheduled && (carryOver(plan, job) || followSchedule(plan, job))) return;
+  if (isScheduled && isBetweenRuns(job)) return endTasksOfRemovedNodes(plan, job);
   endEarlierRuns(plan, job);
   if (plan.changes.length > 0 || job.run_skipped) return;
   if (isGlobal(job)) reconcileGlobal(plan, job);

@@ -134,6 +134,23 @@ test('schedule: a global job does not wait for a node that is down', async () =>
   assert.deepEqual([runs(w), status(w)[1]], [2, '']);
 });
 
+test('schedule: between two runs, a task on a removed node is given up', async () => {
+  const w = await world({ mode: { global_job: {} } });
+  await w.addNode('n2');
+  await w.clock.advance(HOUR / 2);
+  await w.decide();
+  await w.decide();
+  await w.setNode('n2', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await rest(w);
+  await w.setService('job', { schedule: '@yearly' });
+  await rest(w);
+  const wantedOnN2 = () => w.wanted('job').filter(({ node_id }) => node_id === 'n2').length;
+  assert.equal(wantedOnN2(), 1);
+  await w.write({ action: 'remove', kind: 'node', object: w.store.view.nodes.get('n2')! });
+  await rest(w);
+  assert.equal(wantedOnN2(), 0);
+});
+
 /** A global job on n1, n2 and n3 that runs every minute. Its first run is due in a minute. */
 async function everyMinute(task_template: ServiceSpecInput['task_template'] = {}): Promise<World> {
   const w = await world({ mode: { global_job: {} }, schedule: '* * * * *', task_template });
