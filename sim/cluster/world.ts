@@ -17,6 +17,7 @@ import { Cluster } from './cluster.js';
 import { Faults } from './faults.js';
 import { VolumeWork } from './host/volume-work.js';
 import { checkAddresses } from './rules/addresses.js';
+import { checkClaims } from './rules/routes.js';
 import { checkAtRest } from './rules/at-rest.js';
 import { NodeRules } from './rules/nodes.js';
 import { ReleaseRules } from './rules/releases.js';
@@ -191,6 +192,7 @@ class World {
   #checkCommit(commit: Commit, view: StoreView): void {
     this.#countCommit();
     checkAddresses(commit, view);
+    checkClaims(commit, view);
     this.#nodes.noteCommit(commit);
     this.#disks.noteCommit(commit, view);
     this.#releases.noteCommit(commit, view);

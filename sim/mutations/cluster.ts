@@ -113,6 +113,13 @@ export const clusterMutations: readonly ClusterMutation[] = [
     seed: 1,
   },
   {
+    title: 'does not tell proxies when a service with tasks in the mesh gets or loses its route',
+    file: 'manager/sessions/networks/projection.ts',
+    find: 'mayReroute || (old',
+    replace: 'false || (old',
+    seed: 1,
+  },
+  {
     title: 'keeps the lead after its own demotion',
     file: PLAN,
     find: 'first === self && staying.length > 0',

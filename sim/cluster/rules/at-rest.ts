@@ -11,6 +11,7 @@ import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
 import { SERVICE_LABEL } from '../host/meter.js';
 import { checkNetworks } from './networks-at-rest.js';
+import { checkRoutes } from './routes.js';
 
 export function checkAtRest(cluster: Cluster): void {
   const { view, members: hosts } = cluster;
@@ -22,6 +23,7 @@ export function checkAtRest(cluster: Cluster): void {
     else checkService(service, view, hosts);
   }
   for (const host of hosts) checkNetworks(host, view);
+  for (const host of hosts) checkRoutes(host, view);
   checkOneState(cluster);
 }
 

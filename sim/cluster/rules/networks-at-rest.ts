@@ -22,7 +22,7 @@ export function checkNetworks(host: Host, view: StoreView): void {
   const own = live.filter(({ node_id }) => node_id === host.id).flatMap(({ networks }) => networks);
   const ranges = view.nodes.get(host.id)?.attachments.filter(({ network_id }) => network_id !== ingress) ?? [];
   const joined = new Set([...own, ...ranges].map(({ network_id }) => network_id));
-  if (ports.length > 0) joined.add(ingress);
+  if (ports.length > 0 || services.some(({ spec }) => spec.routes.length > 0)) joined.add(ingress);
 
   const endpoints = live.flatMap((task) =>
     task.networks.flatMap(({ network_id, addresses: [address = ''] }) =>

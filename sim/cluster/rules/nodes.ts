@@ -20,6 +20,11 @@ const LAG: Millis = limits.endpoint_withdrawal_ms;
 const WELL: Millis = 15_000;
 
 const secretsOf = (task: Task): string[] => task.spec.container_spec.secrets.map(({ secret_id }) => secret_id);
+/** Returns the addresses to which the host's kernel and its proxy send new connections. */
+const destinationsOf = (host: Host): string[] => [
+  ...host.backends(),
+  ...[...(host.daemon?.inbox.targets.values() ?? [])].map(({ address }) => address),
+];
 const isUnwanted = ({ desired_state }: Pick<Task, 'desired_state'>): boolean => isAtLeast(desired_state, 'shutdown');
 
 export class NodeRules {
@@ -108,7 +113,7 @@ export class NodeRules {
         this.#overdue.set(what, since);
         rule(this.#now - since <= LAG, name, () => `${what}, for more than ${LAG} ms`);
       };
-      for (const address of host.backends()) {
+      for (const address of destinationsOf(host)) {
         if (!mayServe(wanted.get(address), host, view))
           limit('no endpoint of a dead task', `${host.id} sends connections to ${address}`);
       }
@@ -146,7 +151,7 @@ export class NodeRules {
     for (const host of members) {
       // The leader does not wait for a node that is down. It may still have a manager that is cut off itself.
       if (this.#connectedSince(host) > since || view.nodes.get(host.id)?.status.state === 'down') continue;
-      const address = host.backends().find((each) => addresses.includes(each));
+      const address = destinationsOf(host).find((each) => addresses.includes(each));
       rule(
         !address,
         'withdrawn before stopped',

@@ -2,6 +2,7 @@
 import type { ImageBehaviour } from '../../../agent/testing/fake-engine.js';
 import type { StoreView } from '../../../manager/store/types.js';
 import { isJob } from '../../../model/service/mode.js';
+import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Service } from '../../../proto/types.js';
 import type { Dice } from '../../dice.js';
@@ -120,17 +121,29 @@ export class Specs {
       autoscale: null,
     };
   }
-  /** Chooses its networks again, and whether it publishes a port through the mesh. */
+  /** Chooses its networks again, whether it publishes a port through the mesh, and its route. */
   #withNetworks(spec: ServiceSpecInput, view: StoreView): ServiceSpecInput {
     const dice = this.#dice;
     // In an attachable network, the agent would look for files of the engine on the real disk.
     const overlays = [...view.networks.values()].filter(({ spec: { ingress, attachable } }) => !ingress && !attachable);
     const networks = this.#someOf(overlays).map(({ id }) => ({ target: id }));
     // Port 0 is the allocator's choice. Few others are used, so that services want the same one.
-    const ports = dice.chance(400) ? [{ target_port: 80, published_port: dice.pick([0, 0, 80, 81]) }] : [];
+    const ports = dice.chance(400) ? [{ target_port: 80, published_port: dice.pick([0, 0, 81, 82]) }] : [];
     const mode = ports.length === 0 && dice.chance(200) ? 'dnsrr' : 'vip';
     const task_template = { ...spec.task_template, networks };
-    return { ...spec, task_template, ...(!hasHostPort(spec) && { endpoint_spec: { mode, ports } }) };
+    const isOfJob = Boolean(spec.mode?.replicated_job ?? spec.mode?.global_job);
+    const routes = !isOfJob && dice.chance(300) ? [this.#route()] : [];
+    return { ...spec, task_template, routes, ...(!hasHostPort(spec) && { endpoint_spec: { mode, ports } }) };
+  }
+  /** Services want the same one here too. Without TLS, no key is made, which would take real time. */
+  #route(): RouteInput {
+    const dice = this.#dice;
+    return {
+      host: 'shop.example.com',
+      path: dice.pick(['', '/a', '/b']),
+      port: dice.pick([80, 80, 8080]),
+      tls: 'none',
+    };
   }
   #withSecrets(spec: ServiceSpecInput, view: StoreView): ServiceSpecInput {
     const secrets = this.#someOf([...view.secrets.values()]).map(({ id, spec: { name } }) => ({
