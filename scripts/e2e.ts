@@ -26,12 +26,14 @@ const FILES_PER_CORE = 1;
  * cores for minutes, cover rare faults, or try other programs with ours.
  */
 const LONG = [
+  'acme',
   'alerts',
   'auto-update',
   'autolock',
   'autoscale',
   'busy',
   'canary',
+  'certificates',
   'chaos',
   'clones',
   'container-lost',

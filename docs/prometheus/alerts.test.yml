@@ -485,3 +485,30 @@ tests:
             exp_annotations:
               summary: 'The last good backup of db is more than 8 days old'
               description: 'Run "swarm volume backups".'
+
+  - interval: 1m
+    input_series:
+      - { series: 'swarm_site_certificate_overdue{job="swarm",instance="a",host="a.test",tls="acme"}', values: 1x60 }
+      - { series: 'swarm_site_certificate_overdue{job="swarm",instance="a",host="b.test",tls="acme"}', values: 0x60 }
+      - series: 'swarm_site_certificate_expiry_timestamp_seconds{job="swarm",instance="a",host="a.test",tls="acme"}'
+        values: 60x60
+      - series: 'swarm_site_certificate_expiry_timestamp_seconds{job="swarm",instance="a",host="b.test",tls="acme"}'
+        values: 86400x60
+      - { series: 'swarm_manager_quorum{job="swarm",instance="a"}', values: 1x60 }
+    alert_rule_test:
+      - { alertname: SwarmSiteCertificateOverdue, eval_time: 5m, exp_alerts: [] }
+      - alertname: SwarmSiteCertificateOverdue
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: swarm, host: a.test, tls: acme }
+            exp_annotations:
+              summary: 'The certificate of a.test was not renewed in time'
+              description: 'Run "swarm route ls" for the reason.'
+      - { alertname: SwarmSiteCertificateInvalid, eval_time: 5m, exp_alerts: [] }
+      - alertname: SwarmSiteCertificateInvalid
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: swarm, host: a.test, tls: acme }
+            exp_annotations:
+              summary: 'a.test has no valid certificate'
+              description: 'Run "swarm route ls" for the reason.'

@@ -150,6 +150,26 @@ groups:
           summary: 'The last run of {{ $labels.service }} has failed'
           description: 'Run "swarm service logs {{ $labels.service }}".'
 
+  - name: swarm-certificates
+    rules:
+      - alert: SwarmSiteCertificateOverdue
+        expr: max without (instance) (swarm_site_certificate_overdue and on (job, instance) swarm_manager_quorum == 1) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The certificate of {{ $labels.host }} was not renewed in time'
+          description: 'Run "swarm route ls" for the reason.'
+      - alert: SwarmSiteCertificateInvalid
+        expr: |
+          max without (instance) (
+            swarm_site_certificate_expiry_timestamp_seconds and on (job, instance) swarm_manager_quorum == 1
+          ) < time()
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.host }} has no valid certificate'
+          description: 'Run "swarm route ls" for the reason.'
+
   - name: swarm-data
     rules:
       - alert: SwarmBackupFailed

@@ -6,10 +6,9 @@ import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { SystemRandom } from '../../lib/random.js';
 import { freePort } from '../../lib/testing/free-port.js';
-import { createRoot, issueForApi } from '../../manager/ca/issue.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.js';
+import { DAY } from '../../manager/certificates/pace.js';
+import { ownCertificate } from '../../manager/certificates/testing/own-certificate.js';
 import { unpacked } from '../images/debian.js';
 import { programOf } from '../lab/debian.js';
 import { hasErrno } from '../lab/processes.js';
@@ -23,7 +22,7 @@ export const pebbleOf = async (release: 'installed' | 'sid'): Promise<string> =>
 
 export interface AuthorityOptions {
   program: string;
-  /** For its files and its log. */
+  /** For its files. */
   folder: string;
   address: string;
   /** `http`: where it validates. */
@@ -48,7 +47,8 @@ export interface TestAuthority {
 /** It really validates, each time, and refuses a fifth of all nonces. */
 export async function startAuthority(options: AuthorityOptions): Promise<TestAuthority> {
   const { program, folder, address, ports } = options;
-  const tls = await serverCertificate(address);
+  const { leaf: cert, key, root: ca } = await ownCertificate([address, '127.0.0.1', 'localhost'], Date.now(), DAY);
+  const tls = { cert, key, ca };
   const [port, managementPort] = [await freePort(), await freePort()];
   const file = (name: string, content: string): string => {
     writeFileSync(join(folder, name), content);
@@ -98,13 +98,4 @@ export async function startAuthority(options: AuthorityOptions): Promise<TestAut
     stop();
     throw error;
   }
-}
-
-async function serverCertificate(address: string): Promise<{ cert: string; key: string; ca: string }> {
-  const [now, random, keys] = [Date.now(), new SystemRandom(), await generateKeys()];
-  const root = await createRoot('pebble', now, random);
-  const names = { name: 'pebble', hosts: [address, '127.0.0.1', 'localhost'] };
-  const csr = Buffer.from(await createRequest(keys));
-  const cert = await issueForApi(root, csr, names, { now, lifetime: 86_400_000 }, random);
-  return { cert, key: await privateKeyToPem(keys.privateKey), ca: root.certificatePem };
 }

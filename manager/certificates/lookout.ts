@@ -2,7 +2,7 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { SiteCertificate } from '../../proto/types.js';
 import type { Store } from '../store/types.js';
-import type { Seen } from './next-step.js';
+import type { Look, Seen } from './next-step.js';
 import { HOUR, MINUTE, pauseAfter } from './pace.js';
 import type { Probe } from './probe.js';
 import { look, nodeAddressesAmong } from './sight.js';
@@ -15,7 +15,7 @@ export class Lookout {
   readonly #probe: Probe;
   readonly #store: Store;
   readonly #clock: Clock;
-  readonly #looks = new Map<string, NonNullable<Seen['look']>>();
+  readonly #looks = new Map<string, Look>();
   readonly #resolveAt = new Map<string, Millis>();
   /** The latest time that was given to a look. */
   #lastTurn: Millis = 0;
@@ -37,14 +37,20 @@ export class Lookout {
 
   /** For a host whose certificate is due. */
   async look(host: string, thumbprint: string, signal: AbortSignal): Promise<void> {
-    const since = this.#looks.get(host)?.since ?? this.#clock.now();
+    const last = this.#looks.get(host);
+    const since = last?.thumbprint === thumbprint ? last.since : this.#clock.now();
     const awaitsAll = this.#clock.now() < since + WAIT_FOR_ALL_PROXIES;
     const nodes = [...this.#store.view.nodes.values()];
     const sight = await look(this.#probe, { host, thumbprint, nodes, awaitsAll }, signal);
     const now = this.#clock.now();
     this.#lastTurn = Math.max(this.#lastTurn, now) + SPACING;
     this.#resolveAt.delete(host);
-    this.#looks.set(host, { sight, since, staleAt: Math.max(now + pauseAfter(now - since), this.#lastTurn) });
+    this.#looks.set(host, {
+      sight,
+      thumbprint,
+      since,
+      staleAt: Math.max(now + pauseAfter(now - since), this.#lastTurn),
+    });
   }
 
   /** For a host whose certificate is valid. Returns its record with the nodes to which DNS leads now. */

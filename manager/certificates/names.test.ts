@@ -6,7 +6,7 @@ import { HOUR, MINUTE, SECOND } from './pace.js';
 import { NODES, SILENT, World, WRONG } from './testing/world.js';
 
 const SHOP = 'shop.example.com';
-const ELSEWHERE = '198.51.100.7';
+const REMOTE = '198.51.100.7';
 
 const down = (node: Node): Node => ({ ...node, status: { ...node.status, state: 'down' } });
 const withProxy =
@@ -32,11 +32,11 @@ test('names: one without an address says so, costs nothing, and is ordered soon 
 
 test('names: one that leads to another server is tried after an hour, and then not for a day', async () => {
   const w = await World.create();
-  w.dns.set(SHOP, [ELSEWHERE]);
-  w.answers.set(ELSEWHERE, WRONG);
+  w.dns.set(SHOP, [REMOTE]);
+  w.answers.set(REMOTE, WRONG);
   await w.route(SHOP);
   await w.pass(59 * MINUTE);
-  assert.equal(w.report(SHOP).problem, `DNS leads to ${ELSEWHERE}, which answers wrongly`);
+  assert.equal(w.report(SHOP).problem, `DNS leads to ${REMOTE}, which answers wrongly`);
   assert.equal(w.authority.orders.length, 0);
   await w.pass(4 * HOUR);
   assert.equal(w.authority.failedValidations.length, 1);
@@ -51,9 +51,9 @@ test('names: one that the leader cannot reach gets its certificate', async () =>
     [WRONG, HOUR + MINUTE],
   ] as const) {
     const w = await World.create();
-    w.dns.set(SHOP, [ELSEWHERE]);
-    w.answers.set(ELSEWHERE, answer);
-    w.reachable.add(ELSEWHERE);
+    w.dns.set(SHOP, [REMOTE]);
+    w.answers.set(REMOTE, answer);
+    w.reachable.add(REMOTE);
     await w.route(SHOP);
     await w.pass(within);
     assert.deepEqual([w.report(SHOP).state, w.report(SHOP).problem], ['valid', '']);
@@ -78,7 +78,7 @@ test('names: fewer than 5 validations fail in any hour, through changes of DNS, 
 
 test('names: after failed validations, right DNS ends the wait', async () => {
   const w = await World.create();
-  w.dns.set(SHOP, [ELSEWHERE]);
+  w.dns.set(SHOP, [REMOTE]);
   await w.route(SHOP);
   await w.pass(90 * MINUTE);
   assert.equal(w.authority.failedValidations.length, 5);
@@ -125,9 +125,9 @@ test('names: a wrong AAAA record is named, and spends no validation', async () =
 
 test('names: behind a balancer, the order waits for all proxies, but not for ever', async () => {
   const w = await World.create();
-  w.dns.set(SHOP, [ELSEWHERE]);
-  w.answers.set(ELSEWHERE, { is: 'right' });
-  w.reachable.add(ELSEWHERE);
+  w.dns.set(SHOP, [REMOTE]);
+  w.answers.set(REMOTE, { is: 'right' });
+  w.reachable.add(REMOTE);
   for (const id of ['n1', 'n2', 'n3']) await w.changeNode(id, withProxy('starting'));
   await w.route(SHOP);
   await w.pass(10 * SECOND);
@@ -151,4 +151,20 @@ test('names: 1,000 that wait for DNS are written once each, and looked up at a b
   await w.pass(MINUTE);
   assert.equal(w.store.view.index, index);
   assert.ok(w.lookups - lookups <= 21 * 60, `${w.lookups - lookups} lookups`);
+});
+
+test('names: what was seen for one account does not count for another', async () => {
+  const w = await World.create();
+  w.dns.set(SHOP, [NODES[0]]);
+  w.reachable.clear();
+  await w.route(SHOP);
+  await w.pass(10 * MINUTE);
+  const spent = w.authority.orders.length;
+  for (const address of NODES) w.answers.set(address, WRONG);
+  await w.set({ directory: 'https://other.test/dir' });
+  await w.pass(10 * SECOND);
+  assert.deepEqual(
+    [w.report(SHOP).problem.split('; ')[0], w.authority.orders.length],
+    ['the proxies are not ready yet', spent],
+  );
 });

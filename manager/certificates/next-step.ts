@@ -7,10 +7,19 @@ import { DAY, holdOf, HOUR, lastValidation, retryAtOf, VALIDATIONS, type Hold } 
 import { CLEAR, type Sight } from './sight.js';
 import { isInternal, type Wish } from './wish.js';
 
+export interface Look {
+  sight: Sight;
+  /** Of the account for which it was made. */
+  thumbprint: string;
+  /** The time of the first look. */
+  since: Millis;
+  staleAt: Millis;
+}
+
 /** What this leader has seen of the host. Another leader looks again. */
 export interface Seen {
-  /** While a certificate is due. `since`: the time of the first look. */
-  look: { sight: Sight; since: Millis; staleAt: Millis } | undefined;
+  /** While a certificate is due. */
+  look: Look | undefined;
   /** While none is due: when to look up its addresses again. */
   resolveAt: Millis;
 }
@@ -90,7 +99,7 @@ function whenValid(job: Job, issued: IssuedCertificate, { resolveAt }: Seen, now
 }
 
 function whenDue(job: Job, { look }: Seen, now: Millis): Step {
-  const { record, wish } = job;
+  const { record, wish, issuer } = job;
   const { order, setback } = record;
   const isAboutAddresses = !!setback?.sight;
   const pollAt = order?.poll_at ? parseTime(order.poll_at) : 0;
@@ -98,7 +107,7 @@ function whenDue(job: Job, { look }: Seen, now: Millis): Step {
   if (now < quietUntil) return wait(quietUntil);
   if (order?.step === 'validating' || order?.step === 'finalizing') return { do: 'continue', ...job, order };
 
-  if (!look || now >= look.staleAt) return { do: 'look', ...job };
+  if (look?.thumbprint !== issuer.thumbprint || now >= look.staleAt) return { do: 'look', ...job };
   const { sight, staleAt } = look;
   const hold = holdsOf(job, look).find(({ until }) => now < until);
   if (!hold) return order ? { do: 'continue', ...job, order } : { do: 'begin', ...job, sight };
@@ -108,7 +117,7 @@ function whenDue(job: Job, { look }: Seen, now: Millis): Step {
 }
 
 /** Returns all that may stand between a look and a validation. */
-function holdsOf({ record, wish, issuer }: Job, { sight, since }: NonNullable<Seen['look']>): Hold[] {
+function holdsOf({ record, wish, issuer }: Job, { sight, since }: Look): Hold[] {
   if (sight.verdict === 'blocked') return [{ until: Infinity, why: '' }];
   const holds: Hold[] = [];
   // Some routers answer by themselves when they are asked from within, so even such a name is tried now and then.

@@ -9,6 +9,7 @@ import type { Cancel, Clock } from '../../lib/clock.js';
 import { Durations, printers, type Printer } from '../../lib/metrics.js';
 import type { Commit } from '../store/types.js';
 import { BACKUP_METRICS } from './backups.js';
+import { CERTIFICATE_METRICS } from './certificates.js';
 import { Counts } from './counts.js';
 import { JobRuns } from './job-runs.js';
 import { leaderPrinters } from './leader.js';
@@ -54,6 +55,7 @@ export class ManagerMetrics {
       ...printers(RAFT_METRICS, { ...raft.status(), compaction: raft.compaction, ...this.#raft }),
       this.#proposals.print,
       ...printers([...STATE_METRICS, ...BACKUP_METRICS], store.view),
+      ...printers(CERTIFICATE_METRICS, { view: store.view, now: this.#clock.now() }),
       ...this.#counts.printers(store.view),
       ...(this.#isLeading ? leaderPrinters(this.#probe, this.#runs) : []),
       ...(this.#isLeading ? requestPrinters(this.#probe, this.#clock.now()) : []),

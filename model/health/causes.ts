@@ -73,7 +73,10 @@ class Tracer {
   constructor(found: Survey, facts: Facts) {
     this.#found = found;
     this.#facts = facts;
-    this.#bySubject = groupBy(found.problems, ({ subject }) => keyOf(subject));
+    this.#bySubject = groupBy(
+      found.problems.filter((problem) => !isOfCertificate(problem)),
+      ({ subject }) => keyOf(subject),
+    );
     const lost = groupBy(found.problems.filter(isLoss), ({ key }) => key);
     this.#losses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
     this.#lossByNode = new Map(this.#losses.map((loss) => [loss.subject.id, loss]));
@@ -95,6 +98,8 @@ class Tracer {
     }
     // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
     if (problem.rule.topic === 'proxy') return this.#firstProxyWith(problem);
+    // An authority that is down hurts all sites in the same way.
+    if (isOfCertificate(problem)) return this.#firstCertificateWith(problem);
     if (kind === 'volume') return this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
     if (kind === 'stack') return this.#lossDuringDeploy(problem);
     const state = kind === 'service' ? this.#found.services.get(id) : undefined;
@@ -107,6 +112,11 @@ class Tracer {
 
   #firstProxyWith(problem: Problem): Problem | undefined {
     const first = this.#found.problems.find(({ rule }) => rule === problem.rule);
+    return first === problem ? undefined : first;
+  }
+
+  #firstCertificateWith(problem: Problem): Problem | undefined {
+    const first = this.#found.problems.find(({ rule, detail }) => rule === problem.rule && detail === problem.detail);
     return first === problem ? undefined : first;
   }
 
@@ -166,13 +176,15 @@ class Tracer {
     return isFailing ? undefined : services.flatMap(({ id }) => this.#lossOfTasks(id) ?? [])[0];
   }
 
-  #ownCauseOf({ subject, key }: Problem): string {
+  #ownCauseOf(problem: Problem): string {
+    const { subject, key } = problem;
+    if (isOfCertificate(problem)) return key;
     if (subject.kind !== 'service') return subject.kind === 'stack' ? keyOf(subject) : key;
     const { spec, stack_revision: madeBy = 0 } = this.#found.services.get(subject.id)?.service ?? {};
     const stack = this.#found.stacks.get(spec?.labels[STACK_LABEL] ?? '');
     const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');
     if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return keyOf(subject);
-    const since = Math.min(...this.#problemsOf(subject.id).map((problem) => problem.since));
+    const since = Math.min(...this.#problemsOf(subject.id).map((one) => one.since));
     const hasFailed = deploy.state === 'failed' && deploy.number === madeBy;
     const isOfDeploy = hasFailed || isUnderWay(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY;
     return keyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject);
@@ -191,6 +203,8 @@ class Tracer {
 }
 
 const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
+/** Such a problem may last for weeks, and says nothing about the tasks of its service. */
+const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';
 
 function circlesOf({ id, spec }: Service): string[] {
   const stack = spec.labels[STACK_LABEL];

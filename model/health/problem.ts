@@ -15,6 +15,7 @@ import type {
   Task,
   Volume,
 } from '../../proto/types.js';
+import type { CertificateView } from '../route/certificate-report.js';
 import type { Period } from '../usage/requests.js';
 import type { Times } from './times.js';
 
@@ -24,7 +25,7 @@ interface All<T> {
 }
 
 /** The part of a manager's store that tells whether all is well. */
-export interface HealthView {
+export interface HealthView extends CertificateView {
   nodes: All<Node>;
   services: All<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };

@@ -15,6 +15,7 @@ import { keyOf, type Facts, type Problem, type Rule, type Subject } from './prob
 import { proxyRule } from './proxies.js';
 import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type StackState } from './releases.js';
 import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
+import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
 
@@ -41,6 +42,9 @@ const SERVICE_RULES = [
   { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: updateRolledBack },
   { code: 'most_requests_fail', topic: 'requests', severity: 'critical', waits: 2, find: requestsFail(MOST_FAIL) },
   { code: 'some_requests_fail', topic: 'requests', severity: 'warning', waits: 4, find: requestsFail(SOME_FAIL) },
+  { code: 'site_certificate_expired', topic: 'https', severity: 'critical', waits: 1, find: site('expired') },
+  { code: 'site_certificate_overdue', topic: 'https', severity: 'warning', waits: 20, find: site('overdue') },
+  { code: 'site_certificate_missing', topic: 'https', severity: 'warning', waits: 20, find: site('pending') },
 ] as const satisfies readonly Rule<ServiceState>[];
 
 const STACK_RULES = [

@@ -60,7 +60,8 @@ function ofLeader(route: Route, view: CertificateView, now: Millis): Certificate
   const issued = record?.issued;
   const directory = directoryFor(route, view.cluster());
   const issuer = issuerAt(directory, view);
-  const isDue = !issued || issued.issuer_id !== issuer?.id || now >= parseTime(issued.renew_at);
+  const isOfOther = issued?.issuer_id !== issuer?.id;
+  const isDue = !issued || isOfOther || now >= parseTime(issued.renew_at);
   const setback = (isDue ? issuer?.setback : null) ?? record?.setback;
   const problems = [record?.obstacle, ...lostAddresses(record, view), setback?.problem];
   const report = {
@@ -71,7 +72,8 @@ function ofLeader(route: Route, view: CertificateView, now: Millis): Certificate
   };
   if (!issued) return report;
   const { not_after } = issued;
-  return { ...report, state: stateAt(now, overdueAt(issued), parseTime(not_after)), not_after };
+  const isStuck = isOfOther && (!!setback || record.obstacle !== '');
+  return { ...report, state: stateAt(now, isStuck ? now : overdueAt(issued), parseTime(not_after)), not_after };
 }
 
 function lostAddresses(record: SiteCertificate | undefined, { nodes }: CertificateView): string[] {

@@ -32,12 +32,15 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'managers_backup.failed',
   'incident.opened',
   'task.failed',
+  'certificate.failed',
+  'issuer.failed',
 ]);
 const GOOD: ReadonlySet<string> = new Set<EntryType>([
   'deploy.succeeded',
   'node.back',
   'manager.reachable',
   'incident.closed',
+  'certificate.issued',
 ]);
 
 const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
@@ -126,6 +129,11 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'grant.used': (e) => `${name(e)} signed in to the page, with ${roleOf(e)}`,
   'grant.removed': grantRemoved,
 
+  'certificate.issued': (e) => `${name(e)} got a certificate ${signed(e)}`,
+  'certificate.renewed': (e) => `${name(e)} got a new certificate ${signed(e)}`,
+  'certificate.failed': (e) => `the order of a certificate for ${name(e)} failed${why(e)}`,
+  'issuer.failed': (e) => `no certificate could be ordered from ${name(e)}${why(e)}`,
+
   touched: (e) => did(e, 'written'),
   gap,
 };
@@ -155,6 +163,7 @@ const whyHalted = (e: TimelineEntry): string => (fact(e, 'reason') === 'task_fai
 const fromTo = (e: TimelineEntry): string => `from ${fact(e, 'from')} to ${fact(e, 'to')}`;
 const onNode = ({ node }: TimelineEntry): string => (node ? ` on ${node}` : '');
 const times = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats + 1} times` : '');
+const signed = (e: TimelineEntry): string => `from ${fact(e, 'issuer')}, valid until ${fact(e, 'until').slice(0, 10)}`;
 const restored = (e: TimelineEntry): string => (fact(e, 'restores') ? ` to revision ${fact(e, 'restores')}` : '');
 
 /** Returns " after 4m12s", or "" if that is not known. */

@@ -80,6 +80,10 @@ const ACTIVITY = [
   'job.started', // the subject is the service
   'job.completed', // a task of a job has ended well
   'service.autoscaled', // from, to, cpu_percent
+  'certificate.issued', // the subject is named by the host. issuer, until
+  'certificate.renewed', // the same
+  'certificate.failed', // message
+  'issuer.failed', // an ACME authority does not answer, or refuses the account. message
   'touched', // a write that only matters to clients of the Docker API
 ] as const;
 

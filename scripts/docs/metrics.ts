@@ -2,6 +2,7 @@
 import { HOST_METRICS, TASK_METRICS } from '../../agent/usage/metrics.js';
 import type { Metric } from '../../lib/metrics.js';
 import { BACKUP_METRICS } from '../../manager/metrics/backups.js';
+import { CERTIFICATE_METRICS } from '../../manager/metrics/certificates.js';
 import { COUNT_METRICS, DURATION_METRICS } from '../../manager/metrics/counts.js';
 import { LEADER_METRICS, NODE_USE_METRICS, SERVICE_USE_METRICS } from '../../manager/metrics/leader.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from '../../manager/metrics/raft.js';
@@ -15,7 +16,7 @@ const SECTIONS: readonly { title: string; text: string; metrics: readonly Metric
     text: `**Every manager** serves the same values, from its own copy of the state, also without a majority.
 Combine them with \`max without (instance)\`, never with \`sum\`. The four gauges for objects and
 \`swarm_manager_tasks_total\` end in \`_total\` because Docker Swarm names them so.`,
-    metrics: [...STATE_METRICS, ...BACKUP_METRICS],
+    metrics: [...STATE_METRICS, ...BACKUP_METRICS, ...CERTIFICATE_METRICS],
   },
   {
     title: 'What has happened',

@@ -2,7 +2,9 @@ import { nodeReason } from '../../../model/reasons.js';
 import { proxyNotice, proxyTrouble } from '../../../model/route/proxy-trouble.js';
 import { storedNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
+import type { App } from '../../app.js';
 import { unary } from '../../call.js';
+import { SwarmError } from '../../../lib/errors.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { someOf } from '../../../lib/some-of.js';
 import { renderList } from '../../render/list.js';
@@ -29,11 +31,27 @@ export const addCommand: AddCommand = (command, app) => {
         const proxy = proxyTrouble(node);
         if (proxy) app.io.err(asLines([`Warning: ${nodeName(node)}: ${proxyNotice(proxy)}`]));
       }
+      if (rows.some(({ description }) => description?.proxy)) await warnOfCertificates(app);
       const versions = differentVersions(rows);
       if (versions !== '') app.io.err(`Warning: nodes run different versions of swarm-ts: ${versions}\n`);
     }),
   );
 };
+
+/** No authority sends a mail before a certificate expires, and this is the list that people look at most. */
+async function warnOfCertificates(app: App): Promise<void> {
+  const { routes } = await unary(app.control, 'ListRoutes', {}).catch((error: unknown) => {
+    if (!(error instanceof SwarmError)) throw error;
+    return { routes: [] }; // a worker may be allowed to list nodes, but never routes
+  });
+  for (const state of ['expired', 'overdue'] as const) {
+    const hosts = new Set(
+      routes.flatMap(({ route, certificate }) => (route && certificate?.state === state ? [route.host] : [])),
+    );
+    if (hosts.size > 0)
+      app.io.err(asLines([`Warning: the certificate of ${someOf([...hosts])} is ${state}: see "swarm route ls"`]));
+  }
+}
 
 /**
  * Returns the versions and their nodes, or "" if all nodes run the same version. They should differ only during an

@@ -22,8 +22,14 @@ export class AcmeClient implements Authority {
     const { email, eab_id: id, eab_key: key } = this.#settings;
     const contact = email === '' ? [] : [`mailto:${email}`];
     if (account.account_url !== '') {
-      await this.#session.post(account, account.account_url, { contact });
-      return account.account_url;
+      try {
+        await this.#session.post(account, account.account_url, { contact });
+        return account.account_url;
+      } catch (error) {
+        if (!(error instanceof AuthorityFailure) || error.kind !== 'refused') throw error;
+        // Not every authority lets accounts change. It still finds this one by its key.
+        return this.register({ ...account, account_url: '' });
+      }
     }
     const { newAccount, meta } = await this.#session.directory();
     if (meta?.externalAccountRequired && id === '')

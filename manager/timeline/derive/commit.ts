@@ -9,6 +9,7 @@ import { makeEntry } from '../entry.js';
 import { keyAt, type Position } from '../keys.js';
 import { ofGrant } from './access.js';
 import { ofChannel, ofIncident, ofSilence } from './alerts.js';
+import { ofCertificate, ofIssuer } from './certificates.js';
 import { ofCluster } from './cluster.js';
 import { dockerEventOf } from './docker-events.js';
 import { ofNode } from './nodes.js';
@@ -70,10 +71,12 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
       return ofChannel(event);
     case 'grant':
       return ofGrant(event);
+    case 'certificate':
+      return ofCertificate(event, context);
+    case 'issuer':
+      return ofIssuer(event);
     case 'service_revision':
     case 'notice':
-    case 'certificate':
-    case 'issuer':
       return [];
   }
 }

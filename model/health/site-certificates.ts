@@ -1,0 +1,38 @@
+/** The rules about the certificates of a service's routes. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { someOf } from '../../lib/some-of.js';
+import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
+import { certificateReport } from '../route/certificate-report.js';
+import type { Facts, Finding } from './problem.js';
+import type { ServiceState } from './slots.js';
+import { spanText } from './times.js';
+
+/** Time for the proxies to start, and for a first order. */
+const FIRST_ORDER: Millis = 2 * 60_000;
+
+type Bad = Exclude<CertificateReport['state'], 'valid'>;
+
+const WORDS: Record<Bad, (hosts: string, left: Millis) => [title: string, more: string]> = {
+  expired: (hosts) => [`the certificate of ${hosts} has expired`, 'Browsers refuse the site'],
+  overdue: (hosts, left) => [`the certificate of ${hosts} is overdue`, `It expires in ${spanText(left)}`],
+  pending: (hosts) => [`there is no certificate for ${hosts}`, 'Visitors cannot use HTTPS'],
+};
+
+/** The cause is only a detail, since it may quote what any server has answered. */
+export const siteCertificateRule =
+  (state: Bad) =>
+  ({ service }: ServiceState, { view, now }: Facts): Finding | undefined => {
+    const found = service.spec.routes.flatMap((route) => {
+      const report = certificateReport(route, view, now);
+      if (report?.state !== state) return [];
+      const asked = parseTime(view.certificates.byHost(route.host)?.created_at ?? service.updated_at);
+      if (state === 'pending' && now < asked + FIRST_ORDER) return [];
+      const end = parseTime(report.not_after);
+      return [{ ...report, host: route.host, end, since: { pending: asked, overdue: now, expired: end }[state] }];
+    });
+    const [first] = found.sort((a, b) => a.not_after.localeCompare(b.not_after));
+    if (!first) return undefined;
+    const [title, more] = WORDS[state](someOf([...new Set(found.map(({ host }) => host))], 3), first.end - now);
+    const advice = 'Use "swarm route ls" to see why';
+    return { title, text: `${title}. ${more}`, detail: first.problem, since: first.since, advice };
+  };
