@@ -19,6 +19,7 @@ import { watchEngine } from './engine/watch.js';
 import type { Databases } from './database.js';
 import { TaskFolder, type TaskFiles } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
+import type { CreateProxy, Proxy } from './ingress/proxy.js';
 import { Logs } from './logs.js';
 import type { Commands } from './network/commands.js';
 import { NameServer } from './network/dns/server.js';
@@ -97,6 +98,8 @@ export interface AgentOptions {
   log: Log;
   /** Creates this node's end of the managers' tunnels: `nodeTunnels(…)`. Undefined: their requests are ignored. */
   tunnels?: CreateTunnels | undefined;
+  /** Creates the proxy that serves routes: a `ProxyOnDemand`. Undefined: the node serves none. */
+  proxy?: CreateProxy | undefined;
   /** Learns what the managers say about this node. Undefined: the agent runs alone. */
   owner?: AgentOwner;
 }
@@ -116,6 +119,7 @@ export class Agent {
   #state: AgentState | undefined;
   #worker: Worker | undefined;
   #networks: Networks | undefined;
+  #proxy: Proxy | undefined;
   #sessions: Sessions | undefined;
   #withdrawal: Withdrawal | undefined;
   #measured: Measured | undefined;
@@ -257,7 +261,11 @@ export class Agent {
       },
     });
     const send: Reply = (message) => void sessions.send(message);
-    const talk = new NetworkTalk({ networks, clock, send });
+    const proxy = this.#options.proxy?.({
+      onStatus: () => this.#describe(),
+      onOpenRequests: (taskIds) => talk.openRequests(taskIds),
+    });
+    const talk: NetworkTalk = new NetworkTalk({ networks, proxy, clock, send });
     const withdrawal = new Withdrawal({ worker, reporter, send, clock, log });
     const samples = new SampleOutbox(sessions, clock);
     await this.#tidy('this host cannot have overlay networks', () => networks.open());
@@ -271,7 +279,9 @@ export class Agent {
       const dataPathAddr = dataPath.known.announced;
       const { wireguardKey, problems } = networks;
       const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, notice };
-      sessions.describe(describeNode(info(), { ...own, shortcomings: shortcomings?.known ?? [] }));
+      sessions.describe(
+        describeNode(info(), { ...own, shortcomings: shortcomings?.known ?? [], proxy: proxy?.status }),
+      );
     };
     const onInfo = (told: EngineInfo): void => {
       const isFirst = facts === undefined;
@@ -325,12 +335,14 @@ export class Agent {
         samples.add(measured, at);
       };
       const folders = () => ({ engine: facts?.rootDir, state: stateDir });
-      void new Sampler({ meter, engine, tasks: () => worker.running(), folders, onMeasured, clock, log }).run(signal);
+      const running = () => worker.running();
+      void new Sampler({ meter, engine, proxy, tasks: running, folders, onMeasured, clock, log }).run(signal);
     }
     this.#talking = sessions.run(signal);
     this.#state = state;
     this.#worker = worker;
     this.#networks = networks;
+    this.#proxy = proxy;
     this.#sessions = sessions;
     this.#withdrawal = withdrawal;
   }
@@ -375,6 +387,7 @@ export class Agent {
     this.#stop.abort();
     void this.#worker?.halt(); // do not wait for slow calls to the engine: the next agent finds their results
     await this.#talking;
+    await this.#proxy?.stop();
     await this.#networks?.close();
     await this.#state?.close();
     this.#state = undefined;
@@ -391,6 +404,7 @@ export class Agent {
     await this.#sessions?.announceLeave();
     await this.#stopWork();
     await this.#worker?.halt(); // otherwise a container that is being created would be missed
+    await this.#tidy('cannot remove the proxy', async () => this.#proxy?.remove());
     await removeAllContainers(engine, nodeId, log);
     const { err, left } = (await this.#networks?.removeAll()) ?? { err: '', left: '' };
     if (err !== '') log.error({ err }, 'cannot remove all networks');

@@ -1,3 +1,4 @@
+import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
 import { cut } from '../lib/cut.js';
 import { limits } from '../lib/limits.js';
@@ -27,6 +28,7 @@ export interface OwnFacts {
   apiAt: string;
   /** See NodeDescription.page. */
   pageAt: string;
+  proxy?: ProxyStatus | undefined;
 }
 
 export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
@@ -60,5 +62,6 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     encryption_problem: cut(encryption, limits.status_text_bytes_max),
     docker_api: own.apiAt,
     page: own.pageAt,
+    proxy: own.proxy ?? null,
   });
 }

@@ -1,6 +1,6 @@
 /**
  * Connects the managers with this node's networks. It passes on their changes, confirms when these are in force,
- * answers checks, and reports containers that users run by hand. If a change cannot be put in force, it reports the
+ * answers checks, and reports containers that users run by hand, and the open requests of the node's proxy. If a change cannot be put in force, it reports the
  * error, and reports again after each retry for as long as the session lasts.
  */
 import type { Clock, Millis } from '../lib/clock.js';
@@ -11,6 +11,7 @@ import type { PortListener } from '../proto/gen/swarm/v1/PortListener.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
 import { sameMessage } from '../proto/objects.js';
 import type { AttachedContainer } from '../proto/types.js';
+import type { Proxy } from './ingress/proxy.js';
 import type { PathReport } from './network/paths.js';
 import type { Outcome } from './network/record-reconciler.js';
 import type { Reply } from './session.js';
@@ -31,17 +32,22 @@ export interface ToldNetworks {
   listeners(ports: readonly string[]): Promise<PortListener[]>;
 }
 
+type ToldProxy = Pick<Proxy, 'update' | 'owns'>;
+
 export class NetworkTalk {
   readonly #networks: ToldNetworks;
+  readonly #proxy: ToldProxy | undefined;
   readonly #clock: Clock;
   /** Sends to the manager of the present session. */
   readonly #send: Reply;
   /** Undefined before the first report. */
   #attached: readonly AttachedContainer[] | undefined;
+  #openRequests: readonly string[] = [];
   /** Counts the received changes. An error for an earlier count is obsolete. */
   #told = 0;
 
-  constructor(options: { networks: ToldNetworks; clock: Clock; send: Reply }) {
+  constructor(options: { networks: ToldNetworks; proxy?: ToldProxy | undefined; clock: Clock; send: Reply }) {
+    this.#proxy = options.proxy;
     this.#networks = options.networks;
     this.#clock = options.clock;
     this.#send = options.send;
@@ -49,12 +55,18 @@ export class NetworkTalk {
 
   assigned({ networks, kind, resumes_networks, sequence }: Assignments, reply: Reply): void {
     if (!networks) return;
-    this.#networks.update(networks, kind === 'full' && !resumes_networks ? 'full' : 'increment');
-    this.#acknowledge(++this.#told, sequence, reply);
+    const set = kind === 'full' && !resumes_networks ? 'full' : 'increment';
+    this.#networks.update(networks, set);
+    // The proxy may ask a new task only when the kernel knows the way to it.
+    const inForce = this.#networks.applied().then(async (outcome) => {
+      await this.#proxy?.update(networks, set);
+      return outcome;
+    });
+    this.#acknowledge(inForce, ++this.#told, sequence, reply);
   }
   check({ check_id, ports }: NetworkCheck, sequence: number, reply: Reply): void {
     const answer = async (): Promise<void> => {
-      const found = ports.length > 0 ? { listeners: await this.#networks.listeners(ports) } : await this.#verify();
+      const found = ports.length > 0 ? { listeners: await this.#listeners(ports) } : await this.#verify();
       reply({ network_report: { check_id, sequence, ...found } });
     };
     answer().catch((error: unknown) =>
@@ -67,6 +79,11 @@ export class NetworkTalk {
    */
   begun(): void {
     if (this.#attached) this.#tell(this.#attached);
+    if (this.#openRequests.length > 0) this.openRequests(this.#openRequests);
+  }
+  openRequests(taskIds: readonly string[]): void {
+    this.#openRequests = taskIds;
+    this.#send({ open_requests: { task_ids: [...taskIds] } });
   }
   attached(containers: readonly AttachedContainer[]): void {
     if (this.#attached && sameMessage([...this.#attached], [...containers])) return;
@@ -74,6 +91,9 @@ export class NetworkTalk {
     this.#tell(containers);
   }
 
+  async #listeners(ports: readonly string[]): Promise<PortListener[]> {
+    return (await this.#networks.listeners(ports)).filter((listener) => !this.#proxy?.owns(listener));
+  }
   async #verify(): Promise<PathReport> {
     const [inForce, { facts, notes }] = await Promise.all([this.#networks.facts(), this.#networks.paths()]);
     return { facts: [...inForce, ...facts].sort(), notes };
@@ -81,15 +101,15 @@ export class NetworkTalk {
   #tell(attached: readonly AttachedContainer[]): void {
     this.#send({ attached: { containers: [...attached] } });
   }
-  #acknowledge(told: number, sequence: number, reply: Reply, pause = RETRY_FIRST): void {
-    void this.#networks.applied().then(({ err, isStopped }) => {
+  #acknowledge(inForce: Promise<Outcome>, told: number, sequence: number, reply: Reply, pause = RETRY_FIRST): void {
+    void inForce.then(({ err, isStopped }) => {
       // the later changes are applied together with these, and get their own answer
       if (told !== this.#told && err !== '') return;
       reply({ network_ack: { sequence, err } });
       if (err === '' || isStopped) return;
       this.#clock.after(pause, () => {
         const next = Math.min(2 * pause, RETRY_MOST);
-        if (told === this.#told) this.#acknowledge(told, sequence, reply, next);
+        if (told === this.#told) this.#acknowledge(this.#networks.applied(), told, sequence, reply, next);
       });
     });
   }

@@ -119,7 +119,7 @@ async function run(flags: Flags): Promise<void> {
     ...(flags.metrics && { metricsAt: flags.metrics }),
     page,
     engine: new DockerEngine({ addr: engine, clock, unit }),
-    tasksDir: tasksFolder(flags.stateDir),
+    ...memoryFolders(flags.stateDir),
     allowed: flags.allow,
     commands: new SystemCommands({ clock }),
     meter: new KernelMeter(clock),
@@ -181,11 +181,12 @@ function unitOf(addr: string, clock: Clock, log: Log): SystemdUnit | undefined {
 }
 
 /**
- * Returns a folder that only this daemon uses, like its state directory. With the default state directory it is below
+ * Returns folders that only this daemon uses, like its state directory. With the default state directory they are below
  * /run, which is in memory without a mount.
  */
-function tasksFolder(stateDir: string): string {
-  return stateDir === DEFAULT_STATE_DIR ? '/run/swarm/tasks' : join(resolve(stateDir), 'run');
+function memoryFolders(stateDir: string): { tasksDir: string; proxyDir: string } {
+  if (stateDir === DEFAULT_STATE_DIR) return { tasksDir: '/run/swarm/tasks', proxyDir: '/run/swarm/proxy' };
+  return { tasksDir: join(resolve(stateDir), 'run'), proxyDir: join(resolve(stateDir), 'run-proxy') };
 }
 
 function unixPath(host: string): string {

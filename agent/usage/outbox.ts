@@ -32,8 +32,8 @@ export class SampleOutbox {
   }
 
   /** While the session is behind, samples wait here, where they delay no heartbeat, until they are too old. */
-  add({ host, tasks }: Measured, at: Millis): void {
-    const sample = { host, tasks: tasks.map(({ task, use }) => ({ task_id: task.id, use })) };
+  add({ tasks, ...rest }: Measured, at: Millis): void {
+    const sample = { ...rest, tasks: tasks.map(({ task, use }) => ({ task_id: task.id, use })) };
     this.#kept = [...this.#kept.filter((one) => one.at > at - SAMPLES_KEPT), { at, sample }];
     const sentUntil = this.#sentUntil;
     if (sentUntil === undefined || this.#line.isBehind) return;

@@ -12,6 +12,7 @@ import { resolvesWithin } from '../../lib/within.js';
 import { SAMPLE_EVERY, useBetween, type Counted, type Use } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
+import type { Proxy } from '../ingress/proxy.js';
 import { pause } from '../pause.js';
 import type { Measured } from './measured.js';
 import type { Folders, Meter, RunningContainer } from './meter.js';
@@ -29,6 +30,7 @@ export interface RunningTask {
 export interface SamplerOptions {
   meter: Meter;
   engine: Pick<Engine, 'containerTotals'>;
+  proxy?: Pick<Proxy, 'sample'> | undefined;
   tasks: () => readonly RunningTask[];
   folders: () => Folders;
   /** `at`: by the monotonic clock. */
@@ -59,7 +61,7 @@ export class Sampler {
   }
 
   async #measure(at: Millis): Promise<Measured> {
-    const { meter, tasks, folders } = this.#options;
+    const { meter, proxy, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
     const reading = await meter.read(containers, folders());
@@ -72,6 +74,7 @@ export class Sampler {
       return useBetween(before.get(key), counted);
     };
     return {
+      ...(proxy && { requests: await proxy.sample() }),
       host: { ...reading.host, use: useOf(HOST, { at, totals: reading.host.use ?? {} }) },
       tasks: running.flatMap(({ task, container: { id } }) => {
         const counted = reading.containers.get(id) ?? answers.get(id);

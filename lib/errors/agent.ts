@@ -5,4 +5,12 @@ export const agent = {
   OUT_OF_SEQUENCE: row('task updates from the managers arrived out of order: {got} after {last}', 'ABORTED', true),
   DEPENDENCY_MISSING: row('this node did not get {what} from the managers', 'FAILED_PRECONDITION'),
   SECRETS_UNAVAILABLE: row('this node cannot keep secrets and configs in memory: {detail}', 'FAILED_PRECONDITION'),
+  PROXY_GONE: row('the proxy does not run: {detail}', 'UNAVAILABLE', true),
+  PROXY_SILENT: row('the proxy does not answer: {detail}', 'UNAVAILABLE', true),
+  PROXY_REFUSED: row('the proxy refuses a change, and serves as before: {detail}', 'INTERNAL'),
+  PROXY_FAILED: row('the proxy does not start with the image {image}: {detail}', 'FAILED_PRECONDITION'),
+  PROXY_PORT_TAKEN: row(
+    'the proxy needs port {port}, on which {program} listens. Stop that program, or give this node the label swarm-ts.proxy=false',
+    'FAILED_PRECONDITION',
+  ),
 };

@@ -16,4 +16,16 @@ export const routes = {
   acme_retry_after_ms_max: 7 * 86_400_000,
   /** Milliseconds that a name server or an address has to answer the leader's own check of a name. */
   name_check_ms: 3_000,
+  /** Bytes of a site's chain and key. They must fit into one buffer of HAProxy. */
+  proxy_pem_bytes_max: 15_000,
+  /** Milliseconds from one reload of a proxy to the next. Changes in that time share one. */
+  proxy_reload_gap_ms: 1_000,
+  /** Milliseconds for which a proxy's worker keeps its connections after a reload or a new image. */
+  proxy_old_worker_ms: 3_600_000,
+  /** Reloads after which an old worker is ended earlier. Each has all routes and certificates in memory. */
+  proxy_old_workers_max: 20,
+  /** Milliseconds in which a proxy must start or reload. */
+  proxy_start_ms: 60_000,
+  /** Milliseconds in which a proxy must answer a command. */
+  proxy_answer_ms: 20_000,
 } as const;

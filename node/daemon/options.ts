@@ -29,6 +29,8 @@ export interface DaemonOptions {
   engine: Engine;
   /** Folder for the files of tasks' secrets and configs. */
   tasksDir: string;
+  /** Folder for the files of the proxy. Default: the node serves no routes. */
+  proxyDir?: string;
   /** What tasks may do on this host beyond a plain container (model/service/opt-ins.ts). */
   allowed: readonly string[];
   /** Returns one line for each requirement of a node that the host does not meet. */

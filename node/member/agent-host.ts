@@ -5,6 +5,8 @@
  * Writes: the managers' addresses and the permission to read, in node.json.
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
+import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
+import type { CreateProxy } from '../../agent/ingress/proxy.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
 import { hostProbes } from '../../agent/ready/probes.js';
 import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
@@ -53,6 +55,7 @@ export class AgentHost implements Part, AgentOwner {
       nodeId: identity.current.nodeId,
       transport: grpcTransport(identity, () => ({ name: start, isCopy: copy.isCopy })),
       tunnels: tunnelsOf(options),
+      proxy: proxyOf(options),
       owner: this,
       managers: () => manager.addresses,
       ownPort: () => (manager.current ? parseAddr(file.state.listenAddr).port : undefined),
@@ -124,6 +127,12 @@ export class AgentHost implements Part, AgentOwner {
     file.remember({ managers: [...managers], ...(wasCopy && { isCopy: false }) });
     if (wasCopy) roles.changed();
   }
+}
+
+function proxyOf({ proxyDir, identity, engine, commands, clock, random, log }: Options): CreateProxy | undefined {
+  if (proxyDir === undefined) return undefined;
+  const { nodeId } = identity.current;
+  return (events) => new ProxyOnDemand({ nodeId, proxyDir, engine, commands, clock, random, log }, events);
 }
 
 function tunnelsOf({ engineAddr, engine, identity, file, clock, random, log }: Options): CreateTunnels | undefined {

@@ -25,6 +25,8 @@ export interface MemberDependencies {
   /** For the agent: folder in memory for the files of tasks, and what tasks may do here (model/service/opt-ins.ts). */
   tasksDir: string;
   allowed: readonly string[];
+  /** Folder in memory for the files of the proxy. Undefined: the node serves no routes. */
+  proxyDir?: string | undefined;
   commands: Commands;
   shortcomings?: (() => Promise<readonly string[]>) | undefined;
   meter?: Meter | undefined;

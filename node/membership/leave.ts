@@ -1,6 +1,7 @@
 /** `swarm leave`: which nodes may leave, how they do, and what remains. */
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { isNamedAsLabelled } from '../../agent/engine/container-config.js';
+import { OWNER_LABEL, removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
@@ -48,7 +49,7 @@ export async function leaveSwarm(membership: Membership, { force }: LeaveRequest
  * errors of removeAllContainers, and SECRETS_UNAVAILABLE.
  */
 async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Promise<string> {
-  const { stateDir, tasksDir, engine } = host;
+  const { stateDir, tasksDir, proxyDir, engine } = host;
   const nodeId = await unlessDamaged(certifiedNode(stateDir));
   const { managers = [], advertiseAddr } = (await unlessDamaged(loadNodeState(stateDir))) ?? {};
   const isLocked = blocked.code === 'SWARM_LOCKED';
@@ -56,8 +57,11 @@ async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Prom
   if (nodeId === undefined) {
     const all = await engine.listContainers({});
     const ofSwarms = all.filter((each) => each.labels[NODE_LABEL] !== undefined && isNamedAsLabelled(each));
-    left.containers = ofSwarms.map(({ id }) => id);
+    const proxies = all.filter(({ labels }) => labels[OWNER_LABEL] !== undefined);
+    left.containers = [...ofSwarms, ...proxies].map(({ id }) => id);
+    if (proxyDir !== undefined) await removeProxyFolder(proxyDir);
   } else {
+    if (proxyDir !== undefined) await removeProxy({ engine, nodeId, proxyDir });
     await removeAllContainers(engine, nodeId, host.log);
     left.networks = await removeAllNetworks({ ...host, nodeId });
     if (managers.some((addr) => addr !== advertiseAddr))

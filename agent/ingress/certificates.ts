@@ -1,0 +1,60 @@
+/**
+ * Brings the certificates of the records into the serving worker. HAProxy is their judge: a certificate is listed in the
+ * files only when a worker has taken it, so a bad one cannot make a reload fail.
+ */
+import type { ProxyFolder } from './folder.js';
+import type { ProxyRecords } from './records.js';
+import type { Certificates } from './setup-files.js';
+import type { WorkerCertificates } from './worker-certificates.js';
+
+/** Changes of tasks wait for this many at most. */
+const AT_A_TIME = 25;
+
+export class CertificateInstaller {
+  readonly #records: ProxyRecords;
+  readonly #folder: ProxyFolder;
+  /** HAProxy's reasons, by the names of certificates. */
+  readonly #refused = new Map<string, string>();
+
+  constructor(records: ProxyRecords, folder: ProxyFolder) {
+    this.#records = records;
+    this.#folder = folder;
+  }
+
+  get problems(): string[] {
+    if (this.#refused.size === 0) return [];
+    return [...this.#records.certificates].flatMap(([host, { name }]) => {
+      const reason = this.#refused.get(name);
+      return reason === undefined ? [] : `the proxy refuses the certificate of ${host}: ${reason}`;
+    });
+  }
+
+  /** Makes some of the due changes, and returns how many. */
+  async install(worker: WorkerCertificates): Promise<number> {
+    const held = await worker.held();
+    const gone = [...held.keys()].filter((host) => !this.#records.certificates.has(host)).slice(0, AT_A_TIME);
+    const due = this.#usable()
+      .filter(({ host, name }) => held.get(host) !== name)
+      .slice(0, AT_A_TIME);
+    for (const { host, name, pem } of due) {
+      await this.#folder.writeCertificate(name, pem);
+      const reason = await worker.install(host, name, pem);
+      if (reason !== undefined) this.#refused.set(name, reason);
+    }
+    for (const host of gone) await worker.remove(host);
+    return due.length + gone.length;
+  }
+
+  /** Writes all that are not known to be bad, for a start without a worker that could try them. */
+  async writeUntried(): Promise<Certificates> {
+    const usable = this.#usable();
+    for (const { name, pem } of usable) await this.#folder.writeCertificate(name, pem);
+    return new Map(usable.map(({ host, name }) => [host, name]));
+  }
+
+  #usable(): { host: string; name: string; pem: string }[] {
+    return [...this.#records.certificates].flatMap(([host, { name, pem }]) =>
+      pem === undefined || this.#refused.has(name) ? [] : { host, name, pem },
+    );
+  }
+}

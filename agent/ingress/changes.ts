@@ -1,0 +1,55 @@
+/** The commands that give a running worker another setup with the same backends. Pure. */
+import { inside, routesFile } from './paths.js';
+import { serverOptions } from './setup-files.js';
+import { SCHEMES, type Scheme, type Setup } from './setup.js';
+
+/** Names a server in commands. */
+export const serverPath = (backend: string, server: string): string => `${backend}/${server}`;
+
+export interface Changes {
+  /** In an order in which no route is without a server. */
+  commands: string[];
+  /** Paths of servers that begin to get requests, and of those that get no more. */
+  opened: string[];
+  closed: string[];
+}
+
+/** `isClosed`: whether the worker has this server, although it is not in `held`. */
+export function changesBetween(held: Setup, next: Setup, isClosed: (path: string) => boolean): Changes {
+  const [weighted, silenced, opened, closed]: [string[], string[], string[], string[]] = [[], [], [], []];
+  for (const [backend, wanted] of next.backends) {
+    const had = held.backends.get(backend) ?? new Map<string, number>();
+    for (const [server, weight] of wanted) {
+      if (had.get(server) === weight) continue;
+      const path = serverPath(backend, server);
+      const setWeight = `set server ${path} weight ${weight}`;
+      if (had.has(server)) (weight === 0 ? silenced : weighted).push(setWeight);
+      else {
+        weighted.push(isClosed(path) ? setWeight : `add server ${path} ${serverOptions(backend, server, weight)}`);
+        opened.push(path);
+      }
+    }
+    for (const server of had.keys()) if (!wanted.has(server)) closed.push(serverPath(backend, server));
+  }
+  const commands = [
+    ...weighted,
+    ...opened.map((path) => `set server ${path} state ready`),
+    ...SCHEMES.flatMap((scheme) => routeCommands(scheme, held, next)),
+    ...silenced,
+    ...closed.map((path) => `set server ${path} state maint`),
+  ];
+  return { commands, opened, closed };
+}
+
+/** Longer paths come first and go last, so that their requests never reach the route of a shorter one. */
+function routeCommands(scheme: Scheme, held: Setup, next: Setup): string[] {
+  const [had, wanted, file] = [held.routes[scheme], next.routes[scheme], inside(routesFile(scheme))];
+  const changed = [...wanted].filter(([key, destination]) => had.get(key) !== destination);
+  const removed = [...had.keys()].filter((key) => !wanted.has(key));
+  return [
+    ...changed
+      .sort(([a], [b]) => b.length - a.length)
+      .map(([key, destination]) => `${had.has(key) ? 'set' : 'add'} map ${file} ${key} ${destination}`),
+    ...removed.sort((a, b) => a.length - b.length).map((key) => `del map ${file} ${key}`),
+  ];
+}

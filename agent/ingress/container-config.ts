@@ -1,0 +1,41 @@
+/** The request that creates a container of the proxy. Of the image, it needs only a program `haproxy` in PATH. Pure. */
+import type { ContainerConfig } from '../engine/engine.js';
+import { containerName, IMAGE_LABEL, OWNER_LABEL, type ProxyHost } from './host.js';
+import { BACKENDS_FILE, inside, masterFile, MOUNTED_AT, SETTINGS_FILE, sharedFolder, WORKER_SOCKET } from './paths.js';
+
+export function proxyConfig(
+  { nodeId, proxyDir }: Pick<ProxyHost, 'nodeId' | 'proxyDir'>,
+  { number, image }: { number: number; image: string },
+): ContainerConfig {
+  return {
+    name: containerName(nodeId, number),
+    Image: image,
+    Labels: { [OWNER_LABEL]: nodeId, [IMAGE_LABEL]: image },
+    Entrypoint: ['haproxy'],
+    Cmd: [
+      ...['-W', '-db', '-f', inside(SETTINGS_FILE), '-f', inside(BACKENDS_FILE)],
+      ...['-S', `${inside(masterFile({ number, isRetired: false }))},mode,600`],
+      // Takes over the listening sockets of the container before, with the connections that wait there.
+      ...['-x', inside(WORKER_SOCKET)],
+    ],
+    // Engines give no capabilities to other users. Only the master stays root, and it reads no request.
+    User: '0:0',
+    WorkingDir: '/',
+    StopSignal: 'SIGUSR1',
+    Healthcheck: { Test: ['NONE'] },
+    HostConfig: {
+      NetworkMode: 'host',
+      // An engine that remaps users allows the host's network only so.
+      UsernsMode: 'host',
+      RestartPolicy: { Name: 'unless-stopped' },
+      Init: false,
+      // After a reboot the folder is gone, so the engine cannot start the container.
+      Mounts: [{ Type: 'bind', Source: sharedFolder(proxyDir), Target: MOUNTED_AT }],
+      ReadonlyRootfs: true,
+      CapDrop: ['ALL'],
+      CapAdd: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'KILL'],
+      // SELinux would not let it use the folder.
+      SecurityOpt: ['no-new-privileges=true', 'label=disable'],
+    },
+  };
+}

@@ -1,0 +1,166 @@
+/**
+ * The node's proxy: creates its parts and runs them in two loops. One talks to HAProxy, and is quick. The other talks to
+ * the engine, and may wait for an image for minutes.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { Backoff } from '../../lib/backoff.js';
+import type { Millis } from '../../lib/clock.js';
+import { cut } from '../../lib/cut.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { resolvesWithin } from '../../lib/within.js';
+import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import { Containers } from './containers.js';
+import { ProxyFolder } from './folder.js';
+import { removeProxyFolder, type ProxyHost } from './host.js';
+import { firewallProblem, LISTENED } from './obstacles.js';
+import type { LoadedProxy } from './on-demand.js';
+import type { ProxyEvents } from './proxy.js';
+import type { ProxyRecords } from './records.js';
+import { Rounds } from './rounds.js';
+import { Steering } from './steering.js';
+
+const RETRY = { first: 1_000, most: 30_000 };
+/** Firewalls change without an event. */
+const LOOK_EVERY: Millis = 60_000;
+/** The longest delay of a confirmation or a sample by a proxy that is busy or hangs. */
+const PATIENCE: Millis = 3_000;
+
+export class Haproxy implements LoadedProxy {
+  readonly #host: ProxyHost;
+  readonly #records: ProxyRecords;
+  readonly #events: ProxyEvents;
+  readonly #stop = new AbortController();
+  readonly #folder: ProxyFolder;
+  readonly #steering: Steering;
+  readonly #containers: Containers;
+  readonly #containerRounds: Rounds;
+  readonly #backoff: Backoff;
+  /** Aborted when the containers need another look, which must not wait for an image. */
+  #pulling = new AbortController();
+  /** What the containers were last asked for. Null: nothing yet. Undefined: no proxy. */
+  #image: string | undefined | null = null;
+  #version = -1;
+  #followed = Promise.resolve();
+  #wasServing = false;
+  #failure = '';
+  #firewall = '';
+  #status: ProxyStatus | undefined;
+  #open: readonly string[] = [];
+
+  constructor(host: ProxyHost, records: ProxyRecords, events: ProxyEvents) {
+    const { signal } = this.#stop;
+    this.#host = host;
+    this.#records = records;
+    this.#events = events;
+    this.#folder = new ProxyFolder(host.proxyDir);
+    this.#steering = new Steering({ ...host, records, folder: this.#folder, signal, onRound: () => this.#steered() });
+    this.#containers = new Containers(host, this.#folder, this.#steering, () => this.#lookAtContainers());
+    this.#containerRounds = new Rounds(() => this.#keepContainers(), host.clock, signal);
+    this.#backoff = new Backoff({ ...RETRY, random: host.random });
+  }
+
+  async follow(): Promise<void> {
+    const { version, proxy } = this.#records;
+    if (this.#image !== proxy?.image) {
+      this.#image = proxy?.image;
+      this.#failure = '';
+      this.#backoff.reset();
+      this.#lookAtContainers();
+    }
+    if (version !== this.#version) this.#followed = this.#steering.follow();
+    this.#version = version;
+    if (this.#steering.mayHaveWorkers) await resolvesWithin(this.#host.clock, PATIENCE, this.#followed);
+    this.#tellOpenRequests();
+  }
+
+  get status(): ProxyStatus | undefined {
+    return this.#status;
+  }
+
+  async sample(): Promise<RequestSample[]> {
+    if (this.#records.proxy) await resolvesWithin(this.#host.clock, PATIENCE, this.#steering.count());
+    return this.#steering.takeSamples();
+  }
+
+  /** No other program can listen on its ports while it does. If one did first, the proxy has failed. */
+  owns({ port, program }: PortListener): boolean {
+    const mayListen = this.#records.proxy !== undefined && this.#status?.state !== 'failed';
+    return mayListen && program === 'haproxy' && LISTENED.includes(port);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort();
+    this.#pulling.abort();
+    const settled = Promise.all([this.#steering.settled(), this.#containerRounds.settled()]);
+    await resolvesWithin(this.#host.clock, PATIENCE, settled);
+  }
+
+  #lookAtContainers(): void {
+    this.#pulling.abort();
+    void this.#containerRounds.ask();
+  }
+
+  async #keepContainers(): Promise<Millis | undefined> {
+    const { signal: pulling } = (this.#pulling = new AbortController());
+    const { proxy } = this.#records;
+    try {
+      if (!proxy) return await this.#removeAll();
+      await this.#containers.serve(proxy.image, { pulling, stop: this.#stop.signal });
+      this.#failure = '';
+      this.#backoff.reset();
+      this.#tellStatus();
+      this.#firewall = await firewallProblem(this.#host.commands).catch(() => this.#firewall);
+      return LOOK_EVERY;
+    } catch (error) {
+      if (error !== pulling.reason) this.#failure = messageOf(error);
+      return this.#backoff.next();
+    } finally {
+      this.#tellStatus();
+    }
+  }
+
+  async #removeAll(): Promise<Millis | undefined> {
+    const isDone = await this.#containers.retireAll();
+    await (isDone ? removeProxyFolder(this.#host.proxyDir) : this.#folder.keepCertificates([]));
+    return isDone ? undefined : LOOK_EVERY;
+  }
+
+  #steered(): void {
+    const { isServing } = this.#steering;
+    if (this.#wasServing && !isServing) this.#lookAtContainers();
+    this.#wasServing = isServing;
+    this.#tellOpenRequests();
+    this.#tellStatus();
+  }
+
+  #tellOpenRequests(): void {
+    const open = this.#steering.openRequests();
+    if (isDeepStrictEqual(open, this.#open)) return;
+    this.#open = open;
+    this.#events.onOpenRequests(open);
+  }
+
+  #tellStatus(): void {
+    const status = this.#presentStatus();
+    if (this.#stop.signal.aborted || isDeepStrictEqual(status, this.#status)) return;
+    if (status?.problem && status.problem !== this.#status?.problem)
+      this.#host.log.warn({ problem: status.problem }, 'the proxy has a problem');
+    this.#status = status;
+    this.#events.onStatus();
+  }
+
+  #presentStatus(): ProxyStatus | undefined {
+    const { proxy } = this.#records;
+    if (!proxy) return undefined;
+    const { isServing, problems } = this.#steering;
+    const all = [this.#failure, this.#firewall, ...problems, ...this.#records.problems].filter((each) => each !== '');
+    return {
+      state: isServing ? 'serving' : this.#failure === '' ? 'starting' : 'failed',
+      problem: cut(all.join('; '), limits.status_text_bytes_max),
+      image: (isServing && this.#containers.image) || proxy.image,
+    };
+  }
+}

@@ -1,0 +1,63 @@
+/** What a proxy consists of on its host: containers and a folder. This much is needed to find and remove one. */
+import { existsSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../lib/clock.js';
+import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
+import { systemTmpfs } from '../dependencies/tmpfs.js';
+import type { Engine } from '../engine/engine.js';
+import type { Commands } from '../network/commands.js';
+
+export interface ProxyHost {
+  nodeId: string;
+  engine: Engine;
+  commands: Commands;
+  /** The folder for the proxy's files. A tmpfs is mounted there if it is not one yet. */
+  proxyDir: string;
+  clock: Clock;
+  random: Random;
+  log: Log;
+}
+
+/** Its value is the node's id. */
+export const OWNER_LABEL = 'swarm-ts.proxy.node';
+export const IMAGE_LABEL = 'swarm-ts.proxy.image';
+
+export interface ProxyContainer {
+  id: string;
+  /** Each container gets a higher one than those that exist. */
+  number: number;
+  image: string;
+}
+
+export const containerName = (nodeId: string, number: number): string => `swarm-proxy.${number}.${nodeId}`;
+
+/** Returns the newest first. A container with the label but another name is a user's, from `docker commit`. */
+export async function proxyContainers({
+  engine,
+  nodeId,
+}: Pick<ProxyHost, 'engine' | 'nodeId'>): Promise<ProxyContainer[]> {
+  return (await engine.listContainers({ [OWNER_LABEL]: nodeId }))
+    .flatMap(({ id, name, labels }) => {
+      const number = Number(name.split('.')[1]);
+      return name === containerName(nodeId, number) ? [{ id, number, image: labels[IMAGE_LABEL] ?? '' }] : [];
+    })
+    .sort((a, b) => b.number - a.number);
+}
+
+/** Open requests get a moment to end. Throws the errors of the engine. */
+export async function removeProxy(host: Pick<ProxyHost, 'engine' | 'nodeId' | 'proxyDir'>): Promise<void> {
+  const { engine, proxyDir } = host;
+  for (const { id } of await proxyContainers(host)) {
+    await Promise.allSettled([engine.stopContainer(id, 1_000)]); // the removal kills it otherwise
+    await engine.removeContainer(id);
+  }
+  await removeProxyFolder(proxyDir);
+}
+
+export async function removeProxyFolder(path: string): Promise<void> {
+  if (!existsSync(path)) return;
+  for (const name of await readdir(path)) await rm(join(path, name), { recursive: true, force: true });
+  await systemTmpfs.remove(path);
+}

@@ -1,0 +1,66 @@
+/** The first process of a container. It starts the workers, and passes commands to each of them, old ones too. */
+import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { readFailure, readWorkers } from './answers.js';
+import type { FoundSocket } from './folder.js';
+import { askAt, type Ask } from './socket.js';
+import { Worker } from './worker.js';
+
+const RELOADED_POLL: Millis = 20;
+
+export class Master {
+  readonly #clock: Clock;
+  #socket: FoundSocket;
+  /** By pid. */
+  readonly #workers = new Map<number, Worker>();
+  #newest: number | undefined;
+
+  constructor(socket: FoundSocket, clock: Clock) {
+    this.#socket = socket;
+    this.#clock = clock;
+  }
+
+  get workers(): Worker[] {
+    return [...this.#workers.values()];
+  }
+  /** The worker that takes new connections. Undefined: the master does not answer, or is told to stop. */
+  get serving(): Worker | undefined {
+    return this.#newest === undefined || this.#socket.isRetired ? undefined : this.#workers.get(this.#newest);
+  }
+
+  /** Finds the workers. If the master is only silent, they may still serve, so they stay known. */
+  async look(socket: FoundSocket): Promise<void> {
+    // The workers of a restarted container have the same pids as those before.
+    if (socket.identity !== this.#socket.identity) this.#workers.clear();
+    this.#socket = socket;
+    try {
+      const { pids, newest } = readWorkers(await this.#ask('show proc'));
+      for (const pid of this.#workers.keys()) if (!pids.includes(pid)) this.#workers.delete(pid);
+      // An old worker may end at any moment, which must not hide the others.
+      for (const pid of pids.filter((each) => !this.#workers.has(each)))
+        await Promise.allSettled([Worker.read(this.#ask, pid, this.#clock).then((it) => this.#workers.set(pid, it))]);
+      this.#newest = newest;
+    } catch (error) {
+      this.#newest = undefined;
+      if (hasCode(error, 'PROXY_GONE')) this.#workers.clear();
+      else throw error;
+    }
+  }
+
+  /** Starts a new worker with the files. Throws PROXY_REFUSED if the one before keeps serving. */
+  async reload(signal: AbortSignal): Promise<void> {
+    const deadline = this.#clock.monotonic() + limits.proxy_start_ms;
+    // HAProxy 2.6 does not answer this, and refuses connections until it has loaded the files.
+    const said = await this.#ask('reload').catch(() => '');
+    for (;;) {
+      const { newest } = readWorkers(await this.#ask('show proc').catch(() => ''));
+      if (newest !== undefined && newest !== this.#newest) return;
+      if (newest !== undefined || this.#clock.monotonic() >= deadline)
+        throw swarmError('PROXY_REFUSED', { detail: readFailure(said) ?? 'the log of its container says why' });
+      await sleep(this.#clock, RELOADED_POLL, signal);
+    }
+  }
+
+  readonly #ask: Ask = (line) => askAt(this.#socket.path, this.#clock)(line);
+}

@@ -1,0 +1,76 @@
+/** A proxy whose code is loaded when the node is told to run one, or finds one that it must remove. */
+import { messageOf } from '../../lib/errors.js';
+import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import { proxyContainers, removeProxy, type ProxyHost } from './host.js';
+import type { Proxy, ProxyEvents } from './proxy.js';
+import { ProxyRecords } from './records.js';
+
+/** A proxy that follows records which somebody else keeps. */
+export interface LoadedProxy extends Omit<Proxy, 'update' | 'remove'> {
+  /** Like `Proxy.update`, after the records have changed. */
+  follow(): Promise<void>;
+}
+
+export class ProxyOnDemand implements Proxy {
+  readonly #host: ProxyHost;
+  readonly #events: ProxyEvents;
+  readonly #records = new ProxyRecords();
+  #loading: Promise<LoadedProxy> | undefined;
+  #loaded: LoadedProxy | undefined;
+  #hasFullSet = false;
+  #isStopped = false;
+
+  constructor(host: ProxyHost, events: ProxyEvents) {
+    this.#host = host;
+    this.#events = events;
+  }
+
+  async update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void> {
+    const isFirst = kind === 'full' && !this.#hasFullSet;
+    this.#hasFullSet ||= isFirst;
+    if (!this.#hasFullSet) return;
+    this.#records.apply(changes, kind);
+    if (this.#records.proxy || this.#loading) await this.#logged(this.#follow());
+    else if (isFirst) void this.#logged(this.#removeLeft());
+  }
+
+  get status(): ProxyStatus | undefined {
+    return this.#loaded?.status;
+  }
+  async sample(): Promise<RequestSample[]> {
+    return (await this.#loaded?.sample()) ?? [];
+  }
+  owns(listener: PortListener): boolean {
+    return this.#loaded?.owns(listener) ?? false;
+  }
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.allSettled([this.#loading]);
+    await this.#loaded?.stop();
+  }
+  remove(): Promise<void> {
+    return removeProxy(this.#host);
+  }
+
+  /** The last route may have gone while swarmd was away. */
+  async #removeLeft(): Promise<void> {
+    if ((await proxyContainers(this.#host)).length > 0) await this.#follow();
+  }
+  async #follow(): Promise<void> {
+    if (this.#isStopped) return;
+    this.#loading ??= import('./haproxy.js').then(
+      ({ Haproxy }) => (this.#loaded = new Haproxy(this.#host, this.#records, this.#events)),
+    );
+    await (await this.#loading).follow();
+  }
+  async #logged(work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      this.#host.log.error({ err: messageOf(error) }, 'cannot look after the proxy');
+    }
+  }
+}

@@ -1,0 +1,32 @@
+/** What the agent needs from the node's proxy. */
+import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+
+export interface Proxy {
+  /**
+   * Call it when the kernel has the endpoints of these changes. Resolves when each task that they remove gets no new
+   * requests, or is reported as having open ones. Never rejects, and waits for no container or image.
+   */
+  update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
+  /** Undefined: the node runs none. */
+  readonly status: ProxyStatus | undefined;
+  /** Returns what was answered since the last call. */
+  sample(): Promise<RequestSample[]>;
+  /** Whether this listener of the host is the proxy. */
+  owns(listener: PortListener): boolean;
+  /** Stops all work. The proxy keeps serving. */
+  stop(): Promise<void>;
+  /** Ends the proxy, and removes its files. Call it after `stop`. */
+  remove(): Promise<void>;
+}
+
+export interface ProxyEvents {
+  /** Called when `status` has changed. */
+  onStatus: () => void;
+  /** Called when they have changed. See the message OpenRequests. */
+  onOpenRequests: (taskIds: readonly string[]) => void;
+}
+
+export type CreateProxy = (events: ProxyEvents) => Proxy;

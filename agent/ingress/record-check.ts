@@ -1,0 +1,52 @@
+/**
+ * Checks the records of a proxy. Their values end up in HAProxy's files and commands, so they may have only characters
+ * that are no syntax there. Pure.
+ */
+import { limits } from '../../lib/limits.js';
+import { hostProblem, routeProblem } from '../../model/route/check.js';
+import { anything, fields, id, ipv4, optional, rule, shown, whole, type Check } from '../../proto/check.js';
+import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
+import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
+import type { Route } from '../../proto/types.js';
+
+export const hostCheck = rule('a host name', (host: string) => hostProblem(host) === undefined);
+export const routeCheck: Check<Route> = (route, field) => {
+  const problem = routeProblem(route);
+  return problem === undefined
+    ? undefined
+    : { field, value: shown(route.host + route.path), expected: `valid: ${problem}` };
+};
+export const thumbprintCheck = rule('a thumbprint in base64url', (text: string) => /^[\w-]{0,128}$/.test(text));
+
+/** Its routes are checked one by one. */
+export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
+  key: id,
+  name: anything,
+  routes: anything,
+  sticky: anything,
+  canary_percent: optional(whole(0, 100)),
+});
+
+export const targetCheck = fields<RouteTarget>({
+  key: id,
+  service_id: id,
+  address: ipv4,
+  port: whole(0, 65_535),
+  canary: anything,
+});
+
+const BLOCK = /-----BEGIN (CERTIFICATE|(?:RSA |EC )?PRIVATE KEY)-----([A-Za-z\d+/=\s]+)-----END \1-----/g;
+
+/**
+ * Returns only the certificates and the key, in lines of equal length: an empty line would end the command that carries
+ * them. Returns undefined if one of them is missing, or if they are too large for a command.
+ */
+export function plainPem(pem: string): string | undefined {
+  const blocks = [...pem.matchAll(BLOCK)].map(([, label = '', body = '']) => {
+    const lines = body.replace(/\s/g, '').match(/.{1,64}/g) ?? [];
+    return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----\n`].join('\n');
+  });
+  const keys = blocks.filter((block) => block.includes('PRIVATE KEY')).length;
+  const text = blocks.join('');
+  return keys === 1 && blocks.length > 1 && text.length <= limits.proxy_pem_bytes_max ? text : undefined;
+}

@@ -1,0 +1,128 @@
+/** The records of this node's proxy, in memory only. What cannot be used is left out, without an effect on the rest. */
+import { createHash } from 'node:crypto';
+import { addressPart } from '../../lib/ip.js';
+import { ipv4, shown, subnet, type Fault } from '../../proto/check.js';
+import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { ProxyRecord } from '../../proto/gen/swarm/v1/ProxyRecord.js';
+import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
+import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
+import type { ServedCertificate } from '../../proto/gen/swarm/v1/ServedCertificate.js';
+import { hostCheck, plainPem, routeCheck, serviceCheck, targetCheck, thumbprintCheck } from './record-check.js';
+
+export interface Certificate {
+  /** Changes with the host and the content. */
+  name: string;
+  /** Undefined: it cannot be used, so the host keeps the certificate that it has. */
+  pem: string | undefined;
+}
+
+/** Returns false for a fault, and notes it. */
+type Passes = (fault: Fault | undefined) => boolean;
+
+/** The usable records of one kind, by key. */
+class Table<Told extends { key: string }, Used> extends Map<string, Used> {
+  readonly faults = new Map<string, Fault>();
+  readonly #admit: (record: Told, passes: Passes) => Used | undefined;
+
+  constructor(admit: (record: Told, passes: Passes) => Used | undefined) {
+    super();
+    this.#admit = admit;
+  }
+
+  /** Returns whether there was anything to apply. */
+  apply(updates: readonly Told[], removals: readonly string[], kind: 'full' | 'increment'): boolean {
+    const earlier = kind === 'full' ? [...this.keys(), ...this.faults.keys()] : removals;
+    for (const key of [...earlier, ...updates.map((record) => record.key)]) {
+      this.delete(key);
+      this.faults.delete(key);
+    }
+    for (const record of updates) {
+      const used = this.#admit(record, (fault) => {
+        if (fault) this.faults.set(record.key, fault);
+        return !fault;
+      });
+      if (used) this.set(record.key, used);
+    }
+    return earlier.length + updates.length > 0;
+  }
+}
+
+export class ProxyRecords {
+  readonly #proxies = new Table(admitProxy);
+  readonly #services = new Table(admitService);
+  readonly #targets = new Table(admitTarget);
+  readonly #certificates = new Table(admitCertificate);
+  #source = '';
+  #version = 0;
+
+  apply(changes: NetworkChanges, kind: 'full' | 'increment'): void {
+    const source = addressPart(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
+    const hasMoved = source !== this.#source && !ipv4(source, '');
+    if (hasMoved) this.#source = source;
+    const changed = [
+      hasMoved,
+      this.#proxies.apply(changes.update_proxies, changes.remove_proxies, kind),
+      this.#services.apply(changes.update_routes, changes.remove_routes, kind),
+      this.#targets.apply(changes.update_targets, changes.remove_targets, kind),
+      this.#certificates.apply(changes.update_certificates, changes.remove_certificates, kind),
+    ];
+    if (changed.includes(true)) this.#version++;
+  }
+
+  /** Rises with each change. */
+  get version(): number {
+    return this.#version;
+  }
+  /** Undefined: the node must run no proxy. */
+  get proxy(): ProxyRecord | undefined {
+    return this.#proxies.get('proxy');
+  }
+  get services(): ReadonlyMap<string, RoutedService> {
+    return this.#services;
+  }
+  get targets(): ReadonlyMap<string, RouteTarget> {
+    return this.#targets;
+  }
+  /** By host. */
+  get certificates(): ReadonlyMap<string, Certificate> {
+    return this.#certificates;
+  }
+  /** This node's last known address in the ingress network. "": it has had none. */
+  get source(): string {
+    return this.#source;
+  }
+  /** One line for each record that is not used, or only in part. */
+  get problems(): string[] {
+    const tables = { settings: this.#proxies, service: this.#services, task: this.#targets, host: this.#certificates };
+    return Object.entries(tables).flatMap(([what, { faults }]) =>
+      [...faults].map(
+        ([key, { field, value, expected }]) => `${what} ${shown(key)}: ${field} "${value}" is not ${expected}`,
+      ),
+    );
+  }
+}
+
+function admitProxy(record: ProxyRecord, passes: Passes): ProxyRecord {
+  const { trusted_networks: networks, acme_thumbprint: thumbprint } = record;
+  return {
+    ...record,
+    trusted_networks: networks.filter((network) => passes(subnet(network, 'trusted network'))),
+    acme_thumbprint: passes(thumbprintCheck(thumbprint, 'account')) ? thumbprint : '',
+  };
+}
+
+function admitService(record: RoutedService, passes: Passes): RoutedService | undefined {
+  if (!passes(serviceCheck(record, ''))) return undefined;
+  return { ...record, routes: record.routes.filter((route) => passes(routeCheck(route, 'route'))) };
+}
+
+function admitTarget(record: RouteTarget, passes: Passes): RouteTarget | undefined {
+  return passes(targetCheck(record, '')) ? record : undefined;
+}
+
+function admitCertificate({ key: host, pem: told }: ServedCertificate, passes: Passes): Certificate | undefined {
+  if (!passes(hostCheck(host, 'name'))) return undefined;
+  const pem = plainPem(told);
+  if (pem === undefined) passes({ field: 'certificate', value: '…', expected: 'a short chain and one key in PEM' });
+  return { name: createHash('sha256').update(`${host} ${told}`).digest('hex').slice(0, 32), pem };
+}

@@ -1,0 +1,86 @@
+/** Sums up the figures of all workers for each service, and for its canaries. */
+import type { Millis } from '../../lib/clock.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import type { Row } from './answers.js';
+import type { ProxyRecords } from './records.js';
+import { backendOf, serverOf } from './setup.js';
+
+interface Sums {
+  requests: number;
+  errors: number;
+  /** Answers of tasks, and the milliseconds that they took together. */
+  answers: number;
+  waited: Millis;
+}
+const nothing = (): Sums => ({ requests: 0, errors: 0, answers: 0, waited: 0 });
+
+export class RequestCounts {
+  readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
+  /** By service. */
+  #sums = new Map<string, Record<'all' | 'canaries', Sums>>();
+  /** The services of tasks that were canaries when they were last seen in this period. They may be removed by now. */
+  #canaries = new Map<string, string>();
+  #since: Millis;
+
+  constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
+    this.#records = records;
+    this.#since = now;
+  }
+
+  /** Call it when the records have changed. */
+  noteCanaries(): void {
+    for (const { key, service_id: serviceId, canary } of this.#records.targets.values()) {
+      if (canary) this.#canaries.set(key, serviceId);
+      else this.#canaries.delete(key);
+    }
+  }
+
+  add(rows: readonly Row[]): void {
+    for (const { backend, server, answers, errors, failures, latency } of rows) {
+      const { serviceId } = backendOf(backend);
+      const sums = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
+      this.#sums.set(serviceId, sums);
+      const timed = { answers, waited: answers * latency };
+      if (server === undefined) addTo(sums.all, { requests: answers, errors });
+      else addTo(sums.all, timed);
+      if (server !== undefined && this.#canaries.has(serverOf(server).taskId))
+        addTo(sums.canaries, { requests: answers + failures, errors: errors + failures, ...timed });
+    }
+  }
+
+  /** Returns the samples since the last call. */
+  take(now: Millis): RequestSample[] {
+    const seconds = (now - this.#since) / 1000;
+    const withCanaries = new Set(this.#canaries.values());
+    const samples = [...this.#records.services.keys()].flatMap((serviceId) => {
+      const { all, canaries } = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
+      // An answer that breaks off counts as a failure of its server, but has the status with which it began.
+      const surplus = Math.max(0, canaries.errors - all.errors);
+      addTo(canaries, { requests: -surplus, errors: -surplus });
+      const sample = (canary: boolean, { requests, errors, answers, waited }: Sums): RequestSample => ({
+        ...{ service_id: serviceId, canary, seconds, requests: Math.max(requests, errors), errors },
+        ...(answers > 0 && { latency: waited / answers / 1000 }),
+      });
+      return [sample(false, without(all, canaries)), ...(withCanaries.has(serviceId) ? [sample(true, canaries)] : [])];
+    });
+    this.#sums = new Map();
+    this.#canaries = new Map();
+    this.#since = now;
+    this.noteCanaries();
+    return samples;
+  }
+}
+
+function addTo(sums: Sums, { requests = 0, errors = 0, answers = 0, waited = 0 }: Partial<Sums>): void {
+  sums.requests += requests;
+  sums.errors += errors;
+  sums.answers += answers;
+  sums.waited += waited;
+}
+
+const without = (all: Sums, part: Sums): Sums => ({
+  requests: all.requests - part.requests,
+  errors: all.errors - part.errors,
+  answers: all.answers - part.answers,
+  waited: all.waited - part.waited,
+});

@@ -1,0 +1,182 @@
+/** The part of HAProxy's configuration that changes only with a reload. It is valid from HAProxy 2.6 on. Pure. */
+import { createHash } from 'node:crypto';
+import { limits } from '../../lib/limits.js';
+import { HEALTH_PATH } from '../../model/route/settings.js';
+import { CERTIFICATES_FILE, inside, relayFile, routesFile, WORKER_SOCKET } from './paths.js';
+import { CHALLENGE_PATH } from './plan.js';
+import { ANSWERS, SCHEMES, type Answer, type Scheme, type Settings } from './setup.js';
+
+export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
+/** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
+const WORKER_USER = 99;
+
+/** Set in an old worker, which cannot change its servers any more. It then passes its requests to the newest. */
+export const HANDED_OVER = 'proc.handed_over';
+
+export interface SettingsFile {
+  text: string;
+  /** A worker shows it as its description. */
+  digest: string;
+}
+
+export function settingsFile(settings: Settings): SettingsFile {
+  const rest = [
+    section('defaults common', DEFAULTS),
+    ...SCHEMES.flatMap((scheme) => [
+      section(`frontend ${scheme}`, frontend(scheme, settings)),
+      section(`backend to_newest_${scheme}`, toNewest(scheme)),
+      section(`frontend from_old_${scheme}`, fromOld(scheme, settings)),
+    ]),
+    ...ANSWERS.map((kind) => section(`backend ${kind}`, ANSWER_RULES[kind])),
+    section('defaults services from common', forServices(settings)),
+  ].join('');
+  const digest = createHash('sha256').update(GLOBAL.join()).update(rest).digest('hex').slice(0, 16);
+  return { text: section('global', [`description ${digest}`, ...GLOBAL]) + rest, digest };
+}
+
+export const section = (head: string, lines: readonly string[]): string =>
+  `${head}\n${lines.map((line) => `  ${line}\n`).join('')}`;
+
+const GLOBAL = [
+  `uid ${WORKER_USER}`,
+  `gid ${WORKER_USER}`,
+  `stats socket ${inside(WORKER_SOCKET)} mode 600 level admin expose-fd listeners`,
+  'stats timeout 1m',
+  // Otherwise a program of the host could listen on the same ports, and get a part of the connections.
+  'noreuseport',
+  // HAProxy takes memory for each file that it may open, and some engines allow a billion.
+  'fd-hard-limit 262144',
+  `hard-stop-after ${limits.proxy_old_worker_ms}ms`,
+  `mworker-max-reloads ${limits.proxy_old_workers_max}`,
+  'ssl-default-bind-options ssl-min-ver TLSv1.2',
+  'ssl-load-extra-files none',
+];
+
+const DEFAULTS = [
+  'mode http',
+  // Only a request that was not sent is tried again, each time with another task.
+  'timeout connect 500ms',
+  'retries 5',
+  'retry-on conn-failure',
+  'option redispatch 1',
+  'timeout http-request 10s',
+  'option http-ignore-probes',
+  // Longer than the minute for which balancers commonly keep their connections.
+  'timeout http-keep-alive 75s',
+  'timeout client 75s',
+  'timeout client-fin 30s',
+  'timeout server 5m',
+  'timeout tunnel 1h',
+  // A client may be sending a request just when an old worker would close its idle connection.
+  'option idle-close-on-response',
+];
+
+/** The backends of services follow in the next file. */
+const forServices = ({ source }: Settings): string[] => [
+  // Every node has the same gateway address, so a task's answer to that would stay on the task's node.
+  ...(source === '' ? [] : [`source ${source}`]),
+  // Ends the wait for a task whose node has died.
+  'option srvtcpka',
+  'srvtcpka-idle 10s',
+  'srvtcpka-intvl 3s',
+  'srvtcpka-cnt 4',
+];
+
+const HOST = 'req.fhdr(host),field(1,:/),lower,rtrim(.)';
+const UNLESS_FOUND = ' unless { var(txn.to) -m found }';
+
+function frontend(scheme: Scheme, settings: Settings): string[] {
+  const { hasIpv6, trustedNetworks } = settings;
+  const tls = scheme === 'https' ? ` ssl crt-list ${inside(CERTIFICATES_FILE)} alpn h2,http/1.1` : '';
+  return [
+    `bind 0.0.0.0:${PORTS[scheme]}${tls}`,
+    ...(hasIpv6 ? [`bind :::${PORTS[scheme]} v6only${tls}`] : []),
+    'http-request set-var(txn.path) path',
+    `http-request ${text(200, 'ok')} if { var(txn.path) -m str ${HEALTH_PATH} }`,
+    ...(trustedNetworks.length > 0 ? behindBalancers(scheme, trustedNetworks) : forwarding(scheme)),
+    ...routing(scheme, settings),
+    `use_backend to_newest_${scheme} if { var(${HANDED_OVER}) -m found }`,
+    ...TO_DESTINATION,
+  ];
+}
+
+const toNewest = (scheme: Scheme): string[] => [
+  'option http-server-close',
+  `server newest unix@${inside(relayFile(scheme))} send-proxy-v2`,
+];
+
+/** The old worker has set the headers. */
+const fromOld = (scheme: Scheme, settings: Settings): string[] => [
+  `bind unix@${inside(relayFile(scheme))} mode 666 accept-proxy`,
+  'http-request set-var(txn.path) path',
+  ...routing(scheme, settings),
+  ...TO_DESTINATION,
+];
+
+const TO_DESTINATION = ['use_backend %[var(txn.to),field(1,|)]', `default_backend ${'unknown' satisfies Answer}`];
+
+const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
+  ...lookUp(scheme),
+  ...(scheme === 'http' && trustedNetworks.length > 0 ? AFTER_BALANCERS_TLS : []),
+];
+
+/** Looks for the longest path of the host, and else of the wildcard that covers the host. */
+function lookUp(scheme: Scheme, condition = ''): string[] {
+  const found = `concat(,txn.path,/),map_beg(${inside(routesFile(scheme))})`;
+  return [
+    `http-request set-var(txn.to) ${HOST},${found}${condition}`,
+    `http-request set-var(txn.to) '${HOST},regsub("^[^.]+",*),${found}'${UNLESS_FOUND}`,
+  ];
+}
+
+function forwarding(scheme: Scheme, condition = ''): string[] {
+  return [
+    'del-header x-forwarded- -m beg',
+    'del-header forwarded',
+    'del-header x-real-ip',
+    'add-header x-forwarded-for %[src]',
+    `add-header x-forwarded-proto ${scheme}`,
+    'add-header x-forwarded-host %[req.fhdr(host)]',
+  ].map((action) => `http-request ${action}${condition}`);
+}
+
+/** Keeps what a trusted balancer says about the client. Sticky services then choose by the client's address. */
+function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] {
+  const unlessSet = (header: string, value: string): string =>
+    `http-request add-header ${header} ${value} if trusted !{ req.fhdr(${header}) -m found }`;
+  return [
+    ...networks.map((network) => `acl balancer src ${network}`),
+    'http-request set-var(txn.balancer) src if balancer',
+    'acl trusted var(txn.balancer) -m found',
+    ...forwarding(scheme, ' if !trusted'),
+    'http-request set-src req.hdr_ip(x-forwarded-for,-1) if trusted',
+    'http-request add-header x-forwarded-for %[var(txn.balancer)] if trusted',
+    unlessSet('x-forwarded-proto', scheme),
+    unlessSet('x-forwarded-host', '%[req.fhdr(host)]'),
+  ];
+}
+
+/** A balancer that ends TLS itself would pass a redirect to a client that uses HTTPS already. */
+const AFTER_BALANCERS_TLS = [
+  `acl wants_tls var(txn.to) -m str ${(['to_https', 'uncertified'] satisfies Answer[]).join(' ')}`,
+  'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',
+  ...lookUp('https', UNLESS_FOUND),
+];
+
+function text(status: number, line: string): string {
+  return `return status ${status} content-type text/plain string "${line}\\n"`;
+}
+
+const ARGUMENT = '%[var(txn.to),field(2,|)]';
+
+const ANSWER_RULES: Record<Answer, string[]> = {
+  unknown: [`http-request ${text(404, 'No site is served at this address.')}`],
+  uncertified: [`http-request ${text(503, 'This site has no certificate yet. Try again in a minute.')}`],
+  to_https: [`http-request redirect prefix https://%[${HOST}] code 308`],
+  redirect: [`http-request redirect prefix ${ARGUMENT} code 308`],
+  challenge: [
+    `acl token path -m reg '^${CHALLENGE_PATH.replace('.', '[.]')}[A-Za-z0-9_-]{1,256}$'`,
+    `http-request return status 200 content-type text/plain lf-string %[path,field(4,/)].${ARGUMENT} if token`,
+    `http-request ${text(404, 'This is no token of a challenge.')}`,
+  ],
+};

@@ -1,0 +1,46 @@
+/** A setup and its certificates as the files that HAProxy loads. Pure. */
+import { createHash } from 'node:crypto';
+import { BACKENDS_FILE, CERTIFICATES_FILE, certificateFile, FALLBACK, inside, routesFile } from './paths.js';
+import { section } from './settings-file.js';
+import { backendOf, SCHEMES, serverOf, type Servers, type Setup } from './setup.js';
+
+/** The names of certificates, by host. */
+export type Certificates = ReadonlyMap<string, string>;
+
+/** Returns the texts by the names of their files. */
+export function setupFiles({ backends, routes }: Setup, certificates: Certificates): Map<string, string> {
+  const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
+  const listed = [...certificates].map(([host, name]) => certificateLine(host, name));
+  return new Map([
+    [BACKENDS_FILE, [...backends].map(([name, servers]) => backendSection(name, servers)).join('')],
+    ...SCHEMES.map((scheme) => [routesFile(scheme), lines([...routes[scheme]].map((pair) => pair.join(' ')))] as const),
+    // The first one is the default.
+    [CERTIFICATES_FILE, lines([inside(certificateFile(FALLBACK)), ...listed])],
+  ]);
+}
+
+/** The certificate serves only this host, whatever other names it has. */
+export const certificateLine = (host: string, name: string): string => `${inside(certificateFile(name))} ${host}`;
+
+function backendSection(name: string, servers: Servers): string {
+  const { isSticky, protocol } = backendOf(name);
+  return section(`backend ${name}`, [
+    ...(isSticky ? ['balance source', 'hash-type consistent'] : ['balance roundrobin']),
+    // With HTTP/2, a task announces that it closes a connection, so a shared one loses no request.
+    ...(protocol === 'h2c' ? ['http-reuse always'] : []),
+    ...[...servers].map(([server, weight]) => `server ${server} ${serverOptions(name, server, weight)}`),
+  ]);
+}
+
+/** What follows the name of a server, in a file and in a command. */
+export function serverOptions(backend: string, server: string, weight: number): string {
+  const { address, port, protocol } = serverOf(server);
+  return [
+    `${address}:${port} weight ${weight}`,
+    ...(protocol === 'h2c' ? ['proto h2'] : []),
+    ...(backendOf(backend).isSticky ? [`id ${placeOf(server)}`] : []),
+  ].join(' ');
+}
+
+/** HAProxy spreads clients by the numbers of servers. These are the same on all nodes, and after each reload. */
+const placeOf = (server: string): number => 1 + (createHash('sha256').update(server).digest().readUInt32BE() >>> 2);

@@ -1,0 +1,66 @@
+/**
+ * What a worker of HAProxy serves. Names say all about a backend and a server but its weight, so a worker's setup can be
+ * read back from the worker, and nothing else has to be remembered.
+ */
+import type { Route } from '../../proto/types.js';
+
+export const SCHEMES = ['http', 'https'] as const;
+export type Scheme = (typeof SCHEMES)[number];
+
+/** Weights, by the names of servers. */
+export type Servers = ReadonlyMap<string, number>;
+
+export interface Setup {
+  /** By name. Only a reload adds one. */
+  backends: ReadonlyMap<string, Servers>;
+  /**
+   * From "host/path/" to the name of a backend, or to an answer of the proxy itself. The final slash keeps "/api" from
+   * matching "/apix".
+   */
+  routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
+}
+
+/** What only a reload changes, besides the backends. */
+export interface Settings {
+  /** The address from which tasks are asked. "": the kernel chooses. */
+  source: string;
+  trustedNetworks: readonly string[];
+  hasIpv6: boolean;
+}
+
+/** The proxy's own answers. In a route, `redirect` and `challenge` are followed by "|" and an argument. */
+export const ANSWERS = ['unknown', 'uncertified', 'to_https', 'redirect', 'challenge'] as const;
+export type Answer = (typeof ANSWERS)[number];
+
+export const answer = (kind: Answer, argument?: string): string => (argument ? `${kind}|${argument}` : kind);
+export const isAnswer = (destination: string): boolean => ANSWERS.some((kind) => kind === destination.split('|')[0]);
+
+type Protocol = Route['protocol'];
+
+/** The tasks of a service, at one port. */
+export interface Backend {
+  serviceId: string;
+  port: number;
+  protocol: Protocol;
+  isSticky: boolean;
+}
+export const backendName = ({ serviceId, port, protocol, isSticky }: Backend): string =>
+  [serviceId, port, protocol, isSticky ? 'sticky' : 'turns'].join(':');
+export const isOfService = (backend: string): boolean => backend.includes(':');
+export function backendOf(name: string): Backend {
+  const [serviceId = '', port, protocol, choice] = name.split(':');
+  return { serviceId, port: Number(port), protocol: protocol as Protocol, isSticky: choice === 'sticky' };
+}
+
+export interface Server {
+  taskId: string;
+  address: string;
+  port: number;
+  protocol: Protocol;
+}
+export const serverName = ({ taskId, address, port, protocol }: Server): string =>
+  [taskId, address, port, protocol].join(':');
+export function serverOf(name: string): Server {
+  const [taskId = '', address = '', port, protocol] = name.split(':');
+  return { taskId, address, port: Number(port), protocol: protocol as Protocol };
+}

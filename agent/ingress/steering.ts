@@ -1,0 +1,155 @@
+/**
+ * The loop that talks to HAProxy. It finds the workers, puts the records in force, reloads, and takes the counts. All of
+ * that takes turns, since a master answers nobody while it reloads.
+ */
+import type { Clock, Millis } from '../../lib/clock.js';
+import { hasCode, messageOf } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
+import { Turns } from '../../lib/turns.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import { Configuration } from './configuration.js';
+import type { Processes } from './containers.js';
+import { fallbackPem } from './fallback-certificate.js';
+import type { ProxyFolder } from './folder.js';
+import { WORKER_SOCKET } from './paths.js';
+import type { ProxyRecords } from './records.js';
+import { RequestCounts } from './request-counts.js';
+import { Rounds } from './rounds.js';
+import { whileConnected } from './socket.js';
+import { Workers } from './workers.js';
+
+/** How soon the end of a task's last request is noticed, and the end of the proxy. */
+const WHILE_DRAINING: Millis = 100;
+const LOOK_EVERY: Millis = 1_000;
+
+export interface SteeringOptions {
+  records: ProxyRecords;
+  folder: ProxyFolder;
+  /** Called when anything that the getters return may have changed. */
+  onRound: () => void;
+  signal: AbortSignal;
+  clock: Clock;
+  log: Log;
+}
+
+export class Steering implements Processes {
+  readonly #options: SteeringOptions;
+  readonly #turns = new Turns();
+  readonly #workers: Workers;
+  readonly #configuration: Configuration;
+  readonly #counts: RequestCounts;
+  readonly #rounds: Rounds;
+  #hasLooked = false;
+  #failure = '';
+
+  constructor(options: SteeringOptions) {
+    const { records, folder, clock, signal } = options;
+    this.#options = options;
+    this.#workers = new Workers(folder, options);
+    this.#configuration = new Configuration(records, folder, this.#workers, clock);
+    this.#counts = new RequestCounts(records, clock.monotonic());
+    this.#rounds = new Rounds(() => this.#turns.take(() => this.#round()), clock, signal);
+  }
+
+  get isServing(): boolean {
+    return this.#workers.serving !== undefined;
+  }
+  get mayHaveWorkers(): boolean {
+    return !this.#hasLooked || this.#workers.all.length > 0;
+  }
+  get problems(): string[] {
+    return [this.#failure, ...this.#configuration.problems];
+  }
+
+  /** Resolves when all workers have what they can take of the records. A reload may follow. */
+  follow(): Promise<void> {
+    this.#counts.noteCanaries();
+    return this.#rounds.ask();
+  }
+  async settled(): Promise<void> {
+    await this.#rounds.settled();
+    await this.#turns.take(() => Promise.resolve());
+  }
+
+  /** Returns the removed tasks that a worker still uses. */
+  openRequests(): string[] {
+    const { proxy, targets } = this.#options.records;
+    const inUse = proxy ? this.#workers.all.flatMap((worker) => [...worker.tasksInUse()]) : [];
+    return [...new Set(inUse.filter((taskId) => !targets.has(taskId)))].sort();
+  }
+
+  count(): Promise<void> {
+    return this.#turns.take(() => this.#count());
+  }
+  takeSamples(): RequestSample[] {
+    return this.#counts.take(this.#options.clock.monotonic());
+  }
+
+  prepare(): Promise<void> {
+    return this.#turns.take(() => this.#options.folder.prepare(() => fallbackPem(this.#options.clock.now())));
+  }
+  async load(start: Parameters<Processes['load']>[0]): Promise<void> {
+    await this.#turns.take(async () => {
+      await this.#look();
+      await this.#configuration.load(() => start((number) => this.#serves(number)));
+      await this.#count(); // the container before ends soon
+    });
+    await this.#rounds.ask();
+  }
+  serves(number: number): Promise<boolean> {
+    return this.#turns.take(() => this.#serves(number));
+  }
+
+  async #serves(number: number): Promise<boolean> {
+    await this.#look();
+    return this.#workers.serves(number);
+  }
+
+  async #look(): Promise<void> {
+    await this.#workers.look();
+    // Nobody knows in what time the workers have counted what they have now.
+    if (!this.#hasLooked) await this.#workers.each(async (worker) => void (await worker.takeCounts()));
+    this.#hasLooked = true;
+  }
+
+  #count(): Promise<void> {
+    return this.#workers.each(async (worker) => this.#counts.add(await worker.takeCounts()));
+  }
+
+  async #round(): Promise<Millis | undefined> {
+    const { records, clock, onRound } = this.#options;
+    let pause: Millis | undefined = LOOK_EVERY;
+    try {
+      await this.#look();
+      // Without a record, the workers end with the setup that they have.
+      if (!records.proxy) pause = undefined;
+      else if (await this.#configuration.apply()) pause = 0;
+      this.#failure = '';
+    } catch (error) {
+      // A proxy that has just ended is no news to report.
+      this.#failure = hasCode(error, 'PROXY_GONE') ? '' : messageOf(error);
+    }
+    await this.#workers.each((worker) => worker.drain());
+    onRound();
+    if (pause === undefined) return undefined;
+    const untilReload = (this.#configuration.reloadAt ?? Infinity) - clock.monotonic();
+    if (untilReload > 0) return Math.min(pause, untilReload, this.openRequests().length > 0 ? WHILE_DRAINING : pause);
+    // In a turn of its own, so that nobody who waits for this round waits for it.
+    void this.#turns.take(() => this.#reload());
+    return 0;
+  }
+
+  async #reload(): Promise<void> {
+    const { folder, signal, log } = this.#options;
+    if (signal.aborted) return;
+    try {
+      await whileConnected(folder.pathOf(WORKER_SOCKET), async () => {
+        await this.#configuration.reload(signal);
+        await this.#look();
+        await this.#count(); // the old worker ends with its last connection
+      });
+    } catch (error) {
+      log.warn({ err: messageOf(error) }, 'cannot reload the proxy');
+    }
+  }
+}
