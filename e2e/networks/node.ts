@@ -8,11 +8,13 @@ import { codec } from '../../proto/messages.js';
 import { makeTask } from '../../proto/objects.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { NetworkChanges, NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { TaskStatus } from '../../proto/types.js';
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { DependencyStore } from '../../agent/dependencies/store.js';
 import { DockerEngine } from '../../agent/engine/docker.js';
+import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import { SystemCommands } from '../../agent/network/commands.js';
 import { NameServer } from '../../agent/network/dns/server.js';
 import { Networks } from '../../agent/network/networks.js';
@@ -23,7 +25,7 @@ import { TaskRunner } from '../../agent/task/task.js';
 import { hostProbes } from '../../agent/ready/probes.js';
 
 /*
- * The networks of one host without a manager. Reads requests as lines of JSON with an id from standard input, and
+ * The networks and the proxy of one host without a manager. Reads requests as lines of JSON with an id from standard input, and
  * writes the answers to standard output in the same way. Runs inside a host of the lab: node node.js NODE-ID ADDRESS
  * PORT.
  */
@@ -36,8 +38,17 @@ export type Request =
   | { do: 'run'; task: TaskInput }
   | { do: 'stop'; taskId: string }
   | { do: 'attached' }
+  /** Answers with a ProxyState. */
+  | { do: 'proxy' }
+  | { do: 'sample' }
   | { do: 'close' }
   | { do: 'remove-all' };
+
+export interface ProxyState {
+  status?: ProxyStatus | undefined;
+  /** See OpenRequests. */
+  open: readonly string[];
+}
 
 const [, , nodeId = '', address = '', ownPort = ''] = process.argv;
 const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
@@ -45,11 +56,12 @@ const clock = new SystemClock();
 const random = new SystemRandom();
 const log = createLog('info');
 const engine = new DockerEngine({ addr: 'unix:///run/docker.sock', clock });
+const commands = new SystemCommands({ clock });
 const tasks = new Map<string, TaskInput>();
 const networks = new Networks({
   nodeId,
   engine,
-  commands: new SystemCommands({ clock }),
+  commands,
   stateDir: '/var/lib/networks',
   selfAddr: () => address,
   ownPort: () => Number(ownPort),
@@ -60,6 +72,11 @@ const networks = new Networks({
   random,
   log,
 });
+let open: readonly string[] = [];
+const proxy = new ProxyOnDemand(
+  { nodeId, proxyDir: '/run/proxy', engine, commands, clock, random, log },
+  { onStatus: () => undefined, onOpenRequests: (taskIds) => (open = taskIds) },
+);
 const runners = new Map<string, TaskRunner>();
 const info = await engine.info();
 const folder = new TaskFolder({ path: '/run/networks-tasks' });
@@ -93,9 +110,17 @@ function run(input: TaskInput): Promise<void> {
 
 async function answer(request: Request): Promise<unknown> {
   switch (request.do) {
-    case 'update':
-      networks.update(changesCodec.canonical(request.changes), request.kind);
-      return networks.settled();
+    case 'update': {
+      const changes = changesCodec.canonical(request.changes);
+      networks.update(changes, request.kind);
+      const outcome = await networks.settled();
+      await proxy.update(changes, request.kind);
+      return outcome;
+    }
+    case 'proxy':
+      return { status: proxy.status, open } satisfies ProxyState;
+    case 'sample':
+      return proxy.sample();
     case 'facts':
       return networks.facts();
     case 'check':

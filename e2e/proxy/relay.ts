@@ -1,0 +1,22 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+
+/*
+ * Lets a test connect from inside a host: node relay.js FOLDER ADDRESS…. A connection to the socket FOLDER/ADDRESS.PORT
+ * continues to that address, at port 80 or 443. Prints "ready".
+ */
+
+const [, , folder = '', ...addresses] = process.argv;
+for (const host of addresses) {
+  for (const port of [80, 443]) {
+    const server = createServer((client) => {
+      const proxy = connect({ host, port, noDelay: true }).on('error', () => client.destroy());
+      client
+        .on('error', () => proxy.destroy())
+        .pipe(proxy)
+        .pipe(client);
+    });
+    await once(server.listen(`${folder}/${host}.${port}`), 'listening');
+  }
+}
+console.log('ready');

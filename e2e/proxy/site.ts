@@ -1,0 +1,66 @@
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import { createServer as createH2cServer } from 'node:http2';
+import { createInterface } from 'node:readline';
+
+/*
+ * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "held"
+ * for each request that it keeps open. The line "release" ends these, and "count" prints how many came to /crash.
+ */
+
+export interface Seen {
+  task: string;
+  port: number;
+  url: string;
+  peer: string;
+  headers: Record<string, string>;
+  bytes: number;
+}
+
+const [, , task = ''] = process.argv;
+const held: ServerResponse[] = [];
+let crashes = 0;
+
+const servers = [8080, 8082].map((port) =>
+  createServer({ keepAliveTimeout: 0 }, (request, response) => {
+    const { url = '', headers, socket } = request;
+    let bytes = 0;
+    request.on('data', (chunk: Buffer) => (bytes += chunk.length));
+    request.on('end', () => {
+      const answer = (): void =>
+        void response.end(JSON.stringify({ task, port, url, peer: socket.remoteAddress, headers, bytes }));
+      if (url === '/crash') {
+        crashes++;
+        socket.destroy();
+      } else if (url === '/events') {
+        response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: first\n\n');
+        held.push(response);
+        console.log('held');
+      } else {
+        if (headers['x-fail'] === task) response.statusCode = 500;
+        if (headers['x-slow'] === task) setTimeout(answer, 200);
+        else answer();
+      }
+    });
+  })
+    .on('upgrade', ({ headers }, socket) => {
+      socket.write(
+        `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${headers.upgrade ?? ''}\r\n\r\n`,
+      );
+      socket.on('error', () => undefined).pipe(socket);
+    })
+    .listen(port, '0.0.0.0'),
+);
+
+const h2c = createH2cServer((_, response) => {
+  response.addTrailers({ 'grpc-status': '0' });
+  response.setHeader('content-type', 'application/grpc');
+  response.end(task);
+}).listen(8081, '0.0.0.0');
+
+await Promise.all([...servers, h2c].map((server) => once(server, 'listening')));
+console.log('ready');
+for await (const line of createInterface({ input: process.stdin })) {
+  if (line === 'count') console.log(crashes);
+  else for (const response of held.splice(0)) response.end('data: last\n\n');
+}
