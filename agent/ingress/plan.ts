@@ -20,9 +20,10 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
   const targetsOf = groupBy(byKey(targets), (target) => target.service_id);
   const challenge = proxy?.acme_thumbprint ? answer('challenge', proxy.acme_thumbprint) : answer('unknown');
 
-  const backendFor = ({ key, sticky, canary_percent: percent }: RoutedService, route: Route): string => {
+  const backendFor = (service: RoutedService, route: Route): string => {
+    const { key, sticky } = service;
     const name = backendName({ serviceId: key, port: route.port, protocol: route.protocol, isSticky: sticky });
-    if (!backends.has(name)) backends.set(name, serversOf(targetsOf.get(key) ?? [], percent, route));
+    if (!backends.has(name)) backends.set(name, serversOf(targetsOf.get(key) ?? [], service, route));
     return name;
   };
 
@@ -44,9 +45,9 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
   return { backends, routes: { http, https } };
 }
 
-function serversOf(targets: readonly RouteTarget[], percent: number | undefined, route: Route): Servers {
+function serversOf(targets: readonly RouteTarget[], service: RoutedService, route: Route): Servers {
   return new Map(
-    [...weigh(targets, percent)].map(([{ key, address, port }, weight]) => [
+    weigh(targets, service).map(([{ key, address, port }, weight]) => [
       serverName({ taskId: key, address, port: port || route.port, protocol: route.protocol }),
       weight,
     ]),

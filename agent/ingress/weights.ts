@@ -1,23 +1,42 @@
 /** The weights that give canaries their exact share of a service's requests. Pure. */
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
+import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 
 /** HAProxy's limit. */
 const MOST = 256;
-/** A sticky service spreads its clients more evenly with higher weights, which cost memory. */
-const PLAIN = 16;
+/** A hash spreads clients more evenly with higher weights, which cost memory. */
+const STICKY_FACTOR = 16;
 
-/** Returns the weight of each target. If one side has no task, the other gets all, except canaries with 0 percent. */
-export function weigh(targets: readonly RouteTarget[], percent: number | undefined): Map<RouteTarget, number> {
-  const canaries = targets.filter(({ canary }) => canary);
-  const stable = targets.filter(({ canary }) => !canary);
-  if (percent === 0) return new Map(targets.map((target) => [target, target.canary ? 0 : PLAIN]));
-  if (percent === undefined || canaries.length === 0 || stable.length === 0)
-    return new Map(targets.map((target) => [target, PLAIN]));
-  // The sum of each side is exact. The higher the sums, the less do the tasks of a side differ.
-  const scale = Math.floor(MOST * Math.min(canaries.length / percent, stable.length / (100 - percent)));
-  return new Map([...spread(scale * percent, canaries), ...spread(scale * (100 - percent), stable)]);
+type Weighted = [target: RouteTarget, weight: number];
+
+/** If one side has no task, the other gets all requests, except canaries with 0 percent. */
+export function weigh(
+  targets: readonly RouteTarget[],
+  { canary_percent: percent, sticky }: Pick<RoutedService, 'canary_percent' | 'sticky'>,
+): Weighted[] {
+  const weighted = smallest(targets, percent);
+  const highest = Math.max(1, ...weighted.map(([, weight]) => weight));
+  const factor = sticky ? Math.min(STICKY_FACTOR, Math.floor(MOST / highest)) : 1;
+  return weighted.map(([target, weight]) => [target, factor * weight]);
 }
 
-function spread(sum: number, targets: readonly RouteTarget[]): [RouteTarget, number][] {
+/** After a change, HAProxy's turns are uneven for up to 16 times as many requests as the sum of the weights. */
+function smallest(targets: readonly RouteTarget[], percent: number | undefined): Weighted[] {
+  const canaries = targets.filter(({ canary }) => canary);
+  const stable = targets.filter(({ canary }) => !canary);
+  if (percent === undefined || canaries.length === 0 || stable.length === 0)
+    return targets.map((target) => [target, target.canary && percent === 0 ? 0 : 1]);
+  const unit = greatestDivisor(percent, 100);
+  const [few, rest] = [percent / unit, (100 - percent) / unit];
+  // The sum of each side is always exact. Its tasks get equal weights if the limit allows that.
+  const most = Math.floor(MOST * Math.min(canaries.length / few, stable.length / rest));
+  let scale = 1;
+  while (scale < most && ((scale * few) % canaries.length) + ((scale * rest) % stable.length) > 0) scale++;
+  return [...spread(scale * few, canaries), ...spread(scale * rest, stable)];
+}
+
+const greatestDivisor = (a: number, b: number): number => (b === 0 ? a : greatestDivisor(b, a % b));
+
+function spread(sum: number, targets: readonly RouteTarget[]): Weighted[] {
   return targets.map((target, index) => [target, Math.floor((sum + index) / targets.length)]);
 }

@@ -152,6 +152,7 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
     it.services.set('web', { ...it.services.get('web'), canary_percent: 10 });
     it.tasks('web', 'a', 'b', ['c', { canary: true }]);
     await it.tell();
+    await visitor.spread('http://plain.test/', 100); // HAProxy ends its round with the weights before
     await it.sample('web');
     const { c = 0 } = await visitor.spread('http://plain.test/', 200);
     assert.ok(Math.abs(c - 20) <= 1, String(c));
