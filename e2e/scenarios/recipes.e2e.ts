@@ -62,7 +62,7 @@ test('recipes: the members of an etcd service find each other, even after one wa
 
 test('recipes: Caddy gets a certificate for a website, and forwards requests to its service', async (t) => {
   const cluster = await Cluster.up(t, 2);
-  const file = printed('https.md', '## Caddy');
+  const file = printed('own-proxy.md', '## Caddy');
   await loadImage(cluster.lab, await caddyImage('caddy:2'));
   const content = must(/ {4}content: \|\n((?: {6}.*\n)+)/.exec(file)?.[1], 'the sites').replaceAll(/^ {6}/gm, '');
   const global = `{\n  acme_ca ${AUTHORITY}\n  acme_ca_root ${ROOT}\n}\n`;
@@ -75,7 +75,7 @@ test('recipes: Traefik finds a website by its labels, gets a certificate, and fo
   const image = await available(t, traefikImage('traefik:v3'));
   if (!image) return;
   const cluster = await Cluster.up(t, 2);
-  const file = printed('https.md', '## Traefik');
+  const file = printed('own-proxy.md', '## Traefik');
   await loadImage(cluster.lab, image);
   const { traefik } = (parse(file) as { services: { traefik: { command: string[] } } }).services;
   const command = [...traefik.command, `--certificatesresolvers.letsencrypt.acme.caserver=${AUTHORITY}`];

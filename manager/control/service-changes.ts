@@ -5,6 +5,7 @@
 import { rfc3339 } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { sameMessage } from '../../proto/objects.js';
+import { withRouteLabelOf } from '../../model/route/service-routes.js';
 import { beyondLimits, possibleReplicas } from '../../model/service/replica-limits.js';
 import { awaitsPromotion } from '../../model/service/canary.js';
 import { isJob, modeOf } from '../../model/service/mode.js';
@@ -77,7 +78,12 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
     // The update continues. Otherwise nothing would watch the tasks that it has created, or report a rollback.
     const { previous_spec: previous } = stored;
     const earlier = previous && aside.volumes ? withPoliciesOf(spec, previous) : previous;
-    const previous_spec = earlier && { ...earlier, ...aside, volumes: earlier.volumes };
+    const previous_spec = earlier && {
+      ...earlier,
+      ...aside,
+      labels: withRouteLabelOf(earlier, aside.labels ?? earlier.labels),
+      volumes: earlier.volumes,
+    };
     return { spec, previous_spec, update_status: stored.update_status };
   }
   if (!sameMessage(spec, stored.spec)) return { spec, previous_spec: goodVersion(moment, stored, spec), update_status };

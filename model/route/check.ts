@@ -1,6 +1,6 @@
 /**
  * What a route may contain. Its texts go into the configuration of proxies, so each has a small alphabet: no space,
- * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written, and agents every one they get.
+ * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written.
  */
 import { parseAddress } from '../../lib/ip.js';
 import type { Route } from '../../proto/types.js';

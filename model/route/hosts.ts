@@ -37,15 +37,16 @@ export const routesAt = (host: string, services: { byRouteHost(host: string): It
     .flatMap(({ spec }) => spec.routes.filter((route) => route.host === host))
     .sort(byPrecedence);
 
-/** Puts first the route that decides on the certificate of a host. */
-export const byPrecedence = (a: Route, b: Route): number =>
+const byPrecedence = (a: Route, b: Route): number =>
   PRECEDENCE.indexOf(a.tls) - PRECEDENCE.indexOf(b.tls) || (a.path < b.path ? -1 : 1);
 
-/** Returns the route with the longest path that matches. `routesOf`: returns those of one host, or of one wildcard. */
+/**
+ * Returns the route with the longest path that matches. A wildcard counts only for hosts without routes of their own.
+ * `routesOf`: returns those of one host, or of one wildcard.
+ */
 export function routeFor(host: string, path: string, routesOf: (host: string) => readonly Route[]): Route | undefined {
-  const longestAt = (name: string): Route | undefined =>
-    routesOf(name)
-      .filter((route) => `${path}/`.startsWith(`${route.path}/`))
-      .sort((a, b) => b.path.length - a.path.length)[0];
-  return longestAt(host) ?? longestAt(wildcardOf(host));
+  const own = routesOf(host);
+  return (own.length > 0 ? own : routesOf(wildcardOf(host)))
+    .filter((route) => `${path}/`.startsWith(`${route.path}/`))
+    .sort((a, b) => b.path.length - a.path.length)[0];
 }

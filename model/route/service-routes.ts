@@ -80,7 +80,7 @@ export function routeFault(routes: readonly Route[], service: RoutedBy): RouteFa
       serviceProblem(route, service) ??
       routeProblem(route) ??
       (keys.has(routeKey(route)) ? `the service has two routes for ${routeKey(route)}: keep one` : undefined) ??
-      tlsDisagreement(route, first, 'another of its routes');
+      (tlsInWords(route) === tlsInWords(first) ? undefined : disagreement(first, 'another of its routes'));
     if (why !== undefined) return { route, why };
     keys.add(routeKey(route));
     firstAt.set(route.host, first);
@@ -99,6 +99,14 @@ function serviceProblem(route: Route, { isJob, meshless }: RoutedBy): string | u
 
 /** `where`: the owner of `other`, for the message. */
 export const tlsDisagreement = (route: Route, other: Route, where: string): string | undefined =>
-  isSameTls(route, other)
-    ? undefined
-    : `${route.host} has ${tlsInWords(other)} in ${where}, and a host has one certificate: write the same in both`;
+  isSameTls(route, other) ? undefined : disagreement(other, where);
+
+const disagreement = (other: Route, where: string): string =>
+  `${other.host} has ${tlsInWords(other)} in ${where}, and a host has one certificate: write the same in both`;
+
+/** Returns `labels` with the route label as the specification has it, since its routes must match that. */
+export function withRouteLabelOf(spec: ServiceSpec, labels: Record<string, string>): Record<string, string> {
+  const { [ROUTE_LABEL]: _, ...others } = labels;
+  const own = spec.labels[ROUTE_LABEL];
+  return own === undefined ? others : { ...others, [ROUTE_LABEL]: own };
+}

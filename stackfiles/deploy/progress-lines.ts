@@ -26,7 +26,7 @@ export function linesOf(progress: Progress): Line[] {
     }
     case 'waiting-for-port':
       return note(
-        `Waiting until the update of ${progress.services.join(', ')} has ended: a rollback would need its port`,
+        `Waiting until the update of ${progress.services.join(', ')} has ended: a rollback would need its port or route`,
       );
     case 'waiting-for-network':
       return note(`Waiting: ${progress.why}`);

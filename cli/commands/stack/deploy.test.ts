@@ -41,7 +41,7 @@ services:
     ports: [${publisher === 'web' ? '"80:80"' : ''}]
     deploy: {update_config: {failure_action: rollback}}
 `;
-const WAITING = 'Waiting until the update of shop_web has ended: a rollback would need its port\n';
+const WAITING = 'Waiting until the update of shop_web has ended: a rollback would need its port or route\n';
 
 test('Ctrl-C while a rollback may still need a port leaves the service unchanged that takes the port over', async () => {
   await deploy(publishing('web'));

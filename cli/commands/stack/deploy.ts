@@ -46,7 +46,7 @@ Examples:
       if (options.dryRun) return printPlan(app, planned, options);
       const code = await carryOut(app, planned, options);
       const specs = planned.plan.operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one.spec] : []));
-      if (code === exitCodes.done && !options.quiet && !options.detach) await tellWhereServed(app, specs);
+      if (code === exitCodes.done && !options.quiet) await tellWhereServed(app, specs);
       return code;
     }),
   );

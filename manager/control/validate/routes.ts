@@ -1,6 +1,5 @@
 /** Checks the routes of services. The claims of hosts, paths and ports are in manager/store/routes.ts. */
 import type { Millis } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { checkSitePem } from '../../../model/route/certificate-pem.js';
@@ -9,6 +8,7 @@ import { hasOwnCertificate } from '../../../model/route/secrets.js';
 import { isSameTls, routeFault, tlsDisagreement } from '../../../model/route/service-routes.js';
 import { formatRoute, invalidRoute } from '../../../model/route/syntax.js';
 import { isJob } from '../../../model/service/mode.js';
+import { sameMessage } from '../../../proto/objects.js';
 import type { Route, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { meshlessNetwork } from './attachments.js';
@@ -18,7 +18,7 @@ import { checkCount } from './problem.js';
 export function checkRoutes(spec: ServiceSpec): void {
   checkCount('routes', spec.routes, limits.routes_max);
   const fault = routeFault(spec.routes, { isJob: isJob(spec), meshless: meshlessNetwork(spec) });
-  if (fault) throw invalidRoute(formatRoute(fault.route), fault.why);
+  if (fault) refuseIf(fault.route, fault.why);
 }
 
 /** Looks up the secrets that routes know only by name, as those of the label do. Unknown names stay without an id. */
@@ -50,34 +50,35 @@ interface Owned {
  * of it stay possible.
  */
 export function checkSites(view: StoreView, { specs, removed = [] }: Request, now: Millis): void {
-  const added = specs.flatMap((spec) => addedBy(spec, view));
-  if (added.length === 0) return;
+  const storedRoutes = ({ name }: ServiceSpec): Route[] => view.services.byName(name)?.spec.routes ?? [];
+  const changed = specs.filter((spec) => spec.routes.length > 0 && !sameMessage(spec.routes, storedRoutes(spec)));
+  if (changed.length === 0) return;
   const replaced = new Set([...removed, ...specs.map(({ name }) => name)]);
   const stored = [...view.services.values()].map(({ spec }) => spec);
   const all = [...stored.filter(({ name }) => !replaced.has(name)), ...specs].flatMap(ownedBy);
-  if (all.length > limits.routes_max)
-    throw swarmError('LIMIT_REACHED', { what: `the number of routes (${all.length})`, limit: limits.routes_max });
+  checkCount('routes', all, limits.routes_max);
   const byHost = groupBy(all, ({ route }) => route.host);
   const routesOf = (host: string): Route[] => byHost.get(host)?.map(({ route }) => route) ?? [];
-  for (const { route, before } of added) {
-    // A service that has the host already may change its certificate, or services that share one never could.
-    const why =
-      (before.length === 0 ? disagreement(route, byHost.get(route.host) ?? []) : undefined) ??
-      loopProblem(route, routesOf) ??
-      (before.some(({ secret_id }) => secret_id === route.secret_id) ? undefined : secretProblem(route, view, now));
-    if (why !== undefined) throw invalidRoute(formatRoute(route), why);
+  for (const spec of changed) {
+    for (const route of spec.routes) refuseIf(route, loopProblem(route, routesOf));
+    const before = oneForEachHost(storedRoutes(spec));
+    for (const [host, route] of oneForEachHost(spec.routes)) {
+      const old = before.get(host);
+      // A service that has the host already may change its certificate. Otherwise services that share one never could.
+      if (!old) refuseIf(route, disagreement(route, byHost.get(host) ?? []));
+      if (old?.secret_id !== route.secret_id) refuseIf(route, secretProblem(route, view, now));
+    }
   }
 }
 
 const ownedBy = ({ name, routes }: ServiceSpec): Owned[] => routes.map((route) => ({ route, owner: name }));
 
-/** Returns the routes that the stored service lacks, each with those that it has for the same host. */
-function addedBy({ name, routes }: ServiceSpec, view: StoreView): { route: Route; before: Route[] }[] {
-  const stored = view.services.byName(name)?.spec.routes ?? [];
-  const [known, byHost] = [new Set(stored.map(formatRoute)), groupBy(stored, ({ host }) => host)];
-  return routes
-    .filter((route) => !known.has(formatRoute(route)))
-    .map((route) => ({ route, before: byHost.get(route.host) ?? [] }));
+/** The routes of one service agree on the certificate of a host. */
+const oneForEachHost = (routes: readonly Route[]): Map<string, Route> =>
+  new Map(routes.map((route) => [route.host, route]));
+
+function refuseIf(route: Route, why: string | undefined): void {
+  if (why !== undefined) throw invalidRoute(formatRoute(route), why);
 }
 
 function disagreement(route: Route, atHost: readonly Owned[]): string | undefined {

@@ -1,9 +1,10 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
 import { readSitePem } from '../../../model/route/certificate-pem.js';
+import { routesAt } from '../../../model/route/hosts.js';
 import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../model/route/settings.js';
 import { canaryPercent } from '../../../model/service/canary.js';
-import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isServing, PROXY, withoutPrefix, type ProjectedRecord } from './records.js';
 
@@ -41,27 +42,23 @@ export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {
 export const isRouted = (task: Task, view: StoreView): boolean =>
   task.route_ports.length > 0 || (view.services.get(task.service_id)?.spec.routes.some(leadsToTasks) ?? false);
 
-/**
- * The service that was changed last decides where the host's certificate comes from. If it has just given up a
- * certificate of its own, that one serves until the leader has another.
- */
+/** If a service has just given up a certificate of its own, that one serves until the leader has another. */
 export function certificateRecords(host: string, view: StoreView): ProjectedRecord[] {
-  const routeOf = (spec: ServiceSpec | null) => spec?.routes.find((route) => route.host === host);
-  const [service] = [...view.services.byRouteHost(host)]
-    .filter(({ spec }) => routeOf(spec))
-    .sort((a, b) => b.spec_version.index - a.spec_version.index || (a.id < b.id ? -1 : 1));
-  const route = service && routeOf(service.spec);
+  const [route] = routesAt(host, view.services);
   if (!route || route.tls === 'none') return [];
-  const pem =
-    route.tls === 'secret'
-      ? ownPem(route.secret_id, view)
-      : (issuedPem(host, view) ?? ownPem(routeOf(service.previous_spec)?.secret_id ?? '', view));
+  const pem = route.tls === 'secret' ? ownPem(route.secret_id, view) : (issuedPem(host, view) ?? formerPem(host, view));
   return pem === undefined ? [] : [{ group: PROXY, kind: 'certificates', value: { key: host, pem } }];
 }
 
 function issuedPem(host: string, view: StoreView): string | undefined {
   const issued = view.certificates.byHost(host)?.issued;
   return issued ? `${issued.chain.trimEnd()}\n${issued.key}` : undefined;
+}
+
+function formerPem(host: string, view: StoreView): string | undefined {
+  const routes = [...view.services.byRouteHost(host)].flatMap(({ previous_spec }) => previous_spec?.routes ?? []);
+  const former = routes.find((route) => route.host === host && route.tls === 'secret');
+  return former && ownPem(former.secret_id, view);
 }
 
 function ownPem(secretId: string, view: StoreView): string | undefined {

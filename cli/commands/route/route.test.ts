@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { rfc3339 } from '../../../lib/clock.js';
+import { formatRoute, parseRoute } from '../../../model/route/syntax.js';
+import type { ListRoutesResponseInput } from '../../../proto/gen/swarm/v1/ListRoutesResponse.js';
+import { makeCluster } from '../../../proto/objects.js';
+import { FakeSwarm, NOW } from '../../testing/fake-swarm.js';
+import { runStack } from '../../testing/stack-files.js';
+
+const valid = { state: 'valid', not_after: rfc3339(NOW + 10 * 86_400_000) } as const;
+const owner = { service_name: 'shop_web', tasks_serving: 2, tasks_wanted: 3 };
+const LISTED: ListRoutesResponseInput = {
+  routes: [
+    { route: parseRoute('a.example:80'), ...owner, certificate: valid },
+    { route: parseRoute('b.example,redirect=a.example'), ...owner, certificate: { problem: 'no address in DNS' } },
+    { route: parseRoute('c.example:80/api,tls=none'), ...owner, service_name: 'api' },
+  ],
+  proxies: [
+    { node_name: 'n1', addr: '10.0.0.1', status: { state: 'serving' } },
+    { node_name: 'n2', addr: '10.0.0.2', status: { state: 'failed', problem: 'nginx has port 80' } },
+    { node_name: 'n3', addr: '10.0.0.3', absence: 'it is down' },
+  ],
+};
+const TROUBLES = `On n2 (10.0.0.2), the proxy has failed: nginx has port 80
+On n3 (10.0.0.3), no proxy answers: it is down. DNS should not lead there
+`;
+
+async function start(t: TestContext, listed = LISTED) {
+  const fake = await FakeSwarm.start({ ListRoutes: () => listed });
+  t.after(() => fake.stop());
+  return { fake, swarm: (line: string) => fake.swarm(line.split(' ')) };
+}
+
+test('route ls: shows each route, and the troubles of proxies only to people', async (t) => {
+  const { swarm } = await start(t);
+  const { out, err } = await swarm('route ls');
+  assert.deepEqual(
+    out.split('\n').map((line) => line.trimEnd().split(/ {2,}/).join('|')),
+    [
+      'HOST|PATH|SERVICE|TASKS|CERTIFICATE|ERROR',
+      'a.example|/|shop_web|2/3|valid, 10 days left',
+      'b.example|/|shop_web|redirect to https://a.example|pending|no address in DNS',
+      'c.example|/api|api|2/3|none',
+      '',
+    ],
+  );
+  assert.equal(err, TROUBLES);
+  assert.deepEqual(await swarm('route ls -q'), { code: 0, out: 'a.example\nb.example\nc.example/api\n', err: '' });
+  assert.match((await swarm('route ls --format {{.URL}}={{.Certificate}}')).out, /^https:\/\/a\.example=valid\n/);
+});
+
+test('route ca: prints the root, once there is one', async (t) => {
+  assert.match((await (await start(t)).swarm('route ca')).err, /has signed no certificate/);
+  assert.equal((await (await start(t, { internal_root: 'root' })).swarm('route ca')).out, 'root\n');
+});
+
+test('stack deploy: ends with where its sites are served, and what is pending', async (t) => {
+  const { fake } = await start(t);
+  const files = { 'a.yml': 'services: {web: {image: a, deploy: {x-route: "a.example:80"}}}' };
+  const { code, err } = await runStack(fake, files, ['deploy', '-c', 'a.yml', 'shop']);
+  assert.equal(code, 0);
+  assert.equal(
+    err.slice(err.indexOf('Route ')),
+    `Route https://a.example -> shop_web:80
+Route https://b.example -> redirect to https://a.example
+Served on n1 (10.0.0.1)
+The certificate of b.example is pending: no address in DNS
+${TROUBLES}Use "swarm route ls" to see the present state
+`,
+  );
+});
+
+test('--route, --route-add and --route-rm', async (t) => {
+  const { fake, swarm } = await start(t);
+  const routes = () => [...fake.services.values()].flatMap(({ spec }) => spec.routes.map(formatRoute));
+  const { err } = await swarm('service create -d --name api --route c.example:80/api -l swarm-ts.route=d.example a');
+  assert.match(err, /^Route http:\/\/c\.example\/api -> api:80$/m);
+  await swarm('service update -d --route-add C.example/api,tls=none --route-add *.e.example,tls=none api');
+  assert.deepEqual(routes(), ['*.e.example:80,tls=none', 'c.example:80/api,tls=none', 'd.example:80']);
+  const missed = await swarm('service update -d --route-rm *.e.example --route-rm d.example --route-rm c.example api');
+  assert.match(
+    missed.err,
+    /d\.example found nothing .* from the label.*\n.* the service has c\.example\/api, d\.example\n/,
+  );
+  await swarm('service update -d --label-rm swarm-ts.route api');
+  assert.match((await swarm('service inspect --pretty api')).out, /^Routes:\n c\.example:80\/api,tls=none\n(?! )/m);
+});
+
+test('swarm update: the settings of routes, with the key from stdin', async (t) => {
+  const { fake } = await start(t);
+  const flags = '--proxy-trusted 10.1.0.0/16,::1 --acme-ca ca.pem --acme-eab-id me --acme-eab-key -'.split(' ');
+  const update = (key: string) =>
+    fake.swarm(['update', ...flags], { readFile: () => 'a\r\nb\r\n', readSecret: () => Promise.resolve(key) });
+  await update('a2V5\r\n');
+  const { proxy, acme } = makeCluster(fake.sent('UpdateCluster')[0] as object).spec;
+  assert.deepEqual(proxy?.trusted_networks, ['10.1.0.0/16', '::1/128']);
+  assert.deepEqual([acme?.ca_certificate, acme?.eab_id, acme?.eab_key], ['a\nb', 'me', 'a2V5']);
+  assert.match((await update('\n')).err, /it is empty/);
+});

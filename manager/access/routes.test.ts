@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { ROUTE_LABEL } from '../../model/labels.js';
+import { parseRoutes } from '../../model/route/syntax.js';
+import { makeNetwork } from '../../proto/objects.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { callAs, labelsOf, serviceOf, twoStacks } from '../testing/roles.js';
+import { siteFiles } from '../testing/site-pem.js';
+
+const CI = callAs('deploy');
+
+const site = (stack: string, routes: string): ServiceSpec =>
+  serviceOf(stack, 'site', { routes: parseRoutes(routes), task_template: { networks: [{ target: `${stack}_net` }] } });
+
+async function setUp() {
+  const world = await twoStacks();
+  const object = makeNetwork({ id: 'mesh', spec: { name: 'ingress', ingress: true } });
+  await world.store.update(() => [{ action: 'create', kind: 'network', object }]);
+  await world.asAdmin('createService', { spec: site('bank', 'www.bank.lan:80 *.pay.lan:80') });
+  return world;
+}
+
+test('role deploy: no way of writing a route takes the host or the certificate of another stack', async () => {
+  const { clock, ask, asAdmin } = await setUp();
+  const { chain, key } = await siteFiles(['shop.example'], clock.now());
+  await asAdmin('createSecret', {
+    spec: { name: 'bank_site', labels: labelsOf('bank'), data: Buffer.from(chain + key) },
+  });
+  const cases = {
+    'www.bank.lan:80/login': /another stack serves www\.bank\.lan.*--share host:www\.bank\.lan/,
+    'login.pay.lan:80': /another stack serves \*\.pay\.lan/,
+    '*.bank.lan:80': /another stack serves www\.bank\.lan/,
+    'shop.example:80,certificate=bank_site': /uses the secret bank_site/,
+  };
+  for (const [route, message] of Object.entries(cases)) {
+    const spec = site('shop', route);
+    const labelled = { ...site('shop', ''), labels: { ...spec.labels, [ROUTE_LABEL]: route } };
+    const refusal = { code: 'UNCONFINED', message };
+    await assert.rejects(ask(CI, 'preview', { specs: [spec] }), refusal);
+    for (const each of [spec, labelled]) {
+      await assert.rejects(ask(CI, 'createService', { spec: each }), refusal);
+      await assert.rejects(ask(CI, 'deployStack', { stack: 'shop', id: 'r', services: [{ spec: each }] }), refusal);
+    }
+  }
+  await ask(CI, 'createService', { spec: site('shop', 'shop.bank.lan:80 a.b.pay.lan:80') });
+});
+
+test('role deploy: on a host of others, it keeps the path that it was given', async () => {
+  const { store, ask } = await setUp();
+  await ask(callAs('deploy', ['host:www.bank.lan']), 'createService', { spec: site('shop', 'www.bank.lan:80/shop') });
+  const update = (routes: string) => {
+    const version = store.view.services.byName('shop_site')?.version.index;
+    return ask(CI, 'updateService', { ref: 'shop_site', version, spec: site('shop', routes) });
+  };
+  await update('www.bank.lan:81/shop');
+  for (const routes of ['www.bank.lan:81/more', 'www.bank.lan:81/shop,tls=acme'])
+    await assert.rejects(update(routes), { code: 'UNCONFINED' });
+});

@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import fc from 'fast-check';
+import { hasCode } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
+import { makeRoute } from '../../proto/objects.js';
+import { routeProblem } from './check.js';
+import { loopProblem } from './loops.js';
+import { allRoutes } from './service-routes.js';
+import { formatRoute, parseRoute, parseRoutes } from './syntax.js';
+
+test('routes: the ways to write one have one normal form', () => {
+  const cases = {
+    'Shop.Example.COM.:8080': 'shop.example.com:8080',
+    ' HTTPS://shop.example.com:8080/ ': 'shop.example.com:8080',
+    'http://shop.example.com:80,tls=none': 'shop.example.com:80,tls=none',
+    'shop.example.com/Api/*:8080': 'shop.example.com:8080/Api',
+    'host=shop.example.com, port=1, path=/a/, protocol=H2C': 'shop.example.com:1/a,protocol=h2c',
+    'Bücher.example:80,tls=': 'xn--bcher-kva.example:80',
+    '*.bücher.example:80,certificate=site': '*.xn--bcher-kva.example:80,certificate=site',
+    'www.example.com,redirect=Example.com/': 'www.example.com,redirect=https://example.com',
+    'a.example,redirect=HTTP://b.example:81/x/': 'a.example,redirect=http://b.example:81/x',
+    'wiki.internal:80,tls=acme': 'wiki.internal:80,tls=acme',
+  };
+  for (const [written, normal] of Object.entries(cases)) assert.equal(formatRoute(parseRoute(written)), normal);
+});
+
+test('routes: the swarm signs the names that no public authority does', () => {
+  const tlsOf = (host: string): string => parseRoute(host).tls;
+  for (const host of ['wiki', '10.0.0.1', 'a.internal', '*.localhost', 'a.b.local', 'nas.home.arpa'])
+    assert.equal(tlsOf(host), 'internal', host);
+  for (const host of ['internal.example.com', 'a.glocal', '1.example.com']) assert.equal(tlsOf(host), 'acme', host);
+});
+
+test('routes: a refusal says what to write', () => {
+  const cases = {
+    ':8080': /host name is missing/,
+    'a.example:0': /0 is not a port/,
+    'a.example:70000': /70000 is not a port/,
+    'a.example:http': /expected HOST/,
+    'a.example:80,port=81': /port is given twice/,
+    'a.example:80,b.example:80': /each host as a route of its own/,
+    'a.example:80,certficate=x': /unknown option "certficate".*certificate/,
+    'a.example:80,tls=off': /one of acme, internal, none/,
+    'a.example:80,tls=none,certificate=x': /exclude each other/,
+    'http://a.example:80': /leave out "http:\/\/"/,
+    '*.example.com:80': /wildcards cannot be ordered/,
+    'a*.example.com:80': /whole first part/,
+    '[::1]:80': /IPv6/,
+    '10.0.0.256:80': /no IPv4 address/,
+    'a..example:80': /one dot/,
+    'a.example:80/x/../y': /no part "\."/,
+    'a.example:80/.well-known/acme-challenge/x': /needs this path/,
+    'a.example:80,redirect=b.example': /leave out the port/,
+    'a.example,redirect=ftp://b.example': /a URL such as/,
+    'a.example,redirect=https://me@b.example': /in its redirect/,
+  };
+  for (const [written, message] of Object.entries(cases))
+    assert.throws(() => parseRoute(written), { code: 'INVALID_ROUTE', message }, written);
+});
+
+test('routes: no character that is syntax for a proxy gets in, by text or by a message', () => {
+  for (const sign of '\n\r\t\0 "\';%$#\\|{}\u2028\u200b') {
+    for (const text of [`a${sign}b.example:1`, `a.example:1/a${sign}b`, `a.example,redirect=b.example/a${sign}b`])
+      assert.throws(() => parseRoute(text), { code: 'INVALID_ROUTE' }, JSON.stringify(text));
+    const [host, redirect] = ['a.example', `https://b.example${sign}`];
+    for (const route of [
+      { host: host + sign, port: 1 },
+      { host, path: `/a${sign}`, port: 1 },
+      { host, redirect },
+    ])
+      assert.ok(routeProblem(makeRoute(route)), JSON.stringify(route));
+  }
+});
+
+test('routes: whatever is accepted is plain, and reads back as the same', () => {
+  const parts = ['a', 'B', 'ü', '.', '.com', '-', '*.', ':8', '/', '/x', '%41', ' ', ',redirect=', ',tls=none', '\n'];
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 6 }), (chosen) => {
+      try {
+        parseRoute(chosen.join(''));
+      } catch (error) {
+        return assert.ok(hasCode(error, 'INVALID_ROUTE'));
+      }
+      const route = parseRoute(chosen.join(''));
+      assert.match(route.host + route.path + route.redirect, /^[\w.~*/:-]+$/);
+      assert.deepEqual(parseRoute(formatRoute(route)), route);
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+test('routes: a port is filled in only if the service names just one', () => {
+  const ports = (text: string, targets: number[]) => allRoutes(parseRoutes(text), '', targets).map(({ port }) => port);
+  assert.deepEqual(ports('a b:80 c,redirect=a', []), [80, 80, 0]);
+  assert.deepEqual(ports('a', [80]), [80]);
+  assert.deepEqual(ports('a b:81', [80]), [0, 81]);
+});
+
+test('routes: a redirect is followed as the proxy would', () => {
+  const loopOf = (text: string): string | undefined => {
+    const routes = parseRoutes(text);
+    const byHost = groupBy(routes, ({ host }) => host);
+    return loopProblem(routes[0]!, (host) => byHost.get(host) ?? []);
+  };
+  assert.match(loopOf('a,redirect=b b,redirect=a') ?? '', /circle: a > b > a$/);
+  assert.match(loopOf('a,redirect=a/app a:1/apps') ?? '', /circle/);
+  assert.match(loopOf('*.lan,redirect=www.lan') ?? '', /circle/);
+  for (const fine of ['a,redirect=a/app a:1/app', '*.lan,redirect=www.lan www.lan:1', 'a,redirect=a:8443'])
+    assert.equal(loopOf(fine), undefined, fine);
+});

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { makeNetwork, makeNode, makeServiceSpec } from '../../proto/objects.js';
+import type { RouteList } from '../cluster-api.js';
+import { parseRoute, parseRoutes } from '../route/syntax.js';
+import { NO_EFFECT } from '../service/forecast.js';
+import { ingressRoomWarnings, proxyPortWarnings, routedNetworkWarnings, sharedHostWarnings } from './routes.js';
+
+const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
+const answer =
+  <Value>(value: Value) =>
+  () =>
+    Promise.resolve(value);
+const NO_ROUTES: RouteList = { routes: [], proxies: [], internal_root: '' };
+
+const spec = (routes: string) =>
+  makeServiceSpec({ name: 'web', routes: parseRoutes(routes), task_template: { networks: [{ target: 'back' }] } });
+const change = (before: string, after: string) => ({ services: [{ spec: spec(after), before: spec(before) }] });
+
+test('route warnings: the first route restarts tasks, opens a way out, and bypasses encryption', async () => {
+  const driver_config = { options: { encrypted: '' } };
+  const back = makeNetwork({ id: 'back', spec: { internal: true, driver_config } });
+  const warnings = (before: string, ingress: object) => {
+    const networks = [back, makeNetwork({ id: 'mesh', spec: { ingress: true, ...ingress } })];
+    return routedNetworkWarnings(change(before, 'a:80'), { cluster: { listNetworks: answer({ networks }) }, call });
+  };
+  assert.match((await warnings('', {})).join('\n'), /^web: .*restarts its tasks.*\n.*a way out\n.*in plain text.*$/);
+  assert.equal((await warnings('', { driver_config })).length, 2);
+  assert.deepEqual(await warnings('b:80', {}), []);
+});
+
+test('route warnings: a full ingress network', async () => {
+  const unexpected = (): never => assert.fail('the plan has the forecast');
+  const access = { cluster: { preview: unexpected, listTasks: unexpected, listNodes: unexpected }, call };
+  const [warning] = await ingressRoomWarnings({ services: [], forecast: { ...NO_EFFECT, ingressShortage: 3 } }, access);
+  assert.match(warning ?? '', /lacks 3 addresses.*swarm network grow ingress/);
+});
+
+test('route warnings: programs at the ports of the proxies, on the nodes that would run one', async () => {
+  const nodes = ['true', 'false'].map((wanted) =>
+    makeNode({ spec: { name: wanted, labels: { 'swarm-ts.proxy': wanted } }, description: { feature_level: 7 } }),
+  );
+  const listeners = ['true', 'false'].map((hostname) => ({ hostname, port: 'tcp/80', program: 'nginx' }));
+  const warnings = (list: RouteList) => {
+    const cluster = { listRoutes: answer(list), listNodes: answer({ nodes }), findListeners: answer({ listeners }) };
+    return proxyPortWarnings(change('', 'a:80'), { cluster, call });
+  };
+  assert.match((await warnings(NO_ROUTES)).join('\n'), /^port 80\/tcp is in use by nginx on true, so [^\n]*$/);
+  const status = { state: 'serving', problem: '', image: '' } as const;
+  const proxies = [{ node_id: '', node_name: '', addr: '', absence: '', status }];
+  assert.deepEqual(await warnings({ ...NO_ROUTES, proxies }), []);
+});
+
+test('route warnings: another service of the host still has the old certificate', async () => {
+  const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null };
+  const routes = [{ route: parseRoute('a:80/x'), service_id: '', service_name: 'api', stack: '', ...numbers }];
+  const access = { cluster: { listRoutes: answer({ ...NO_ROUTES, routes }) }, call };
+  assert.deepEqual(await sharedHostWarnings(change('a:80', 'a:80,tls=none'), access), [
+    'a has one certificate, and service api still has tls=internal: change that too',
+  ]);
+  assert.deepEqual(await sharedHostWarnings(change('a:80,tls=none', 'a:80'), access), []);
+});

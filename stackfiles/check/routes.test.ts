@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { siteFiles } from '../../manager/testing/site-pem.js';
+import { withAllRoutes } from '../../model/route/service-routes.js';
+import { formatRoute } from '../../model/route/syntax.js';
+import { describeDifference } from '../../model/words/differences.js';
+import { makeSecret, makeService } from '../../proto/objects.js';
+import type { Secret, Service } from '../../proto/types.js';
+import { convert } from '../convert/convert.js';
+import { plan, withIds } from '../plan/plan.js';
+import { renderConfig } from '../render.js';
+import { loadFiles, refusal, serviceSpec, web, type Files } from '../testing/files.js';
+
+const load = (text: string, more: Files = {}) =>
+  loadFiles({ 'a.yml': text, ...more }, { toDeploy: true, env: { COMPOSE_PROJECT_NAME: 'st', EMPTY: '' } });
+const routesOf = (text: string): string[] => serviceSpec(load(text)).routes.map(formatRoute);
+
+test('x-route: one route or a list, short or long, and "stack config" reads back as the same', () => {
+  assert.deepEqual(routesOf(web('deploy: {x-route: "a.example:80"}')), ['a.example:80']);
+  assert.deepEqual(routesOf(web('ports: ["8080:81"], deploy: {x-route: {host: A.example}}')), ['a.example:81']);
+  assert.deepEqual(routesOf(web('deploy: {x-route: "${EMPTY}"}')), []);
+  const items = '"b.example:80/x,tls=none", "${EMPTY}", {host: a.example, redirect: b.example}, {host: c, port: "80"}';
+  const text = web(`x-ready: /up, deploy: {x-route: [${items}], labels: {swarm-ts.route: d.example}}`);
+  const expected = ['a.example,redirect=https://b.example', 'b.example:80/x,tls=none', 'c:80', 'd.example:80'];
+  assert.deepEqual(routesOf(text), expected);
+  assert.deepEqual(routesOf(renderConfig(load(text).project)), expected);
+});
+
+test('x-route: an override file replaces all routes', () => {
+  const files = {
+    'a.yml': web('deploy: {x-route: ["a.example:1"]}'),
+    'b.yml': web('deploy: {x-route: ["b.example:1"]}'),
+  };
+  assert.deepEqual(serviceSpec(loadFiles(files, { names: ['a.yml', 'b.yml'] })).routes.map(formatRoute), [
+    'b.example:1',
+  ]);
+});
+
+test('x-route: each refusal has its line', async () => {
+  const { chain } = await siteFiles(['a.example'], 0);
+  const text = `services:
+  a:
+    image: x
+    deploy:
+      x-route:
+        - a.example:80,certificate=site
+        - b.example:80
+        - "c.example:80/a;b"
+        - d.example:80,certificate=sight
+  b: {image: x, deploy: {x-route: "b.example:81"}}
+  c: {image: x, deploy: {x-route: "b.example:81/c,tls=none"}}
+  d: {image: x, deploy: {x-route: e.example}}
+  e: {image: x, network_mode: host, deploy: {x-route: "f.example:80"}}
+  f: {image: x, deploy: {labels: {swarm-ts.route: "g%example"}}}
+  g: {image: x, ports: ["443:443"]}
+  h: {image: x, x-route: "h.example:80"}
+secrets: {site: {file: site.pem}}
+`;
+  const lines = refusal(() => load(text, { 'site.pem': chain })).split('\n');
+  const expected = {
+    6: /secret site cannot be used: it has no private key/,
+    8: /a path has letters/,
+    9: /undefined secret "sight"/,
+    10: /service a has the route b\.example too/,
+    11: /tls=acme in service a/,
+    12: /give the port/,
+    13: /network "host"/,
+    14: /invalid route "g%example"/,
+    15: /443 cannot be published/,
+    16: /"deploy"/,
+  };
+  for (const [line, message] of Object.entries(expected))
+    assert.match(lines.find((one) => one.includes(`a.yml:${line}:`)) ?? lines.join('\n'), message);
+  assert.match(load(web('labels: {swarm-ts.route: a}')).warnings.join(), /write it under "deploy\.labels"/);
+});
+
+test('x-route: a plan sees no difference in what the managers have stored, and a new file rotates the certificate', async () => {
+  const { chain, key } = await siteFiles(['*.example.com'], 0);
+  const deploy =
+    'x-route: "a.example.com:80,certificate=site", labels: {swarm-ts.route: "b.example.com,certificate=st_site"}';
+  const text = web(`network_mode: bridge, deploy: {${deploy}}`, 'secrets: {site: {file: site.pem}}');
+  const secrets: Secret[] = [];
+  let services: Service[] = [];
+  const deployWith = (pem: string): string[] => {
+    const wanted = convert(load(text, { 'site.pem': pem }).project, 'st');
+    const sameSecrets = new Set(secrets.filter(({ spec }) => spec.data.toString() === pem).map(({ id }) => id));
+    const none = { networks: [], configs: [], tasks: [], images: new Map(), prune: true };
+    const { operations } = plan({ stack: 'st', wanted, services, secrets, sameSecrets, ...none });
+    for (const one of operations) {
+      if (one.kind === 'secret' && one.action === 'create') secrets.push(makeSecret({ id: one.name, spec: one.spec }));
+      if (one.kind === 'service' && one.spec)
+        services = [makeService({ id: 'web', spec: withAllRoutes(withIds(one.spec, (_, name) => name)) })];
+    }
+    return operations.flatMap(({ action, name, differences }) =>
+      action === 'update' ? differences.map(describeDifference) : action === 'unchanged' ? [] : [`${action} ${name}`],
+    );
+  };
+  deployWith(chain + key);
+  assert.deepEqual(deployWith(chain + key), []);
+  assert.deepEqual(deployWith(key + chain), [
+    'create st_site.v2',
+    'deploy.x-route[a.example.com]: a.example.com:80,certificate=st_site -> a.example.com:80,certificate=st_site.v2',
+    'deploy.x-route[b.example.com]: b.example.com:80,certificate=st_site (by the label) -> b.example.com:80,certificate=st_site.v2 (by the label)',
+  ]);
+  assert.deepEqual(deployWith(key + chain), ['remove st_site']);
+});
