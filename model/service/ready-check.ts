@@ -9,11 +9,10 @@ export const READY_DEFAULTS = { interval: 2e9, timeout: 5e9, retries: 3, start_p
 
 type Port = Pick<PortConfig, 'protocol' | 'target_port'>;
 
-/** Returns the ports that a check without one may mean: the published ones, or else those of the routes. */
-export function usualPorts(published: readonly Port[], routed: readonly number[]): readonly number[] {
-  const targets = tcpTargets(published);
-  return targets.length > 0 ? targets : routed;
-}
+/** Returns the ports that a check without one may mean: the targets of published ports, and those of routes. */
+export const usualPorts = (published: readonly Port[], routed: readonly number[]): number[] => [
+  ...new Set([...tcpTargets(published), ...routed]),
+];
 
 /** Returns the check with a value for each setting. `ports`: the `usualPorts` of its service or task. */
 export function completeCheck(check: ReadyCheck, ports: readonly number[] = []): ReadyCheck {

@@ -1,4 +1,5 @@
 import { nodeName } from '../../model/node/name.js';
+import { checkRoutesAvailable } from '../../model/route/available.js';
 import { forecastOf, type Forecast } from '../../model/service/forecast.js';
 import { taskName } from '../../model/task/name.js';
 import type { RuleAccess } from '../../model/warnings/proposal.js';
@@ -23,6 +24,8 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   );
   const skips_jobs = plan.restores !== undefined;
   const forecast = await forecastOf({ specs, remove_services: removed, networks, skips_jobs }, access);
+  if (specs.some(({ routes }) => routes.length > 0))
+    checkRoutesAvailable(await access.cluster.getCluster({}, access.call));
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
   const warnings = await warningsAbout({ services, removed, networks, forecast }, access);
   return {

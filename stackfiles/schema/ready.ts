@@ -8,10 +8,7 @@ const path: Reader<string> = accepting(scalar('path'), (node, context) => text(n
 
 const keys = record({
   path: field(path, 'The node requests this path over HTTP. A status from 200 to 299 means ready.'),
-  port: field(
-    whole,
-    'The port of the task for `path`. Default: the only target port of the service, or else that of its routes.',
-  ),
+  port: field(whole, 'The port of the task for `path`. Default: the only one that its `ports` and its routes lead to.'),
   command: field(
     shellCommand,
     'Runs in the task, in place of `path`. Exit code 0 means ready. Text runs in `sh -c`, and a list runs as it is.',

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { rfc3339 } from '../../../lib/clock.js';
+import { ROUTES_LEVEL } from '../../../model/features/table.js';
 import { formatRoute, parseRoute } from '../../../model/route/syntax.js';
 import type { ListRoutesResponseInput } from '../../../proto/gen/swarm/v1/ListRoutesResponse.js';
-import { makeCluster } from '../../../proto/objects.js';
+import type { UpdateClusterRequest } from '../../../proto/gen/swarm/v1/UpdateClusterRequest.js';
 import { FakeSwarm, NOW } from '../../testing/fake-swarm.js';
 import { runStack } from '../../testing/stack-files.js';
 
@@ -21,6 +22,7 @@ const LISTED: ListRoutesResponseInput = {
     { node_name: 'n3', addr: '10.0.0.3', absence: 'it is down' },
   ],
 };
+const FILES = { 'a.yml': 'services: {web: {image: a, deploy: {x-route: "a.example:80"}}}' };
 const TROUBLES = `On n2 (10.0.0.2), the proxy has failed: nginx has port 80
 On n3 (10.0.0.3), no proxy answers: it is down. DNS should not lead there
 `;
@@ -28,6 +30,7 @@ On n3 (10.0.0.3), no proxy answers: it is down. DNS should not lead there
 async function start(t: TestContext, listed = LISTED) {
   const fake = await FakeSwarm.start({ ListRoutes: () => listed });
   t.after(() => fake.stop());
+  fake.cluster.feature_level = ROUTES_LEVEL;
   return { fake, swarm: (line: string) => fake.swarm(line.split(' ')) };
 }
 
@@ -56,8 +59,7 @@ test('route ca: prints the root, once there is one', async (t) => {
 
 test('stack deploy: ends with where its sites are served, and what is pending', async (t) => {
   const { fake } = await start(t);
-  const files = { 'a.yml': 'services: {web: {image: a, deploy: {x-route: "a.example:80"}}}' };
-  const { code, err } = await runStack(fake, files, ['deploy', '-c', 'a.yml', 'shop']);
+  const { code, err } = await runStack(fake, FILES, ['deploy', '-c', 'a.yml', 'shop']);
   assert.equal(code, 0);
   assert.equal(
     err.slice(err.indexOf('Route ')),
@@ -68,6 +70,17 @@ The certificate of b.example is pending: no address in DNS
 ${TROUBLES}Use "swarm route ls" to see the present state
 `,
   );
+});
+
+test('routes are not sent to an older manager, which would drop them', async (t) => {
+  const { fake, swarm } = await start(t);
+  fake.cluster.feature_level = ROUTES_LEVEL - 1;
+  const results = [
+    await runStack(fake, FILES, ['deploy', '-c', 'a.yml', 'shop']),
+    await swarm('service create --route a.example:80 a'),
+    await swarm('update --proxy-image a'),
+  ];
+  for (const { err } of results) assert.match(err, /cannot use routes: that needs feature level 7/);
 });
 
 test('--route, --route-add and --route-rm', async (t) => {
@@ -92,7 +105,7 @@ test('swarm update: the settings of routes, with the key from stdin', async (t) 
   const update = (key: string) =>
     fake.swarm(['update', ...flags], { readFile: () => 'a\r\nb\r\n', readSecret: () => Promise.resolve(key) });
   await update('a2V5\r\n');
-  const { proxy, acme } = makeCluster(fake.sent('UpdateCluster')[0] as object).spec;
+  const { proxy, acme } = (fake.sent('UpdateCluster')[0] as UpdateClusterRequest).spec!;
   assert.deepEqual(proxy?.trusted_networks, ['10.1.0.0/16', '::1/128']);
   assert.deepEqual([acme?.ca_certificate, acme?.eab_id, acme?.eab_key], ['a\nb', 'me', 'a2V5']);
   assert.match((await update('\n')).err, /it is empty/);

@@ -1,3 +1,4 @@
+import { checkRoutesAvailable } from '../../../model/route/available.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { warningsAbout } from '../../../model/warnings/rules.js';
 import { sameMessage } from '../../../proto/objects.js';
@@ -30,10 +31,12 @@ export async function submit(
   const { spec } = draft;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
   spec.routes = withAllRoutes(spec).routes;
+  const context = contextOf(app);
+  if (spec.routes.length > 0) checkRoutesAvailable(await context.cluster.getCluster({}, context.call));
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
   const unresolved = await prepareImage(app, spec, flags);
-  const warnings = await warningsAbout({ services: [{ spec, before: before?.spec ?? null }] }, contextOf(app));
+  const warnings = await warningsAbout({ services: [{ spec, before: before?.spec ?? null }] }, context);
   // A service that is refused takes no port from another program.
   const ofPorts = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));

@@ -2,6 +2,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { checkAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
+import { checkRoutesAvailable } from '../../../model/route/available.js';
 import { runsCommands } from '../../../model/volume/policy.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { ClusterSpec } from '../../../proto/types.js';
@@ -53,12 +54,13 @@ export const addCommand: AddCommand = (command, app) => {
   command.addHelpText('after', '\nSettings that you do not name stay as they are.');
   command.action(
     app.action<{ externalCa?: string[]; acmeEabKey?: string }>(async (_, { externalCa, acmeEabKey }) => {
+      const isOfRoutes = isAnyGiven(command, routeSettingFlags);
       // no setting was given: prints the help, as Docker does
-      if (!externalCa && !isAnyGiven(command, flags) && !isAnyGiven(command, routeSettingFlags))
-        return app.io.out(command.helpInformation());
+      if (!externalCa && !isOfRoutes && !isAnyGiven(command, flags)) return app.io.out(command.helpInformation());
       const typed = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
       const readFile = (path: string): string => (path === '-' && typed !== undefined ? typed : app.io.readFile(path));
       const cluster = makeCluster(await unary(app.control, 'GetCluster', {}));
+      if (isOfRoutes) checkRoutesAvailable(cluster);
       const locked = cluster.spec.encryption_config?.auto_lock_managers === true;
       const wasOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);

@@ -28,3 +28,13 @@ test('features filter: a task goes only to nodes that know all its features', ()
   ]);
   assert.equal(demand.explain(2), 'swarmd too old for sctp on 2 nodes');
 });
+
+test('features filter: older nodes run routed tasks, unless their check takes its port from the route', () => {
+  const demand = (port: number) =>
+    filter(makeTask({ route_ports: [80], spec: { ready: { path: '/', port } } }), networks);
+  assert.equal(demand(80), undefined);
+  assert.deepEqual(
+    [6, 7].map((level) => demand(0)?.fits(nodeAt(level))),
+    [false, true],
+  );
+});

@@ -1,12 +1,21 @@
 import type { Features } from '../../../model/features/features.js';
+import { ROUTES_LEVEL } from '../../../model/features/table.js';
+import { tcpTargets } from '../../../model/route/ports.js';
+import type { Task } from '../../../proto/types.js';
 import { nodeLevel } from '../../features/levels.js';
 import { nodes, type Filter } from './filter.js';
+
+/** No field marks this feature: the check has no port, and only a route names one. */
+const READY_BY_ROUTE = { name: 'x-ready without a port', level: ROUTES_LEVEL };
+const checksRoutedPort = ({ spec: { ready }, ports, route_ports }: Task): boolean =>
+  route_ports.length > 0 && ready !== null && ready.path !== '' && ready.port === 0 && tcpTargets(ports).length === 0;
 
 /** The node's version knows every feature of the task. An older agent would run the task without them. */
 export const featureLevel =
   (features: Features): Filter =>
   (task) => {
-    const used = features.above(0, 'Task', task);
+    const used = [...features.above(0, 'Task', task), ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : [])];
+    used.sort((a, b) => b.level - a.level);
     const needed = used[0]?.level;
     if (needed === undefined) return undefined;
     const namesAbove = (level: number): string =>
