@@ -6,6 +6,7 @@ import { someOf } from '../../lib/some-of.js';
 import type { RouteState } from '../../model/cluster-api.js';
 import { routeKey, routeUrl } from '../../model/route/hosts.js';
 import { leadsToTasks } from '../../model/route/ports.js';
+import { reportedTrouble } from '../../model/route/proxy-trouble.js';
 import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
 import type { Column } from './list.js';
 
@@ -56,9 +57,9 @@ const placeOf = ({ node_name, addr }: ProxyReport): string => (addr === '' ? nod
 
 function troubleOf({ status, absence }: ProxyReport): string {
   if (!status) return `no proxy answers: ${absence}. DNS should not lead there`;
-  const { state, problem } = status;
-  if (state === 'serving') return problem && `the proxy serves an earlier configuration: ${problem}`;
-  return `the proxy ${state === 'failed' ? 'has failed' : 'is still starting'}${problem && `: ${problem}`}`;
+  const trouble = reportedTrouble(status);
+  if (trouble) return `the proxy ${trouble.what}${trouble.why && `: ${trouble.why}`}`;
+  return status.state === 'starting' ? 'the proxy is still starting' : '';
 }
 
 const ROUTES_TOLD_MAX = 10;
