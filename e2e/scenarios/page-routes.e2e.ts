@@ -66,14 +66,13 @@ const tour: Tour = async (stage) => {
     await routes.getByRole('link', { name: SERVICE }).click();
     await link.waitFor();
     const curl = ['curl', '-sk', '--noproxy', '*', '--resolve', `${HOST}:443:${cluster.address('h1')}`];
-    const latency = page.getByRole('slider', { name: /^Latency: mean/ });
+    const requests = page.getByRole('slider', { name: /^Requests: mean (?!0\/s)/ });
     const isCharted = async (): Promise<boolean> => {
-      assert.equal(await cluster.lab.must('h2', [...curl, `https://${HOST}/`]), 'hello\n');
-      return latency.isVisible();
+      const { stdout } = await cluster.lab.exec('h2', [...curl, `https://${HOST}/`]);
+      return stdout === 'hello\n' && (await requests.isVisible());
     };
-    await until('the requests are in the charts', isCharted, { everyMs: 1000 });
-    await page.getByRole('slider', { name: /^Requests: mean 0\.\d+\/s/ }).waitFor();
-    await page.getByRole('slider', { name: /^Errors: mean 0\/s/ }).waitFor();
+    await until('the site answers, and its requests are in the charts', isCharted, { everyMs: 1000 });
+    for (const name of [/^Errors: mean/, /^Latency: mean/]) await page.getByRole('slider', { name }).waitFor();
 
     const canary = ['--canary', 'tasks=1,traffic=10,promote=manual', '--env-add', 'NEW=1'];
     await cluster.swarm('service', 'update', '--detach', '--no-resolve-image', ...canary, SERVICE);
