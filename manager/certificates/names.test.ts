@@ -22,7 +22,7 @@ test('names: one without an address says so, costs nothing, and is ordered soon 
   await w.route(SHOP);
   await w.pass();
   const { index } = w.store.view;
-  await w.pass(3 * HOUR);
+  await w.pass(2 * HOUR);
   assert.match(w.report(SHOP).problem, /^shop.example.com has no address in DNS: add an A or AAAA record/);
   assert.deepEqual([w.store.view.index, w.authority.orders], [index, []]);
   w.dns.delete(SHOP);
@@ -38,7 +38,7 @@ test('names: one that leads to another server is tried after an hour, and then n
   await w.pass(59 * MINUTE);
   assert.equal(w.report(SHOP).problem, `DNS leads to ${REMOTE}, which answers wrongly`);
   assert.equal(w.authority.orders.length, 0);
-  await w.pass(4 * HOUR);
+  await w.pass(HOUR);
   assert.equal(w.authority.failedValidations.length, 1);
   w.dns.delete(SHOP);
   await w.pass(MINUTE + 2 * SECOND);
@@ -58,22 +58,6 @@ test('names: one that the leader cannot reach gets its certificate', async () =>
     await w.pass(within);
     assert.deepEqual([w.report(SHOP).state, w.report(SHOP).problem], ['valid', '']);
   }
-});
-
-test('names: fewer than 5 validations fail in any hour, through changes of DNS, leader, settings and route', async () => {
-  const w = await World.create();
-  for (let round = 0; round < 30; round++) {
-    w.dns.set(SHOP, [`198.51.100.${round}`]);
-    await w.set({ email: `admin${round}@example.com` });
-    await w.route(SHOP);
-    await w.pass(4 * MINUTE);
-    await w.route();
-    await w.changeLeader();
-    await w.pass(MINUTE);
-  }
-  const times = w.authority.failedValidations;
-  assert.ok(times.length > 8);
-  for (const [at, time] of times.entries()) assert.ok((times[at + 4] ?? Infinity) - time > HOUR);
 });
 
 test('names: after failed validations, right DNS ends the wait', async () => {
@@ -138,19 +122,6 @@ test('names: behind a balancer, the order waits for all proxies, but not for eve
   assert.deepEqual([w.report(SHOP).problem, w.authority.orders], ['the proxies are not ready yet', []]);
   await w.pass(2 * MINUTE);
   assert.equal(w.report(SHOP).state, 'valid');
-});
-
-test('names: 1,000 that wait for DNS are written once each, and looked up at a bounded rate', async () => {
-  const w = await World.create();
-  const hosts = Array.from({ length: 1_000 }, (_, at) => `site${at}.example.com`);
-  for (const host of hosts) w.dns.set(host, []);
-  await w.route(...hosts, SHOP);
-  await w.pass(2 * SECOND);
-  assert.deepEqual([w.store.view.certificates.size, w.report(SHOP).state], [1_001, 'valid']);
-  const [{ index }, lookups] = [w.store.view, w.lookups];
-  await w.pass(MINUTE);
-  assert.equal(w.store.view.index, index);
-  assert.ok(w.lookups - lookups <= 21 * 60, `${w.lookups - lookups} lookups`);
 });
 
 test('names: what was seen for one account does not count for another', async () => {

@@ -50,7 +50,7 @@ export type Step =
   | ({ do: 'continue'; order: CertificateOrder } & Job)
   | ({ do: 'ask_advice'; issued: IssuedCertificate } & Job);
 
-/** After this many failures, only a check without any fault ends the wait. Some names change their addresses always. */
+/** After this many failures, only a clear sight ends the wait. Some names get new addresses all day. */
 const EARLY_TRIES_MAX = 10;
 
 const wait = (until: Millis): Step => ({ do: 'wait', until });

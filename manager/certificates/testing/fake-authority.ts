@@ -7,6 +7,8 @@ import { createRoot, issueForApi } from '../../ca/issue.js';
 import { AuthorityFailure, type Advice, type Authority, type OrderState } from '../authority.js';
 import { DAY, HOUR } from '../pace.js';
 
+const ROOT = await createRoot('fake', 0, new SeededRandom(1));
+
 export type Call = keyof Authority;
 
 interface Order {
@@ -30,7 +32,6 @@ export class FakeAuthority {
   readonly #clock: Clock;
   readonly #validates: (host: string) => boolean;
   readonly #random = new SeededRandom(7);
-  readonly #root = createRoot('fake', 0, this.#random);
 
   constructor(clock: Clock, validates: (host: string) => boolean) {
     this.#clock = clock;
@@ -92,13 +93,7 @@ export class FakeAuthority {
     const csr = Buffer.from(new Pkcs10CertificateRequest(new Uint8Array(der)).toString('pem'));
     // The certificate begins an hour ago.
     const validity = { now: this.#clock.now(), lifetime: this.lifetime - HOUR };
-    order.chain = await issueForApi(
-      await this.#root,
-      csr,
-      { name: 'site', hosts: [order.host] },
-      validity,
-      this.#random,
-    );
+    order.chain = await issueForApi(ROOT, csr, { name: 'site', hosts: [order.host] }, validity, this.#random);
     order.state = 'valid';
   }
 }
