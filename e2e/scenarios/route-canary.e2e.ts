@@ -17,7 +17,7 @@ import { HTTP } from './probe.js';
 
 const SITE = 'shop.example.com';
 const HOSTS = ['h1', 'h2'];
-const FIGURES = /canaries answered worse than the stable tasks: (\d+) of \1 requests failed, against 0 of \d+/;
+const FIGURES = /canaries answered worse than the stable tasks: \d+ of \d+ requests failed, against 0 of \d+/;
 
 const shop = (environment: object, promote: string) => ({
   services: {

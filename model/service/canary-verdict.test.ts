@@ -79,7 +79,8 @@ test('canary verdict: an outage is not held against canaries that had a larger s
 });
 
 test('canary verdict: it needs enough requests, a large difference, and more than one bad moment', () => {
-  assert.equal(kindOf(times(9, { stable: tally(1000), canary: tally(1, 1) })), 'doubtful');
+  const unvisited = { stable: tally(10), canary: tally(0) };
+  assert.equal(kindOf([...times(9, { stable: tally(1000), canary: tally(1, 1) }), unvisited]), 'doubtful');
   assert.equal(kindOf([{ stable: tally(27), canary: tally(3, 1) }]), 'too_few');
   assert.equal(kindOf(times(9, { stable: tally(0), canary: tally(100, 100) })), 'too_few');
   assert.equal(kindOf(times(9, { stable: tally(1e6), canary: tally(1e5, 500) })), 'no_worse');

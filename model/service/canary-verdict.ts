@@ -19,7 +19,7 @@ const SLOW = { times: 2, moreSeconds: 0.2, periods: 18, leastRequests: 100 };
 const MANY_REQUESTS = 500;
 
 export type CanaryVerdict =
-  /** `doubtful`: much speaks against them, also the last period, so the next ones will tell. */
+  /** `doubtful`: much speaks against them, also their latest answers, so the next ones will tell. */
   | { kind: 'too_few' | 'no_worse' | 'doubtful' }
   /** `figures`: for users. */
   | { kind: 'worse'; figures: string };
@@ -30,7 +30,7 @@ export function canaryVerdict(periods: readonly Sides[]): CanaryVerdict {
   const isEnough = sumOfSides(compared).canary.requests >= LEAST_REQUESTS;
   const figures = isEnough ? (errorsIn(compared) ?? slownessIn(compared)) : undefined;
   if (figures !== undefined) return { kind: 'worse', figures };
-  const last = periods.at(-1);
+  const last = compared.at(-1);
   if (last && excessOf(last) > 0 && chanceOfErrors(compared) <= RISK.doubt) return { kind: 'doubtful' };
   return { kind: isEnough ? 'no_worse' : 'too_few' };
 }
@@ -39,7 +39,7 @@ export function canaryVerdict(periods: readonly Sides[]): CanaryVerdict {
 function errorsIn(periods: readonly Sides[]): string | undefined {
   // Errors of one moment have one cause, such as a lost connection. So the worst period is no evidence.
   const others = periods.toSorted((a, b) => excessOf(b) - excessOf(a)).slice(1);
-  if (chanceOfErrors(periods) > RISK.abort || chanceOfErrors(others) > RISK.abort) return undefined;
+  if (![periods, others].every((part) => chanceOfErrors(part) <= RISK.abort)) return undefined;
   const { stable, canary } = sumOfSides(periods);
   return `${canary.errors} of ${canary.requests} requests failed, against ${stable.errors} of ${stable.requests}`;
 }
