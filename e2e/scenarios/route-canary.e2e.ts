@@ -4,6 +4,7 @@ import test from 'node:test';
 import type { Usage } from '../../model/usage/history.js';
 import { haproxyImage } from '../images/haproxy.js';
 import { loadImage } from '../images/load.js';
+import { hear } from '../lab/patience.js';
 import { until } from '../lab/run.js';
 import { Load, PATIENT } from '../load/load.js';
 import { loadProbeImage } from '../load/probe-image.js';
@@ -67,6 +68,16 @@ test('route-canary: canaries get their share, and are judged by their answers, w
     const lines = (await lab.fetch('h1', 'http://127.0.0.1:9323/metrics')).split('\n');
     return Number(lines.find((line) => line.startsWith(series))?.slice(series.length));
   };
+  /** A proxy may miss an answer that ends while its counters are read and cleared. */
+  const counted = async (name: string, count: number): Promise<void> => {
+    const hasAll = async (): Promise<boolean> => {
+      const value = await metric(name, true);
+      hear(() => `${name} is ${value}`);
+      return value >= 0.9 * count;
+    };
+    await until(`the leader has counted ${count}`, hasAll, { everyMs: 1_000 });
+    assert.ok((await metric(name, true)) <= count);
+  };
 
   await chapter('one canary beside two tasks gets a tenth of the requests at each node', async () => {
     const first = await deploy({ VERSION: 'v1' }, 'manual');
@@ -82,8 +93,7 @@ test('route-canary: canaries get their share, and are judged by their answers, w
       assert.ok(summary.failed === 0 && Math.abs(v2 - 50) <= 2, `${v2} by the canary: ${describe(summary)}`);
       answered += v2;
     }
-    await until('the leader has counted them', async () => (await metric('requests_total', true)) >= answered);
-    assert.equal(await metric('requests_total', true), answered);
+    await counted('requests_total', answered);
     assert.ok((await metric('request_latency_seconds', true)) >= 0.29);
   });
 
@@ -106,11 +116,8 @@ test('route-canary: canaries get their share, and are judged by their answers, w
     assert.match(await cluster.swarm('service', 'ps', '--no-trunc', 'shop_web'), FIGURES);
     assert.match(await cluster.swarm('timeline', '--details', 'shop_web'), FIGURES);
     assert.match((await cluster.trySwarm('status')).stdout, FIGURES);
-    await until('the leader has counted them', async () => (await metric('request_errors_total', true)) >= failed);
-    assert.deepEqual(
-      [await metric('request_errors_total', true), await metric('request_errors_total', false)],
-      [failed, 0],
-    );
+    await counted('request_errors_total', failed);
+    assert.equal(await metric('request_errors_total', false), 0);
   });
 
   await chapter('a good canary is promoted after its time, and no request fails', async () => {

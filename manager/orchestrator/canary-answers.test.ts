@@ -46,10 +46,11 @@ test('healthy canaries that answer 500 are removed, and the update pauses with t
 });
 
 test('with failure_action rollback their version has failed, and they keep the figures', async () => {
-  const { w, serve } = await holding({}, 'rollback');
+  const { w, serve, message } = await holding({}, 'rollback');
   await serve(10, 10, 0);
   assert.deepEqual([state(w), picture(w)], ['rollback_completed', 'v1 v1']);
   assert.equal(w.store.view.serviceRevisions.byService('web')[1]?.outcome, 'failed');
+  assert.match(message(), FIGURES);
   assert.match(w.tasks('web').find(({ canary }) => canary)?.status.err ?? '', FIGURES);
 });
 

@@ -28,7 +28,7 @@ export function judgeAnswers(plan: Plan, service: Service): Judged | undefined {
 export const allowsPromotion = (judged: Judged | undefined, holdEnd: Millis): boolean =>
   !judged || (judged.kind !== 'doubtful' && judged.knownUntil >= holdEnd);
 
-/** The canaries keep the figures, since the message of the update ends with its rollback. */
+/** The canaries keep the figures, for `service ps` and the alert. */
 export function abortForAnswers(plan: Plan, service: Service, canaries: readonly Task[], figures: string): void {
   const why = `canaries answered worse than the stable tasks: ${figures}`;
   pauseOrRollBack(plan, service, { because: `because its ${why}`, reason_code: 'answered_worse' });

@@ -5,7 +5,7 @@
  * no new version, such as one of the number of replicas, leaves the update as it is.
  */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
-import type { UpdateMessage } from '../../model/reasons.js';
+import { updateReason, type UpdateMessage } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
 import { isPutOff, isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
@@ -212,11 +212,14 @@ function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: r
   if (until > plan.now) return plan.wake(until);
   const failed = all.filter((progress) => progress.failed);
   const but = failed.length === 0 ? '' : `, but ${failed.length} of ${tried.length} tasks failed`;
-  const isRollback = service.update_status?.state === 'rollback_started';
+  const { update_status: status } = service;
+  const isRollback = status?.state === 'rollback_started';
+  // No task has failed, so a command that waits has no other cause to show.
+  const cause = status && updateReason(status) === 'answered_worse' ? `; ${status.message}` : '';
   setStatus(plan, service, {
     state: isRollback ? 'rollback_completed' : 'completed',
     completed_at: rfc3339(plan.now),
-    message: `${isRollback ? 'rollback' : 'update'} completed${but}`,
+    message: `${isRollback ? 'rollback' : 'update'} completed${but}${cause}`,
     reason_code: 'completed',
   });
 }
