@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimClock } from '../lib/clock.js';
+import { SimClock, sleep } from '../lib/clock.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
 import { NetworkTalk } from './network-talk.js';
@@ -26,6 +26,7 @@ function talk() {
     it.assigned(makeAssignments(kind, sequence, { networks: { ...noNetworkChanges(), remove_networks: [id] } }), reply);
   return {
     it,
+    networks,
     clock,
     said,
     told,
@@ -99,4 +100,29 @@ test('network talk: tells a new session also that no container is left, but noth
   it.attached([]);
   it.begun();
   assert.deepEqual(said, [{ attached: { containers: [] } }, { attached: { containers: [] } }]);
+});
+
+test('network talk: the proxy gets changes after the kernel, and the answer waits for it', async () => {
+  const clock = new SimClock();
+  const steps: string[] = [];
+  const after = (ms: number, step: string): Promise<void> => sleep(clock, ms).then(() => void steps.push(step));
+  const { networks } = talk();
+  const send = (message: AgentMessageInput): void => void steps.push(JSON.stringify(message));
+  const it: NetworkTalk = new NetworkTalk({
+    networks: { ...networks, applied: () => after(20, 'kernel').then(() => ({ err: '' })) },
+    proxy: {
+      update: () => after(10, 'proxy').then(() => it.openRequests(['t1'])),
+      owns: ({ port }) => port === 'tcp/80',
+    },
+    clock,
+    send,
+  });
+  it.assigned(makeAssignments('full', 1, { networks: noNetworkChanges() }), send);
+  await clock.advance(30);
+  it.begun();
+  const open = '{"open_requests":{"task_ids":["t1"]}}';
+  assert.deepEqual(steps.splice(0), ['kernel', 'proxy', open, '{"network_ack":{"sequence":1,"err":""}}', open]);
+  it.check({ check_id: 'c', ports: ['tcp/80', 'tcp/81'] }, 2, send);
+  await clock.advance(0);
+  assert.deepEqual(steps.join().match(/tcp\/\d+/g), ['tcp/81'], 'the proxy is no foreign listener');
 });

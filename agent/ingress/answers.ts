@@ -4,10 +4,14 @@ import { isOfService } from './setup.js';
 
 const linesOf = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
-/** Reads `show proc`. `newest` takes new connections; it is undefined while the first worker starts. */
-export function readWorkers(text: string): { pids: number[]; newest: number | undefined } {
-  const pidsIn = (part: string): number[] => [...part.matchAll(/^(\d+)\s+worker\s/gm)].map(([, pid]) => Number(pid));
-  return { pids: pidsIn(text), newest: pidsIn(text.split('# old workers')[0] ?? '')[0] };
+/**
+ * Reads `show proc`. Returns the pids, that with the fewest reloads first. The headings do not help: after a failed
+ * reload, HAProxy 3.2 lists the worker that serves among the old ones.
+ */
+export function readWorkers(text: string): number[] {
+  return [...text.matchAll(/^(\d+)\s+worker\s+(\d+)/gm)]
+    .sort(([, , a], [, , b]) => Number(a) - Number(b))
+    .map(([, pid]) => Number(pid));
 }
 
 /** Reads the description in `show info`. */

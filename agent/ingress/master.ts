@@ -13,7 +13,9 @@ export class Master {
   readonly #clock: Clock;
   #socket: FoundSocket;
   /** By pid. */
-  readonly #workers = new Map<number, Worker>();
+  #workers = new Map<number, Worker>();
+  /** Of the socket at which they were found. */
+  #identity = '';
   #newest: number | undefined;
 
   constructor(socket: FoundSocket, clock: Clock) {
@@ -31,16 +33,21 @@ export class Master {
 
   /** Finds the workers. If the master is only silent, they may still serve, so they stay known. */
   async look(socket: FoundSocket): Promise<void> {
-    // The workers of a restarted container have the same pids as those before.
-    if (socket.identity !== this.#socket.identity) this.#workers.clear();
     this.#socket = socket;
     try {
-      const { pids, newest } = readWorkers(await this.#ask('show proc'));
-      for (const pid of this.#workers.keys()) if (!pids.includes(pid)) this.#workers.delete(pid);
-      // An old worker may end at any moment, which must not hide the others.
-      for (const pid of pids.filter((each) => !this.#workers.has(each)))
-        await Promise.allSettled([Worker.read(this.#ask, pid, this.#clock).then((it) => this.#workers.set(pid, it))]);
-      this.#newest = newest;
+      const pids = readWorkers(await this.#ask('show proc'));
+      // The workers of a restarted container have the same pids as those before.
+      const known = socket.identity === this.#identity ? this.#workers : undefined;
+      const workers = new Map<number, Worker>();
+      for (const pid of pids) {
+        // An old worker may end at any moment, which must not hide the others.
+        const worker = known?.get(pid) ?? (await Worker.read(this.#ask, pid, this.#clock).catch(() => undefined));
+        if (worker) workers.set(pid, worker);
+      }
+      // All at once: whoever looked in between would take a worker for gone.
+      this.#workers = workers;
+      this.#identity = socket.identity;
+      this.#newest = pids[0];
     } catch (error) {
       this.#newest = undefined;
       if (hasCode(error, 'PROXY_GONE')) this.#workers.clear();
@@ -54,7 +61,7 @@ export class Master {
     // HAProxy 2.6 does not answer this, and refuses connections until it has loaded the files.
     const said = await this.#ask('reload').catch(() => '');
     for (;;) {
-      const { newest } = readWorkers(await this.#ask('show proc').catch(() => ''));
+      const [newest] = readWorkers(await this.#ask('show proc').catch(() => ''));
       if (newest !== undefined && newest !== this.#newest) return;
       if (newest !== undefined || this.#clock.monotonic() >= deadline)
         throw swarmError('PROXY_REFUSED', { detail: readFailure(said) ?? 'the log of its container says why' });

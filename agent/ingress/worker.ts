@@ -87,7 +87,7 @@ export class Worker {
   async giveWay(wanted: Setup): Promise<void> {
     if (!this.#isHandedOver) {
       if (!readIsStopping(await this.#show('show info'))) return this.follow(wanted);
-      await this.#read();
+      if (this.#followed === undefined) await this.#read();
       const [detail] = readRefusals(
         await this.#ask(`experimental-mode on; ${this.#prefix}set var ${HANDED_OVER} bool(1)`),
       );

@@ -1,6 +1,5 @@
 /** A proxy through changes, reloads and crashes. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { Agent } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
@@ -170,6 +169,25 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     assert.deepEqual((await it.state()).status, { state: 'serving', image: 'proxy:next', problem: '' });
   });
 
+  await t.test('a thousand routes are served, and change without a reload', async () => {
+    const names = Array.from({ length: 1_000 }, (_, i) => `many${i}`);
+    const pem = await pemOf('many');
+    for (const name of names) it.route(name, [`${name}.test:8080`]);
+    for (const name of names.slice(0, 60)) it.certificates.set(`${name}.test`, pem);
+    await it.tellUntil('https://many999.test/', 503);
+    const newest = (await it.workers()).at(-1);
+    for (const name of names) it.tasks(name, 'b');
+    await it.tellUntil('https://many999.test/');
+    assert.deepEqual([await visitor.certificate('many59.test'), await it.problem()], ['many', '']);
+    assert.equal((await it.workers()).at(-1), newest);
+    for (const name of names) {
+      it.tasks(name);
+      it.services.delete(name);
+      it.certificates.delete(`${name}.test`);
+    }
+    await it.tellUntil('https://many0.test/', 404);
+  });
+
   await t.test('without its record it ends softly, and leaves nothing, also after a restart of swarmd', async () => {
     it.tasks('app', 'a');
     await it.tell();
@@ -187,14 +205,13 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
   });
 
   await t.test('it names the program that has its port, and starts later despite a bad certificate', async () => {
-    const other = stage.lab.start('h1', ['busybox', 'httpd', '-f', '-p', '443']);
+    const other = await stage.talkIn({ host: 'h1' }, ['sh', '-c', 'echo $$; exec busybox httpd -f -p 443']);
     await until('that listens', async () => (await it.shell('ss -Hltn')).includes(':443'));
     it.certificates.set('shop.test', await pemOf('mismatch', 'wrong'));
     await it.tell();
     await until('it has failed', async () => (await it.state()).status?.state === 'failed');
     assert.match(await it.problem(), /needs port tcp\/443, on which busybox listens/);
-    other.kill('SIGKILL');
-    await once(other, 'exit');
+    await it.shell(`kill ${await other.next()}`);
     await until('it serves', async () => (await visitor.certificate('www.test').catch(() => '')) === 'third');
     await until('only that is left', async () =>
       /^the proxy refuses the certificate of shop\.test/.test(await it.problem()),

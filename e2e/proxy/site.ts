@@ -43,10 +43,10 @@ const servers = [8080, 8082].map((port) =>
       }
     });
   })
-    .on('upgrade', ({ headers }, socket) => {
-      socket.write(
-        `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${headers.upgrade ?? ''}\r\n\r\n`,
-      );
+    .on('upgrade', (_, socket) => {
+      // The answer to the sample key of RFC 6455, section 1.3. The proxy requires one.
+      const accept = 'Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=';
+      socket.write(`HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n${accept}\r\n\r\n`);
       socket.on('error', () => undefined).pipe(socket);
     })
     .listen(port, '0.0.0.0'),

@@ -85,6 +85,7 @@ export class Visitor {
       'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==',
     };
     const call = request({ socketPath: `${this.#sockets}.80`, agent: false, headers }).end();
+    call.on('response', ({ statusCode }) => call.emit('error', new Error(`no upgrade, but ${String(statusCode)}`)));
     const [, socket] = (await once(call, 'upgrade')) as [unknown, Socket];
     const echo = (word: string): Promise<string> =>
       new Promise((resolve) => {

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import { changesBetween } from './changes.js';
+import { fit, needsBackends } from './fit.js';
+import { plan } from './plan.js';
+import { setupFiles } from './setup-files.js';
+import type { Setup } from './setup.js';
+import { recordsOf, service, target } from './testing/records.js';
+
+const setupOf = (input: NetworkChangesInput, ...certified: string[]): Setup =>
+  plan(recordsOf(input), new Set(certified));
+const commands = (held: Setup, wanted: Setup): string[] =>
+  changesBetween(held, fit(wanted, held), () => false).commands;
+
+test('proxy plan: each host has an entry for its root, and HTTP leads to tasks only without TLS', () => {
+  const routes = ['a.test:80/api', 'b.test:80', 'c.test:80/x,tls=none', 'd.test,redirect=https://a.test,tls=none'];
+  const files = setupFiles(
+    setupOf(
+      {
+        update_proxies: [{ key: 'proxy', acme_thumbprint: 'print' }],
+        update_routes: [service('web', ...routes)],
+        update_targets: [target('web', 2, { port: 81 }), target('web', 1), target('other', 3)],
+      },
+      'a.test',
+    ),
+    new Map(),
+  );
+  assert.deepEqual(files.get('http.map')?.trim().split('\n'), [
+    'a.test/ to_https',
+    'a.test/api/ to_https',
+    'a.test/.well-known/acme-challenge/ challenge|print',
+    'b.test/ uncertified',
+    'b.test/.well-known/acme-challenge/ challenge|print',
+    'c.test/ unknown',
+    'c.test/x/ web:80:http:turns',
+    'd.test/ redirect|https://a.test',
+  ]);
+  assert.deepEqual(files.get('https.map')?.trim().split('\n'), [
+    'a.test/ unknown',
+    'a.test/api/ web:80:http:turns',
+    'b.test/ web:80:http:turns',
+    'c.test/ unknown',
+    'd.test/ unknown',
+  ]);
+  assert.deepEqual(files.get('backends.cfg')?.match(/server .*/g), [
+    'server t1:10.0.0.1:80:http 10.0.0.1:80 weight 1',
+    'server t2:10.0.0.2:81:http 10.0.0.2:81 weight 1',
+  ]);
+});
+
+test('proxy plan: among 1,000 routes, a new task is three commands, and the old one is closed last', () => {
+  const update_routes = Array.from({ length: 1_000 }, (_, i) => service(`s${i}`, `s${i}.test:80`));
+  const withTask = (number: number): Setup => setupOf({ update_routes, update_targets: [target('s7', number)] });
+  assert.deepEqual(commands(withTask(1), withTask(2)), [
+    'add server s7:80:http:turns/t2:10.0.0.2:80:http 10.0.0.2:80 weight 1',
+    'set server s7:80:http:turns/t2:10.0.0.2:80:http state ready',
+    'set server s7:80:http:turns/t1:10.0.0.1:80:http state maint',
+  ]);
+});
+
+test('proxy plan: only a new backend needs a reload, and until then the old one gets its tasks', () => {
+  const withRoutes = (...routes: string[]): Setup =>
+    setupOf({ update_routes: [service('web', ...routes)], update_targets: [target('web', 1)] });
+  const held = withRoutes('a.test:80');
+  for (const wanted of [withRoutes(), withRoutes('a.test:80', 'b.test:80/x')]) assert.ok(!needsBackends(held, wanted));
+  const moved = withRoutes('a.test:81');
+  assert.ok(needsBackends(held, moved));
+  assert.deepEqual(fit(moved, held), {
+    backends: new Map([['web:80:http:turns', new Map([['t1:10.0.0.1:81:http', 1]])]]),
+    routes: held.routes,
+  });
+});

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Row } from './answers.js';
+import { RequestCounts } from './request-counts.js';
+import { changesOf, recordsOf, service, target } from './testing/records.js';
+
+const NOTHING = { isClosed: false, weight: 1, open: 0, answers: 0, errors: 0, failures: 0, latency: 0 };
+const row = (task: string | undefined, figures: Partial<Row>): Row => ({
+  ...NOTHING,
+  ...figures,
+  backend: 'web:80:http:turns',
+  server: task && `${task}:10.0.0.1:80:http`,
+});
+
+test('request counts: sums up workers, and gives a canary its failures, also after its removal', () => {
+  const records = recordsOf({
+    update_routes: [service('web', 'a.test:80')],
+    update_targets: [target('web', 1), target('web', 2, { canary: true })],
+  });
+  const counts = new RequestCounts(records, 0);
+  counts.noteCanaries();
+  counts.add([row('t1', { answers: 10, latency: 10 }), row(undefined, { answers: 11, errors: 1 })]);
+  records.apply(changesOf({ remove_targets: ['t2'] }), 'increment');
+  counts.noteCanaries();
+  counts.add([
+    row('t1', { answers: 30, latency: 50 }),
+    row('t2', { answers: 4, errors: 1, failures: 2, latency: 500 }),
+    row(undefined, { answers: 36, errors: 3 }),
+  ]);
+  const web = { service_id: 'web', seconds: 10 };
+  assert.deepEqual(counts.take(10_000), [
+    { ...web, canary: false, requests: 41, errors: 1, latency: 0.04 },
+    { ...web, canary: true, requests: 6, errors: 3, latency: 0.5 },
+  ]);
+  assert.deepEqual(counts.take(20_000), [{ ...web, canary: false, requests: 0, errors: 0 }]);
+});
