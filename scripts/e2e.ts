@@ -56,6 +56,7 @@ const LONG = [
   'full-disk',
   'graceful',
   'history',
+  'https-load',
   'images',
   'ingress-grows',
   'installed',

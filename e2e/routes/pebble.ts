@@ -32,11 +32,16 @@ export interface Pebble {
   lost(): Promise<void>;
 }
 
-/** From now on, all hosts of the lab use its name server. Throws SoftwareUnavailable. */
-export async function startPebble(lab: Lab, host: string, release: 'installed' | 'sid' = 'installed'): Promise<Pebble> {
+/** From now on, all hosts of the lab use its name server. `config`: see AuthorityOptions. Throws SoftwareUnavailable. */
+export async function startPebble(
+  lab: Lab,
+  host: string,
+  release: 'installed' | 'sid' = 'installed',
+  config: object = {},
+): Promise<Pebble> {
   const address = lab.address(host);
   const ports = { acme: 14_000, dns: 53, http: 80 };
-  const options: AuthorityOptions = { program: await pebbleOf(release), folder: FOLDER, address, ports };
+  const options: AuthorityOptions = { program: await pebbleOf(release), folder: FOLDER, address, ports, config };
   await lab.startProgram(host, 'pebble', [process.execPath, MAIN, JSON.stringify(options)]);
   const path = join(hostDir(lab.name, host), 'pebble.sock');
   await until(`pebble runs on ${host}`, () => accepts(path), { everyMs: 100 });
