@@ -12,8 +12,12 @@ import { ROOT } from './tidy/project.js';
 
 const FILES_PER_CORE = 2; // test processes spend much of their time waiting
 
-/** `npm test` leaves these out to stay short. They test the tests, or try many names at once. */
-const LONG = ['/sim/mutations.test.js', '/sim/cluster/mutations.test.js', '/certificates/limits.test.js'];
+/** `npm test` leaves these out to stay short. They test the tests, or sign many certificates. */
+const LONG = [
+  '/sim/mutations.test.js',
+  '/sim/cluster/mutations.test.js',
+  ...['limits', 'names', 'renewals'].map((name) => `/certificates/${name}.test.js`),
+];
 
 /**
  * Returns the compiled files that end with `suffix` and whose paths contain one of the words. Removes compiled files
