@@ -182,6 +182,7 @@ export interface Holders {
   checkImageName(holder: Holder, image: string): void;
 }
 
+/** As in the message, but the route is always there. */
 export interface RouteState extends RouteReport {
   route: Route;
 }

@@ -99,6 +99,7 @@ const LONG = [
   'roles',
   'root-rotation',
   'route-canary',
+  'route-guide',
   'samples',
   'schedule',
   'shutdown',

@@ -26,7 +26,7 @@ const claimsOf = (service: Claimant): Route[] => [...service.spec.routes, ...(re
 const inWords = (key: string): string => key.split('/').reverse().join('/');
 
 /**
- * Returns ROUTE_IN_USE, ROUTE_PORT_IN_USE or PORT_USED_BY_ROUTES. Only what `stored` does not claim yet is looked up, so
+ * Returns ROUTE_IN_USE, ROUTE_PORT_IN_USE or PORT_USED_BY_ROUTES. Only what `stored` does not have yet is looked up, so
  * most writes cost nothing.
  */
 export function routeConflict(
@@ -35,7 +35,7 @@ export function routeConflict(
   lookup: RouteLookup,
 ): SwarmError | undefined {
   const { id, spec } = service;
-  const had = new Set(stored ? claimsOf(stored).map(routeKey) : []);
+  const had = new Set(stored?.spec.routes.map(routeKey));
   const gained = spec.routes.filter((route) => !had.has(routeKey(route)));
   for (const [host, routes] of groupBy(gained, (route) => route.host)) {
     const paths = new Set(routes.map(({ path }) => path));
@@ -56,7 +56,7 @@ function portRefusal({ id, spec }: Claimant, stored: Service | undefined, lookup
   const refusal = (route: Route | undefined, name: string): SwarmError | undefined =>
     route && swarmError('PORT_USED_BY_ROUTES', { port: inWords(key), route: routeKey(route), name });
   if (spec.routes.length > 0) return refusal(spec.routes[0], spec.name);
-  if (stored && claimKeys(stored).includes(key)) return undefined;
+  if (stored && claimKeys({ id, spec: stored.spec }).includes(key)) return undefined;
   for (const other of lookup.values()) {
     const found = other.id === id ? undefined : refusal(claimsOf(other)[0], other.spec.name);
     if (found) return found;

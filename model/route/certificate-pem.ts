@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { decodeText } from '../../lib/decode-text.js';
 import { someOf } from '../../lib/some-of.js';
+import { isWildcard } from './hosts.js';
 
 export interface SitePem {
   /** The chain, beginning with the site's own certificate, and then the key. It has nothing else. */
@@ -61,7 +62,7 @@ export function checkSitePem(data: Uint8Array, host: string, now: Millis): SiteP
 /** Like browsers, ignores the common name. */
 export function covers(certificate: X509Certificate, host: string): boolean {
   if (isIP(host)) return certificate.checkIP(host) !== undefined;
-  if (host.startsWith('*.')) return namesOf(certificate).includes(host);
+  if (isWildcard(host)) return namesOf(certificate).includes(host);
   return certificate.checkHost(host, { subject: 'never', partialWildcards: false }) !== undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
  * What a route may contain. Its texts go into the configuration of proxies, so each has a small alphabet: no space,
- * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written.
+ * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written, and agents each one they get.
  */
 import { parseAddress } from '../../lib/ip.js';
 import type { Route } from '../../proto/types.js';
@@ -32,7 +32,7 @@ export function hostProblem(host: string): string | undefined {
   return isNumeric && parseAddress(host)?.family !== 4 ? `${host} is no host name, and no IPv4 address` : undefined;
 }
 
-export function pathProblem(path: string): string | undefined {
+function pathProblem(path: string): string | undefined {
   if (path === '') return undefined;
   if (path.length > PATH_LENGTH_MAX) return `a path has at most ${PATH_LENGTH_MAX} characters`;
   const [start, ...segments] = path.split('/');
@@ -57,7 +57,7 @@ export function redirectTarget(redirect: string): RedirectTarget | undefined {
   return scheme === undefined ? undefined : { scheme, host, port: port === undefined ? undefined : Number(port), path };
 }
 
-export function redirectProblem(redirect: string): string | undefined {
+function redirectProblem(redirect: string): string | undefined {
   const target = redirectTarget(redirect);
   if (!target || isWildcard(target.host)) return 'a redirect leads to a URL such as https://example.com';
   const why = hostProblem(target.host) ?? portProblem(target.port ?? 1) ?? pathProblem(target.path);

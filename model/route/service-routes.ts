@@ -26,8 +26,9 @@ export function allRoutes(routes: readonly Route[], label: string | undefined, t
   const former = routes.filter(({ from_label }) => from_label);
   const ofLabel = parseRoutes(label ?? '').map((route) => ({ ...withSecretOf(former, route), from_label: true }));
   const all = withOnlyPort([...routes.filter(({ from_label }) => !from_label), ...ofLabel], targets);
-  const distinct = [...groupBy(all, formatRoute).values()].flatMap((same) => same.slice(0, 1));
-  return distinct.sort(byHostAndPath);
+  // A file for both Docker and us may have a route twice.
+  const alike = groupBy(all, (route) => formatRoute({ ...route, secret_name: secretBase(route) }));
+  return [...alike.values()].flatMap((same) => same.slice(0, 1)).sort(byHostAndPath);
 }
 
 export const byHostAndPath = (a: Route, b: Route): number =>

@@ -97,6 +97,11 @@ test('routes: a port is filled in only if the service names just one', () => {
   assert.deepEqual(ports('a b:81', [80]), [0, 81]);
 });
 
+test('routes: the label and x-route may name the same one, also after its secret got a new version', () => {
+  const routes = allRoutes(parseRoutes('a:80,certificate=site.v2'), 'a:80,certificate=site', []);
+  assert.deepEqual(routes.map(formatRoute), ['a:80,certificate=site.v2']);
+});
+
 test('routes: a redirect is followed as the proxy would', () => {
   const loopOf = (text: string): string | undefined => {
     const routes = parseRoutes(text);

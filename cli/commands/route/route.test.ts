@@ -103,7 +103,7 @@ test('swarm update: the settings of routes, with the key from stdin', async (t) 
   const { fake } = await start(t);
   const flags = '--proxy-trusted 10.1.0.0/16,::1 --acme-ca ca.pem --acme-eab-id me --acme-eab-key -'.split(' ');
   const update = (key: string) =>
-    fake.swarm(['update', ...flags], { readFile: () => 'a\r\nb\r\n', readSecret: () => Promise.resolve(key) });
+    fake.swarm(['update', ...flags], { readFile: () => 'a\nb\n', readSecret: () => Promise.resolve(key) });
   await update('a2V5\r\n');
   const { proxy, acme } = (fake.sent('UpdateCluster')[0] as UpdateClusterRequest).spec!;
   assert.deepEqual(proxy?.trusted_networks, ['10.1.0.0/16', '::1/128']);
