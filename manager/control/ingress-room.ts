@@ -6,7 +6,7 @@ import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js'
 import type { ServiceSpec } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 
-/** Returns how many addresses would be missing. `previews`: one for each specification, and then the removed services. */
+/** Returns how many addresses would be missing. `previews`: those of `specs`, then those of removed services. */
 export function* ingressShortage(
   view: StoreView,
   specs: readonly ServiceSpec[],

@@ -25,8 +25,8 @@ const CERT_EXPIRY_MIN_NANOS = 3600e9; // Docker: an hour
 const HEARTBEAT_MIN_NANOS = 100e6;
 
 /**
- * Serves the users' requests for the cluster object. It never returns the keys of roots or accounts, and returns the unlock key only
- * on request.
+ * Serves the users' requests for the cluster object. It never returns the keys of roots or accounts, and returns the
+ * unlock key only on request.
  */
 export class SettingsApi {
   readonly #store: Store;

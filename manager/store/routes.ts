@@ -20,7 +20,7 @@ export interface RouteLookup {
   values(): Iterable<Service>;
 }
 
-/** Returns the routes that no other service may get. During an update, they include those that a rollback would restore. */
+/** Returns the routes that no other service may get. They include those that a rollback may soon restore. */
 const claimsOf = (service: Claimant): Route[] => [...service.spec.routes, ...(restorableSpec(service)?.routes ?? [])];
 
 const inWords = (key: string): string => key.split('/').reverse().join('/');

@@ -104,7 +104,7 @@ function usualTls(host: string, certificate: string): Route['tls'] {
   return isPrivateHost(host) ? 'internal' : 'acme';
 }
 
-/** Only true international names are converted, since the conversion also decodes `%` and drops invisible characters. */
+/** Converts only international names, since the conversion also decodes `%` and drops invisible characters. */
 function normalHost(text: string): string {
   const isInternational = /[^ -~]/.test(text) && /^[\p{L}\p{M}\p{N}*.。-]+$/u.test(text);
   return ((isInternational && domainToASCII(text)) || text.toLowerCase()).replace(/\.$/, '');

@@ -7,8 +7,9 @@ import type { ServiceConfig } from '../schema/service.js';
 import { objectName } from './objects.js';
 
 /**
- * Returns the routes of `x-route` and of the label, as the managers will store them. `x-route` names a secret by its key,
- * and the label by its name in the cluster, since Docker's clients pass it on as it is. Throws INVALID_ROUTE for the label.
+ * Returns the routes of `x-route` and of the label, as the managers will store them. `x-route` names a secret by its
+ * key, and the label by its name in the cluster, since Docker's clients pass it on as it is. Throws INVALID_ROUTE for
+ * the label.
  */
 export function convertRoutes({ deploy = {}, ports = [] }: ServiceConfig, project: Project, stack: string): Route[] {
   const own = (deploy['x-route'] ?? []).map((written) => {
