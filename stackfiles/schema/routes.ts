@@ -4,7 +4,7 @@ import { PROTOCOLS, TLS_WORDS } from '../../model/route/check.js';
 import { routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
 import { either, listOf, scalar } from './form.js';
 import { accepting, field, invalid, list, missing, oneOf, placed, record, required } from './read.js';
-import { saysNothing, text, whole, withZero, wrong, type Reader } from './read.js';
+import { text, whole, withZero, wrong, type Reader } from './read.js';
 
 const keys = record({
   host: required(text, 'The name that visitors use, or a wildcard such as `*.example.com`.'),
@@ -31,7 +31,7 @@ const route = placed<WrittenRoute>(either(shortForm, keys.form), (node, context)
       return invalid(node, context, messageOf(error));
     }
   };
-  if (saysNothing(node)) return undefined;
+  if (node.kind === 'scalar' && node.value === '') return undefined; // as from a variable for an optional host
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     const short = node.value;
     return checked(() => splitRoute(short), short);
