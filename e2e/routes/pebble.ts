@@ -17,6 +17,13 @@ const MAIN = fileURLToPath(import.meta.resolve('./pebble-main.js'));
 /** Each host's own folder, as it is named there. */
 const FOLDER = '/run/lab';
 
+/** Prints the fingerprint of the certificate, if it is trusted and for this name. */
+const HANDSHAKE = `const [host, servername, root] = process.argv.slice(1);
+  const socket = require('tls').connect({ host, port: 443, servername, ca: require('fs').readFileSync(root) }, () => {
+    console.log(socket.getPeerCertificate().fingerprint256);
+    socket.destroy();
+  });`;
+
 export interface Pebble {
   /** For `swarm update`, on any host. */
   flags: string[];
@@ -25,6 +32,8 @@ export interface Pebble {
   rootFile: string;
   /** Without addresses, the name does not exist. */
   setName(name: string, addresses: readonly string[]): Promise<void>;
+  /** Waits until a host serves a certificate of this authority for the name. Returns its fingerprint. */
+  certificateAt(server: string, name: string): Promise<string>;
   /** How many requests of each kind pebble has accepted, such as `orders` and `validations`. */
   counts(): Promise<Record<AcmeRequest, number>>;
   /** Makes the next such request hang. `lost` resolves when it does. */
@@ -59,6 +68,13 @@ export async function startPebble(
     root,
     rootFile: `${FOLDER}/pebble-root.pem`,
     setName: (name, addresses) => call('setName', name, addresses),
+    certificateAt: async (server, name) => {
+      const argv = [process.execPath, '-e', HANDSHAKE, lab.address(server), name, `${FOLDER}/pebble-root.pem`];
+      let fingerprint = '';
+      const isTrusted = async (): Promise<boolean> => (fingerprint = (await lab.exec(host, argv)).stdout.trim()) !== '';
+      await until(`${server} serves a certificate for ${name}`, isTrusted, { everyMs: 500 });
+      return fingerprint;
+    },
     counts: () => call('counts'),
     lose: (loss) => call('lose', loss),
     lost: async () => call('lost'),

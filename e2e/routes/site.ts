@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { haproxyImage } from '../images/haproxy.js';
 import { loadImage } from '../images/load.js';
-import { until } from '../lab/run.js';
 import { Load, PATIENT, type LoadOptions } from '../load/load.js';
 import { loadProbeImage, PROBE_IMAGE } from '../load/probe-image.js';
 import { describe, type Summary } from '../load/report.js';
@@ -16,13 +15,6 @@ import { startPebble, type Pebble } from './pebble.js';
 export const SHOP = 'shop.example.com';
 export const NODES = ['h1', 'h2', 'h3'];
 export const OUTSIDE = 'h4';
-
-/** Prints the fingerprint of the certificate, if it is trusted and for this name. */
-const HANDSHAKE = `const [host, servername, root] = process.argv.slice(1);
-  const socket = require('tls').connect({ host, port: 443, servername, ca: require('fs').readFileSync(root) }, () => {
-    console.log(socket.getPeerCertificate().fingerprint256);
-    socket.destroy();
-  });`;
 
 export class Site {
   readonly cluster: Cluster;
@@ -67,18 +59,8 @@ export class Site {
   }
 
   /** Waits until all nodes serve a trusted certificate for the name. Returns its fingerprint at each. */
-  async certificates(name = SHOP): Promise<string[]> {
-    const { lab } = this.cluster;
-    const fingerprints: string[] = [];
-    for (const host of NODES) {
-      const argv = [process.execPath, '-e', HANDSHAKE, lab.address(host), name, this.pebble.rootFile];
-      const isTrusted = async (): Promise<boolean> => {
-        const { code, stdout } = await lab.exec(OUTSIDE, argv);
-        return code === 0 && fingerprints.push(stdout.trim()) > 0;
-      };
-      await until(`${host} has a certificate for ${name}`, isTrusted, { everyMs: 500 });
-    }
-    return fingerprints;
+  certificates(name = SHOP): Promise<string[]> {
+    return Promise.all(NODES.map((host) => this.pebble.certificateAt(host, name)));
   }
 
   /** Starts a client that visits the site through this node. */

@@ -16,13 +16,6 @@ const OUTSIDE = 'h4';
 const SHOP = 'shop.example.com';
 const SERVER = 'mkdir /www && echo hello >/www/index.html && exec httpd -f -p 8080 -h /www';
 
-/** Prints the fingerprint of the certificate, if it is trusted and for this name. */
-const HANDSHAKE = `const [host, servername, root] = process.argv.slice(1);
-  const socket = require('tls').connect({ host, port: 443, servername, ca: require('fs').readFileSync(root) }, () => {
-    console.log(socket.getPeerCertificate().fingerprint256);
-    socket.destroy();
-  });`;
-
 const LOSSES: Loss[] = [
   { of: 'orders', lose: 'request' },
   { of: 'orders', lose: 'answer' },
@@ -67,16 +60,7 @@ test('certificates: each name gets one, whenever its DNS is right and whichever 
     );
   /** Waits until these hosts serve a trusted certificate for the name. Returns its fingerprint. */
   const served = async (name: string, hosts = MANAGERS): Promise<string> => {
-    const seen = new Set<string>();
-    for (const host of hosts) {
-      const argv = [process.execPath, '-e', HANDSHAKE, lab.address(host), name, pebble.rootFile];
-      const isTrusted = async (): Promise<boolean> => {
-        const { code, stdout } = await lab.exec(OUTSIDE, argv);
-        if (code === 0) seen.add(stdout);
-        return code === 0;
-      };
-      await until(`${host} serves the certificate of ${name}`, isTrusted, { everyMs: 500 });
-    }
+    const seen = new Set(await Promise.all(hosts.map((host) => pebble.certificateAt(host, name))));
     assert.equal(seen.size, 1, 'all serve the same certificate');
     return [...seen].join();
   };
