@@ -103,7 +103,7 @@ test('route-canary: canaries get their share, and are judged by their answers, w
         .running('shop_web')
         .flatMap(({ id, canary }) => (canary ? [] : [id]))
         .sort();
-    const before = stable();
+    const [before, errorsBefore] = [stable(), await metric('request_errors_total', false)];
     const summaries = await visited(async () => {
       const { code, stderr } = await deploy({ VERSION: 'v3', STATUS: '500' }, '5m');
       assert.equal(code, 1, stderr);
@@ -117,7 +117,7 @@ test('route-canary: canaries get their share, and are judged by their answers, w
     assert.match(await cluster.swarm('timeline', '--details', 'shop_web'), FIGURES);
     assert.match((await cluster.trySwarm('status')).stdout, FIGURES);
     await counted('request_errors_total', failed);
-    assert.equal(await metric('request_errors_total', false), 0);
+    assert.equal(await metric('request_errors_total', false), errorsBefore);
   });
 
   await chapter('a good canary is promoted after its time, and no request fails', async () => {
