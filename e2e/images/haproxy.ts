@@ -17,12 +17,6 @@ shift
 exec haproxy -W -db "$@"
 `;
 
-/** Returns the start of a command line that runs HAProxy without a container. Throws SoftwareUnavailable. */
-export async function haproxyCommand(release: HaproxyRelease = 'sid'): Promise<string[]> {
-  const root = await rootOf('haproxy', release);
-  return [...loaderOf(root), join(root, 'usr/sbin/haproxy')];
-}
-
 /** Throws SoftwareUnavailable. */
 export async function haproxyImage(name = PROXY_IMAGE, release: HaproxyRelease = 'sid'): Promise<Image> {
   const entries = [

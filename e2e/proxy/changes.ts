@@ -149,7 +149,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
       await restartAgent();
       for (const [image, why] of [
         ['busybox', /"haproxy": executable file not found/],
-        ['missing:1', /missing:1/],
+        ['127.0.0.1:1/missing:1', /missing:1/],
       ] as const) {
         it.proxy = { ...it.proxy, image };
         await it.tell();

@@ -33,7 +33,7 @@ test('proxy: it serves through what happens to its host', async (t) => {
   await cluster.waitLongForNodes();
   await lab.must('h1', ['swarm', 'network', 'rm', 'ingress'], { input: 'y\n' });
   await cluster.swarm('network', 'create', '--ingress', '--opt', 'encrypted', 'ingress');
-  await createProbe(cluster, 'web', ['--constraint', 'node.hostname==h1', '--route', `${SITE}:${HTTP}`]);
+  await createProbe(cluster, 'web', ['--constraint', 'node.hostname==h1', '--route', `${SITE}:${HTTP},tls=internal`]);
 
   const answers = async (path = '/'): Promise<boolean> => {
     const curl = ['curl', '-fsk', '-m', '5', '--resolve', `${SITE}:443:${cluster.address('h2')}`];
@@ -83,6 +83,7 @@ test('proxy: it serves through what happens to its host', async (t) => {
     await lab.kill('h2', 'engine', 'SIGTERM');
     await lab.startEngine('h2');
     await serves();
+    await shell(`sed -i 's/"userns-remap":"[^"]*",//' /run/lab/engine.json`); // its ranges of ids end with the host
     await lab.powerOff('h2');
     await lab.boot('h2');
     await loadImage(lab, image, ['h2']); // the engine no longer remaps users, so it has other images
