@@ -31,10 +31,10 @@ export class CertificateInstaller {
 
   /** Makes some of the due changes, and returns how many. */
   async install(worker: WorkerCertificates): Promise<number> {
-    const held = await worker.held();
-    const gone = [...held.keys()].filter((host) => !this.#records.certificates.has(host)).slice(0, AT_A_TIME);
+    const present = await worker.present();
+    const gone = [...present.keys()].filter((host) => !this.#records.certificates.has(host)).slice(0, AT_A_TIME);
     const due = this.#usable()
-      .filter(({ host, name }) => held.get(host) !== name)
+      .filter(({ host, name }) => present.get(host) !== name)
       .slice(0, AT_A_TIME);
     for (const { host, name, pem } of due) {
       await this.#folder.writeCertificate(name, pem);

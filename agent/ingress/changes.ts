@@ -14,11 +14,11 @@ export interface Changes {
   closed: string[];
 }
 
-/** `isClosed`: whether the worker has this server, although it is not in `held`. */
-export function changesBetween(held: Setup, next: Setup, isClosed: (path: string) => boolean): Changes {
+/** `isClosed`: whether the worker has this server, although it is not in `present`. */
+export function changesBetween(present: Setup, next: Setup, isClosed: (path: string) => boolean): Changes {
   const [weighted, silenced, opened, closed]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const [backend, wanted] of next.backends) {
-    const had = held.backends.get(backend) ?? new Map<string, number>();
+    const had = present.backends.get(backend) ?? new Map<string, number>();
     for (const [server, weight] of wanted) {
       if (had.get(server) === weight) continue;
       const path = serverPath(backend, server);
@@ -34,7 +34,7 @@ export function changesBetween(held: Setup, next: Setup, isClosed: (path: string
   const commands = [
     ...weighted,
     ...opened.map((path) => `set server ${path} state ready`),
-    ...SCHEMES.flatMap((scheme) => routeCommands(scheme, held, next)),
+    ...SCHEMES.flatMap((scheme) => routeCommands(scheme, present, next)),
     ...silenced,
     ...closed.map((path) => `set server ${path} state maint`),
   ];
@@ -42,8 +42,8 @@ export function changesBetween(held: Setup, next: Setup, isClosed: (path: string
 }
 
 /** Longer paths come first and go last, so that their requests never reach the route of a shorter one. */
-function routeCommands(scheme: Scheme, held: Setup, next: Setup): string[] {
-  const [had, wanted, file] = [held.routes[scheme], next.routes[scheme], inside(routesFile(scheme))];
+function routeCommands(scheme: Scheme, present: Setup, next: Setup): string[] {
+  const [had, wanted, file] = [present.routes[scheme], next.routes[scheme], inside(routesFile(scheme))];
   const changed = [...wanted].filter(([key, destination]) => had.get(key) !== destination);
   const removed = [...had.keys()].filter((key) => !wanted.has(key));
   return [

@@ -63,7 +63,7 @@ export class Configuration {
     if (!serving) return false;
     const changed = await this.#installer.install(serving.certificates);
     if (changed > 0) this.#wanted = undefined;
-    const certificates = await serving.certificates.held();
+    const certificates = await serving.certificates.present();
     const { setup } = this.#plan(certificates);
     await this.#workers.each(async (worker) => (worker === serving ? undefined : worker.giveWay(setup)));
     try {
@@ -97,7 +97,7 @@ export class Configuration {
   /** Writes all that is wanted, for a worker that `start` starts. Restores the files if that throws. */
   async load(start: () => Promise<void>): Promise<void> {
     const { serving } = this.#workers;
-    const certificates = (await serving?.certificates.held()) ?? (await this.#untriedCertificates());
+    const certificates = (await serving?.certificates.present()) ?? (await this.#untriedCertificates());
     const { setup, settings } = this.#plan(certificates);
     const before = await this.#folder.read(SETTINGS_FILE);
     this.#written = undefined;

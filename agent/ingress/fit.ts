@@ -1,20 +1,20 @@
 /** What a running worker can serve of a setup, although it cannot get new backends. Pure. */
 import { isAnswer, type Scheme, type Servers, type Setup } from './setup.js';
 
-export const needsBackends = (held: Setup, wanted: Setup): boolean =>
-  [...wanted.backends.keys()].some((name) => !held.backends.has(name));
+export const needsBackends = (present: Setup, wanted: Setup): boolean =>
+  [...wanted.backends.keys()].some((name) => !present.backends.has(name));
 
 /**
  * A route that needs a new backend stays as it is. If its backend is no longer wanted, that one gets the servers of the
  * new one. So a route that has moved to another port or service is served until the reload.
  */
-export function fit(wanted: Setup, held: Setup): Setup {
+export function fit(wanted: Setup, present: Setup): Setup {
   const successors = new Map<string, string>();
   const fitRoutes = (scheme: Scheme): Map<string, string> => {
     const routes = new Map<string, string>();
     for (const [key, destination] of wanted.routes[scheme]) {
-      const isPossible = held.backends.has(destination) || isAnswer(destination);
-      const chosen = isPossible ? destination : held.routes[scheme].get(key);
+      const isPossible = present.backends.has(destination) || isAnswer(destination);
+      const chosen = isPossible ? destination : present.routes[scheme].get(key);
       if (chosen === undefined) continue;
       routes.set(key, chosen);
       if (!isPossible) successors.set(chosen, destination);
@@ -24,12 +24,12 @@ export function fit(wanted: Setup, held: Setup): Setup {
   const routes = { http: fitRoutes('http'), https: fitRoutes('https') };
   const serversOf = (name: string) =>
     wanted.backends.get(name) ?? wanted.backends.get(successors.get(name) ?? '') ?? new Map<string, number>();
-  return { backends: new Map([...held.backends.keys()].map((name) => [name, serversOf(name)])), routes };
+  return { backends: new Map([...present.backends.keys()].map((name) => [name, serversOf(name)])), routes };
 }
 
-/** Returns `held` without the servers that are no longer wanted. */
-export function withServersOf(held: Setup, wanted: Setup): Setup {
+/** Returns `present` without the servers that are no longer wanted. */
+export function withServersOf(present: Setup, wanted: Setup): Setup {
   const kept = (name: string, servers: Servers): Servers =>
     new Map([...servers].filter(([server]) => wanted.backends.get(name)?.has(server)));
-  return { ...held, backends: new Map([...held.backends].map(([name, servers]) => [name, kept(name, servers)])) };
+  return { ...present, backends: new Map([...present.backends].map(([name, servers]) => [name, kept(name, servers)])) };
 }

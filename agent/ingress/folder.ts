@@ -3,8 +3,8 @@
  *
  * Never: writes before the folder is known to be a tmpfs, or shows a file half written.
  */
-import { existsSync } from 'node:fs';
-import { chmod, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
+import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
 import { systemTmpfs } from '../dependencies/tmpfs.js';
@@ -12,7 +12,7 @@ import { certificateFile, FALLBACK, masterFile, masterOf, sharedFolder, type Mas
 
 export interface FoundSocket extends MasterSocket {
   path: string;
-  /** Changes when a process creates the socket anew. */
+  /** Changes when a process creates the socket again. */
   identity: string;
 }
 
@@ -70,7 +70,7 @@ export class ProxyFolder {
     for (const file of await this.#files()) {
       const socket = masterOf(file);
       const path = this.pathOf(file);
-      const facts = socket && (await stat(path).catch(() => undefined)); // its master may be creating it anew
+      const facts = socket && statSync(path, { throwIfNoEntry: false }); // its master may be creating it again
       if (socket && facts) found.push({ ...socket, path, identity: `${facts.ino} ${facts.mtimeMs}` });
     }
     return found.sort((a, b) => b.number - a.number);

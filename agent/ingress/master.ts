@@ -40,8 +40,7 @@ export class Master {
       const known = socket.identity === this.#identity ? this.#workers : undefined;
       const workers = new Map<number, Worker>();
       for (const pid of pids) {
-        // An old worker may end at any moment, which must not hide the others.
-        const worker = known?.get(pid) ?? (await Worker.read(this.#ask, pid, this.#clock).catch(() => undefined));
+        const worker = known?.get(pid) ?? (await this.#read(pid));
         if (worker) workers.set(pid, worker);
       }
       // All at once: whoever looked in between would take a worker for gone.
@@ -66,6 +65,16 @@ export class Master {
       if (newest !== undefined || this.#clock.monotonic() >= deadline)
         throw swarmError('PROXY_REFUSED', { detail: readFailure(said) ?? 'the log of its container says why' });
       await sleep(this.#clock, RELOADED_POLL, signal);
+    }
+  }
+
+  /** Returns undefined if the worker does not answer. An old one may end at any moment, which must not hide the others. */
+  async #read(pid: number): Promise<Worker | undefined> {
+    try {
+      return await Worker.read(this.#ask, pid, this.#clock);
+    } catch (error) {
+      if (hasCode(error, 'PROXY_SILENT')) return undefined;
+      throw error;
     }
   }
 

@@ -5,14 +5,8 @@ import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { proxyContainers, removeProxy, type ProxyHost } from './host.js';
-import type { Proxy, ProxyEvents } from './proxy.js';
+import type { LoadedProxy, Proxy, ProxyEvents } from './proxy.js';
 import { ProxyRecords } from './records.js';
-
-/** A proxy that follows records which somebody else keeps. */
-export interface LoadedProxy extends Omit<Proxy, 'update' | 'remove'> {
-  /** Like `Proxy.update`, after the records have changed. */
-  follow(): Promise<void>;
-}
 
 export class ProxyOnDemand implements Proxy {
   readonly #host: ProxyHost;

@@ -10,8 +10,8 @@ import { recordsOf, service, target } from './testing/records.js';
 
 const setupOf = (input: NetworkChangesInput, ...certified: string[]): Setup =>
   plan(recordsOf(input), new Set(certified));
-const commands = (held: Setup, wanted: Setup): string[] =>
-  changesBetween(held, fit(wanted, held), () => false).commands;
+const commands = (present: Setup, wanted: Setup): string[] =>
+  changesBetween(present, fit(wanted, present), () => false).commands;
 
 test('proxy plan: each host has an entry for its root, and HTTP leads to tasks only without TLS', () => {
   const routes = ['a.test:80/api', 'b.test:80', 'c.test:80/x,tls=none', 'd.test,redirect=https://a.test,tls=none'];
@@ -62,12 +62,13 @@ test('proxy plan: among 1,000 routes, a new task is three commands, and the old 
 test('proxy plan: only a new backend needs a reload, and until then the old one gets its tasks', () => {
   const withRoutes = (...routes: string[]): Setup =>
     setupOf({ update_routes: [service('web', ...routes)], update_targets: [target('web', 1)] });
-  const held = withRoutes('a.test:80');
-  for (const wanted of [withRoutes(), withRoutes('a.test:80', 'b.test:80/x')]) assert.ok(!needsBackends(held, wanted));
+  const present = withRoutes('a.test:80');
+  for (const wanted of [withRoutes(), withRoutes('a.test:80', 'b.test:80/x')])
+    assert.ok(!needsBackends(present, wanted));
   const moved = withRoutes('a.test:81');
-  assert.ok(needsBackends(held, moved));
-  assert.deepEqual(fit(moved, held), {
+  assert.ok(needsBackends(present, moved));
+  assert.deepEqual(fit(moved, present), {
     backends: new Map([['web:80:http:turns', new Map([['t1:10.0.0.1:81:http', 1]])]]),
-    routes: held.routes,
+    routes: present.routes,
   });
 });

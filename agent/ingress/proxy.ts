@@ -30,3 +30,9 @@ export interface ProxyEvents {
 }
 
 export type CreateProxy = (events: ProxyEvents) => Proxy;
+
+/** A proxy that follows records which somebody else keeps. */
+export interface LoadedProxy extends Omit<Proxy, 'update' | 'remove'> {
+  /** Like `Proxy.update`, after the records have changed. */
+  follow(): Promise<void>;
+}

@@ -10,19 +10,19 @@ const pathOf = (name: string): string => inside(certificateFile(name));
 export class WorkerCertificates {
   readonly #ask: Ask;
   /** Undefined: they must be read, at first and after a change that broke off. */
-  #held: Map<string, string> | undefined;
+  #present: Map<string, string> | undefined;
 
   constructor(ask: Ask) {
     this.#ask = ask;
   }
 
-  async held(): Promise<Certificates> {
-    return (this.#held ??= await this.#read());
+  async present(): Promise<Certificates> {
+    return (this.#present ??= await this.#read());
   }
 
   /** Returns why HAProxy refuses the certificate. Undefined: the host has it now. */
   install(host: string, name: string, pem: string): Promise<string | undefined> {
-    return this.#change(async (held) => {
+    return this.#change(async (present) => {
       const path = pathOf(name);
       await this.#ask(`new ssl cert ${path}`);
       const steps = [
@@ -37,24 +37,24 @@ export class WorkerCertificates {
         await this.#ask(`del ssl cert ${path}`);
         return answer.replaceAll(path, 'it').replace(/\s+/g, ' ').trim();
       }
-      await this.#delete(held.get(host));
-      held.set(host, name);
+      await this.#delete(present.get(host));
+      present.set(host, name);
       return undefined;
     });
   }
 
   remove(host: string): Promise<void> {
-    return this.#change(async (held) => {
-      await this.#delete(held.get(host));
-      held.delete(host);
+    return this.#change(async (present) => {
+      await this.#delete(present.get(host));
+      present.delete(host);
     });
   }
 
-  async #change<Result>(change: (held: Map<string, string>) => Promise<Result>): Promise<Result> {
-    const held = this.#held ?? (await this.#read());
-    this.#held = undefined;
-    const result = await change(held);
-    this.#held = held;
+  async #change<Result>(change: (present: Map<string, string>) => Promise<Result>): Promise<Result> {
+    const present = this.#present ?? (await this.#read());
+    this.#present = undefined;
+    const result = await change(present);
+    this.#present = present;
     return result;
   }
 
@@ -62,12 +62,12 @@ export class WorkerCertificates {
   async #read(): Promise<Map<string, string>> {
     const [, begun] = /^\*(\S+)/m.exec(await this.#ask('show ssl cert')) ?? [];
     if (begun !== undefined) await this.#ask(`abort ssl cert ${begun}`);
-    const held = new Map<string, string>();
+    const present = new Map<string, string>();
     for (const [host, name] of readCertificates(await this.#ask(`show ssl crt-list ${LIST}`))) {
-      await this.#delete(held.get(host));
-      held.set(host, name);
+      await this.#delete(present.get(host));
+      present.set(host, name);
     }
-    return held;
+    return present;
   }
 
   async #delete(name: string | undefined): Promise<void> {

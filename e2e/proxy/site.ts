@@ -4,7 +4,7 @@ import { createServer as createH2cServer } from 'node:http2';
 import { createInterface } from 'node:readline';
 
 /*
- * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "held"
+ * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "pending"
  * for each request that it keeps open. The line "release" ends these, and "count" prints how many came to /crash.
  */
 
@@ -18,7 +18,7 @@ export interface Seen {
 }
 
 const [, , task = ''] = process.argv;
-const held: ServerResponse[] = [];
+const pending: ServerResponse[] = [];
 let crashes = 0;
 
 const servers = [8080, 8082].map((port) =>
@@ -34,8 +34,8 @@ const servers = [8080, 8082].map((port) =>
         socket.destroy();
       } else if (url === '/events') {
         response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: first\n\n');
-        held.push(response);
-        console.log('held');
+        pending.push(response);
+        console.log('pending');
       } else {
         if (headers['x-fail'] === task) response.statusCode = 500;
         if (headers['x-slow'] === task) setTimeout(answer, 200);
@@ -62,5 +62,5 @@ await Promise.all([...servers, h2c].map((server) => once(server, 'listening')));
 console.log('ready');
 for await (const line of createInterface({ input: process.stdin })) {
   if (line === 'count') console.log(crashes);
-  else for (const response of held.splice(0)) response.end('data: last\n\n');
+  else for (const response of pending.splice(0)) response.end('data: last\n\n');
 }
