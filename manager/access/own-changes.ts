@@ -40,8 +40,10 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { nam
   // A secret or config loses its name while it waits for its removal.
   const isGoing = action === 'remove' || object.spec.name === '';
   if (!isGoing) {
-    if (kind === 'service') own.checkService(object.spec);
-    else if (kind !== 'network') own.checkPayload(kind, object.spec, before);
+    if (kind === 'service') {
+      own.checkService(object.spec);
+      own.checkWayBack(object);
+    } else if (kind !== 'network') own.checkPayload(kind, object.spec, before);
     else if (!before) own.checkNetwork(object.spec);
   }
   own.checkUntouchedByAdmin(before ?? object.spec);

@@ -6,7 +6,7 @@ import { builtStackOf, isBuiltFor } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../model/route/hosts.js';
-import { tlsInWords } from '../../model/route/service-routes.js';
+import { secretBase } from '../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { BASE_LABEL, isVersionOf } from '../../model/stack/payload-versions.js';
 import { makeServiceSpec } from '../../proto/objects.js';
@@ -86,21 +86,28 @@ export class OwnStacks {
     if (stored) for (const each of [stored.spec, spec]) this.checkOwn('service', each);
     else this.checkNew('service', spec);
     this.#checkConfined(spec, `the service ${spec.name}`, 'it');
-    this.#checkHosts(spec, stored?.spec.routes ?? []);
+    this.#checkHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
+  }
+
+  /** A failed update may go back by itself, to a version whose host another stack serves by now. */
+  checkWayBack({ spec, previous_spec: previous }: Service): void {
+    if (!previous || (spec.update_config?.failure_action !== 'rollback' && !spec.canary)) return;
+    const what = `the version of ${spec.name} that a failed update would return to`;
+    this.#checkHosts(previous.routes, this.#view.services.byName(spec.name)?.spec.routes ?? [], what);
   }
 
   /**
    * A route could take the requests of another stack: by a longer path, or by a name below its wildcard. It could also
    * replace its certificate. What an administrator has set up stays possible.
    */
-  #checkHosts({ name, routes }: ServiceSpec, stored: readonly Route[]): void {
-    const claimOf = (route: Route): string => `${routeKey(route)} ${tlsInWords(route)}`;
+  #checkHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
+    const claimOf = (route: Route): string => `${routeKey(route)} ${route.tls} ${secretBase(route)}`;
     const had = new Set(stored.map(claimOf));
     for (const { host } of routes.filter((route) => !had.has(claimOf(route)))) {
       const theirs = this.#isShared('host', host) ? undefined : this.#foreignHost(host);
       if (theirs === undefined) continue;
       throw swarmError('UNCONFINED', {
-        what: `the service ${name}`,
+        what,
         why: `it has a route for ${host}, and another stack serves ${theirs}`,
         remedy: howToShare('host', host),
       });

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { parseRoutes } from '../../model/route/syntax.js';
-import { makeNetwork } from '../../proto/objects.js';
+import { makeNetwork, makeService } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { callAs, labelsOf, serviceOf, twoStacks } from '../testing/roles.js';
 import { siteFiles } from '../testing/site-pem.js';
+import { OwnStacks } from './own-stacks.js';
 
 const CI = callAs('deploy');
 
@@ -55,4 +56,16 @@ test('role deploy: on a host of others, it keeps the path that it was given', as
   await update('www.bank.lan:81/shop');
   for (const routes of ['www.bank.lan:81/more', 'www.bank.lan:81/shop,tls=acme'])
     await assert.rejects(update(routes), { code: 'UNCONFINED' });
+});
+
+test('role deploy: no automatic rollback brings back a host that another stack serves by now', async () => {
+  const { store } = await setUp();
+  const own = new OwnStacks(store.view, { id: 'g', name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] });
+  const service = (failure_action: 'pause' | 'rollback') =>
+    makeService({
+      spec: { ...site('shop', ''), update_config: { failure_action } },
+      previous_spec: site('shop', 'www.bank.lan:80/login'),
+    });
+  own.checkWayBack(service('pause'));
+  assert.throws(() => own.checkWayBack(service('rollback')), { code: 'UNCONFINED', message: /would return to/ });
 });

@@ -54,7 +54,7 @@ const lacksPort = (route: Route): boolean => leadsToTasks(route) && route.port =
 /** Whether both want the same certificate. The versions of a secret count as one, since they follow each other. */
 export const isSameTls = (a: Route, b: Route): boolean => a.tls === b.tls && secretBase(a) === secretBase(b);
 
-const secretBase = ({ secret_name }: Route): string => secret_name.replace(/\.v\d+$/, '');
+export const secretBase = ({ secret_name }: Route): string => secret_name.replace(/\.v\d+$/, '');
 
 export const tlsInWords = ({ tls, secret_name }: Route): string =>
   tls === 'secret' ? `certificate=${secret_name}` : `tls=${tls}`;
