@@ -50,7 +50,7 @@ export class Configuration {
     this.#folder = folder;
     this.#workers = workers;
     this.#clock = clock;
-    this.#installer = new CertificateInstaller(records, folder);
+    this.#installer = new CertificateInstaller(records, folder, clock);
   }
 
   get problems(): string[] {

@@ -55,13 +55,26 @@ export class Containers {
   /** `pulling`: ends the wait for an image. `stop`: ends all waits. */
   async serve(image: string, signals: { pulling: AbortSignal; stop: AbortSignal }): Promise<void> {
     const all = await proxyContainers(this.#host);
-    const serving = await this.#keepOne(all, signals.stop);
+    let serving = await this.#keepOne(all, signals.stop);
     this.#image = serving?.image ?? '';
     if (serving?.image === image) return;
     if (!serving) await assertPortsFree(this.#host.commands);
     await this.#processes.prepare();
-    await this.#start(await this.#create({ number: (all[0]?.number ?? 0) + 1, image }, signals.pulling), signals.stop);
-    this.#image = image;
+    let number = all[0]?.number ?? 0;
+    const launch = async (chosen: string): Promise<ProxyContainer> => {
+      const container = await this.#create({ number: ++number, image: chosen }, signals.pulling);
+      await this.#start(container, signals.stop);
+      this.#image = chosen;
+      return container;
+    };
+    // After a reboot, the image that served before comes first. The wanted one may never arrive.
+    const former = all.at(-1)?.image ?? image;
+    if (!serving && former !== image)
+      serving = await launch(former).catch((error: unknown) => {
+        this.#host.log.warn({ image: former, err: messageOf(error) }, 'cannot start the proxy with its former image');
+        return undefined;
+      });
+    await launch(image);
     if (serving) await this.#retire(serving, limits.proxy_old_worker_ms);
   }
 

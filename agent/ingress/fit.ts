@@ -6,7 +6,8 @@ export const needsBackends = (present: Setup, wanted: Setup): boolean =>
 
 /**
  * A route that needs a new backend stays as it is. If its backend is no longer wanted, that one gets the servers of the
- * new one. So a route that has moved to another port or service is served until the reload.
+ * new one. So a route that has moved to another port or service is served until the reload. Routes that have moved
+ * apart have no servers until then.
  */
 export function fit(wanted: Setup, present: Setup): Setup {
   const successors = new Map<string, string>();
@@ -17,7 +18,8 @@ export function fit(wanted: Setup, present: Setup): Setup {
       const chosen = isPossible ? destination : present.routes[scheme].get(key);
       if (chosen === undefined) continue;
       routes.set(key, chosen);
-      if (!isPossible) successors.set(chosen, destination);
+      if (!isPossible)
+        successors.set(chosen, (successors.get(chosen) ?? destination) === destination ? destination : '');
     }
     return routes;
   };

@@ -72,3 +72,19 @@ test('proxy plan: only a new backend needs a reload, and until then the old one 
     routes: present.routes,
   });
 });
+
+test('proxy plan: while the routes of a host disagree on TLS, each path still leads to its own service', () => {
+  const update_routes = [service('web', 'a.test:80'), service('api', 'a.test:80/api,tls=none')];
+  const { routes } = setupOf({ update_routes }, 'a.test');
+  assert.deepEqual(
+    [routes.https.get('a.test/api/'), routes.http.get('a.test/api/')],
+    ['api:80:http:turns', 'to_https'],
+  );
+});
+
+test('proxy plan: until the reload, routes that move apart never get the tasks at each other’s port', () => {
+  const at = (a: number, b: number) =>
+    setupOf({ update_routes: [service('web', `a.test:${a}`, `b.test:${b}`)], update_targets: [target('web', 1)] });
+  const serversFor = (wanted: Setup) => [...fit(wanted, at(80, 80)).backends.get('web:80:http:turns')!.keys()];
+  assert.deepEqual([serversFor(at(81, 81)), serversFor(at(81, 82))], [['t1:10.0.0.1:81:http'], []]);
+});

@@ -27,17 +27,22 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
     return name;
   };
 
+  // The routes of a host disagree while users change its `tls`, one service after the other.
+  const all = [...services.values()].flatMap(({ routes }) => routes);
+  const secured = new Set(all.flatMap(({ host, tls }) => (tls === 'none' ? [] : host)));
+
   for (const service of byKey(services)) {
     for (const route of service.routes) {
-      const { host, path, tls } = route;
+      const { host, path } = route;
+      const isPlain = !secured.has(host);
       const destination = leadsToTasks(route) ? backendFor(service, route) : answer('redirect', route.redirect);
-      const overHttp = tls === 'none' ? destination : answer(certified.has(host) ? 'to_https' : 'uncertified');
+      const overHttp = isPlain ? destination : answer(certified.has(host) ? 'to_https' : 'uncertified');
       // Other paths of the host must not reach a wildcard's service.
       const root = `${host}/`;
-      if (!http.has(root)) http.set(root, tls === 'none' ? answer('unknown') : overHttp);
+      if (!http.has(root)) http.set(root, isPlain ? answer('unknown') : overHttp);
       if (!https.has(root)) https.set(root, answer('unknown'));
       http.set(`${host}${path}/`, overHttp);
-      if (tls === 'none') continue;
+      if (isPlain) continue;
       https.set(`${host}${path}/`, destination);
       http.set(`${host}${CHALLENGE_PATH}`, challenge);
     }

@@ -5,6 +5,7 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { SingleFlight } from '../../lib/single-flight.js';
 import { Turns } from '../../lib/turns.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { Configuration } from './configuration.js';
@@ -39,6 +40,8 @@ export class Steering implements Processes {
   readonly #configuration: Configuration;
   readonly #counts: RequestCounts;
   readonly #rounds: Rounds;
+  /** Samples must not pile up behind a worker that hangs. */
+  readonly #counting = new SingleFlight(() => this.#turns.take(() => this.#count()));
   #hasLooked = false;
   #failure = '';
 
@@ -79,7 +82,7 @@ export class Steering implements Processes {
   }
 
   count(): Promise<void> {
-    return this.#turns.take(() => this.#count());
+    return this.#counting.ask();
   }
   takeSamples(): RequestSample[] {
     return this.#counts.take(this.#options.clock.monotonic());

@@ -103,7 +103,7 @@ export class Worker {
     );
   }
 
-  /** Finds out which closed servers have ended their requests, and deletes those whose last counts have been taken. */
+  /** Finds out which closed servers have ended their requests. When their time is over, ends the rest, and deletes them. */
   async drain(): Promise<void> {
     for (const backend of new Set(this.#draining().map((path) => path.slice(0, path.indexOf('/'))))) {
       for (const { server = '', open } of await this.#rows(backend, SERVERS)) {
@@ -111,10 +111,13 @@ export class Worker {
         if (closed) closed.hasRequests = open > 0;
       }
     }
-    if (this.#isHandedOver) return;
     for (const [path, closed] of this.#closed) {
+      if (!this.#isOverdue(closed)) continue;
+      // A task whose node has died would never end them.
+      if (closed.hasRequests) await this.#run([`shutdown sessions server ${path}`]);
+      closed.hasRequests = false;
       // HAProxy refuses while the server has connections.
-      if (this.#isOverdue(closed) && (await this.#run([`del server ${path}`])).length === 0) this.#closed.delete(path);
+      if (!this.#isHandedOver && (await this.#run([`del server ${path}`])).length === 0) this.#closed.delete(path);
     }
   }
 
