@@ -170,6 +170,10 @@ export class Plan implements Context {
   adopt(task: Task): void {
     this.#update(task, { canary: false });
   }
+  /** Records that a task of the present version serves these ports too, or only these. */
+  route(task: Task, route_ports: number[]): void {
+    this.#update(task, { route_ports });
+  }
   /** Lets a job's task count for a later run. */
   moveToRun(task: Task, iteration: number): void {
     this.#update(task, { job_iteration: { index: iteration } });

@@ -10,6 +10,7 @@
  * - stopped.ts: services that a user has stopped
  */
 import { rfc3339 } from '../../lib/clock.js';
+import { routePortsOf } from '../../model/route/ports.js';
 import { isOnTrial } from '../../model/service/canary.js';
 import { isPutOff, isUpdatePaused } from '../../model/service/update-state.js';
 import { isWanted } from '../../model/task/state.js';
@@ -69,7 +70,7 @@ function reconcileJob(plan: Plan, job: Service): void {
 }
 
 function reconcileService(plan: Plan, service: Service): void {
-  if (dateUpdate(plan, service) || forgetPreviousSpec(plan, service)) return;
+  if (dateUpdate(plan, service) || forgetPreviousSpec(plan, service) || followRoutes(plan, service)) return;
   if (waitsForDependents(plan, service)) return;
   const hasCanaries = isOnTrial(service);
   if (plan.waits && !hasCanaries && putOffUpdate(plan, service, plan.waits)) return;
@@ -87,6 +88,17 @@ function reconcileService(plan: Plan, service: Service): void {
   const fresh = wasPutOff ? { ...service, update_status: null } : service;
   updateService(plan, fresh, slots);
   if (wasPutOff && plan.changes.length === 0) plan.updateService(fresh); // nothing is left to update
+}
+
+/** Routes come and go without a restart. Tasks must know their last ports when a later version moves them. */
+function followRoutes(plan: Plan, service: Service): boolean {
+  const ports = routePortsOf(service.spec);
+  if (ports.length === 0 && !service.previous_spec?.routes.length) return false;
+  for (const task of plan.view.tasks.byService(service.id)) {
+    const differs = isWanted(task) && task.route_ports.join() !== ports.join();
+    if (differs && !plan.full && !isDirty(task, service, plan.view)) plan.route(task, ports);
+  }
+  return plan.changes.length > 0;
 }
 
 /**
