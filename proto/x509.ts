@@ -5,7 +5,6 @@
  */
 import 'reflect-metadata';
 import { createPrivateKey, createPublicKey, webcrypto } from 'node:crypto';
-import { isIP } from 'node:net';
 import {
   PemConverter,
   Pkcs10CertificateRequestGenerator,
@@ -108,7 +107,7 @@ export async function requestForHost(host: string, keyPem: string): Promise<Uint
   const { key: privateKey, algorithm: signingAlgorithm } = await signerFromPem(keyPem);
   const spki = createPublicKey(keyPem).export({ type: 'spki', format: 'der' });
   const publicKey = await webcrypto.subtle.importKey('spki', spki, KEY_ALGORITHM, true, ['verify']);
-  const extensions = [new SubjectAlternativeNameExtension([{ type: isIP(host) ? 'ip' : 'dns', value: host }], true)];
+  const extensions = [new SubjectAlternativeNameExtension([{ type: 'dns', value: host }], true)];
   const keys = { privateKey, publicKey };
   return new Uint8Array(
     (await Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm, extensions })).rawData,

@@ -88,7 +88,7 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
     await once(stream, 'end');
     const session = connect('https://grpc.test', { createConnection: () => visitor.secure('grpc.test', 'h2') });
     const call = session.request({ ':method': 'POST', ':path': '/a.B/C', te: 'trailers' }).end();
-    const [[trailers], answer] = await Promise.all([once(call, 'trailers'), text(call)]);
+    const [[trailers], answer] = await Promise.all([once(call, 'trailers') as Promise<unknown[]>, text(call)]);
     assert.deepEqual([answer, (trailers as IncomingHttpHeaders)['grpc-status']], ['b', '0']);
     assert.match(await text(session.request({ ':authority': 'shop.test', ':path': '/api' })), /"port":8082/);
     session.close();

@@ -27,9 +27,8 @@ const HANDSHAKE = `const [host, servername, root] = process.argv.slice(1);
 export interface Pebble {
   /** For `swarm update`, on any host. */
   flags: string[];
-  /** What clients must trust: as PEM, and as a file on every host. */
+  /** PEM: what clients must trust. */
   root: string;
-  rootFile: string;
   /** Without addresses, the name does not exist. */
   setName(name: string, addresses: readonly string[]): Promise<void>;
   /** Waits until a host serves a certificate of this authority for the name. Returns its fingerprint. */
@@ -66,7 +65,6 @@ export async function startPebble(
   return {
     flags: ['--acme-directory', directory, '--acme-ca', `${FOLDER}/pebble-ca.pem`],
     root,
-    rootFile: `${FOLDER}/pebble-root.pem`,
     setName: (name, addresses) => call('setName', name, addresses),
     certificateAt: async (server, name) => {
       const argv = [process.execPath, '-e', HANDSHAKE, lab.address(server), name, `${FOLDER}/pebble-root.pem`];

@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { Turns } from '../../lib/turns.js';
 import { issuerAt } from '../../model/route/certificate-report.js';
+import { formerSite } from '../../model/route/former-certificate.js';
 import { makeIssuer, makeSiteCertificate } from '../../proto/objects.js';
 import type { Issuer, Service, SiteCertificate } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
@@ -20,7 +21,7 @@ import { keysOfIssuer, newKey, signOwn } from './issuers.js';
 import { Lookout } from './lookout.js';
 import { nextStep, type Job, type Step } from './next-step.js';
 import { OrderRun, withNewOrder } from './order.js';
-import { HOUR, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
+import { HOUR, lastOutage, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
 import type { Probe } from './probe.js';
 import { wishFor, type Wish } from './wish.js';
 import { write, type Writes } from './write.js';
@@ -96,7 +97,8 @@ export class CertificateLoop extends KeyedLoop<Options> {
     const wish = wishFor(host, store.view);
     if (!wish) this.#lookout.forget(host);
     const issuer = wish && issuerAt(wish.directory, store.view);
-    return nextStep({ record, wish, issuer, seen: this.#lookout.seen(host), now: clock.now() });
+    const former = wish && !record.issued ? formerSite(host, store.view) : undefined;
+    return nextStep({ record, wish, issuer, former, seen: this.#lookout.seen(host), now: clock.now() });
   }
 
   /** Steps that change an issuer, or need much CPU, run one at a time. By its turn, a step may be needless. */
@@ -157,7 +159,8 @@ export class CertificateLoop extends KeyedLoop<Options> {
   async #register({ wish, issuer }: Job): Promise<Writes> {
     const authority = await this.#authorityOf(wish);
     const account_url = await authority.register(issuer);
-    return { issuer: { ...issuer, account_url, settings: wish.digest, setback: null } };
+    const past_setback = issuer.setback ?? issuer.past_setback;
+    return { issuer: { ...issuer, account_url, settings: wish.digest, setback: null, past_setback } };
   }
 
   async #continue(step: StepOf<'continue'>): Promise<Outcome> {
@@ -173,7 +176,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     const issuer: Issuer = this.options.store.view.issuers.get(used.id) ?? used;
     if (now < retryAtOf(issuer.setback, wish.digest)) return {};
     const failure = { problem: error.message, retryAt: error.retryAt, settings: wish.digest };
-    const setback = setbackAfter(issuer.setback, failure, pauseOfIssuer, now);
+    const setback = setbackAfter(lastOutage(issuer, now), failure, pauseOfIssuer, now);
     return { issuer: { ...issuer, setback, ...(error.kind === 'no_account' && { account_url: '' }) } };
   }
 

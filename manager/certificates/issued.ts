@@ -19,6 +19,10 @@ export function issuedFrom(
   return { chain: site.chain, key, issuer_id, profile, ...times, renew_at, renewal_id: '', advice_at: '' };
 }
 
+/** No issuer has signed it, so it is due at once. */
+export const inherited = (site: SitePem): IssuedCertificate =>
+  issuedFrom(site, { key: site.pem.slice(site.chain.length), issuer_id: '', profile: '' });
+
 /** RFC 9773, section 4.1: the id of the issuer's key, and the serial number as in DER. */
 export function expectingAdvice(issued: IssuedCertificate, { leaf }: SitePem, now: Millis): IssuedCertificate {
   const keyId = new X509Certificate(leaf.raw).getExtension(AuthorityKeyIdentifierExtension)?.keyId;

@@ -1,8 +1,11 @@
 /** Decides what to do next for one host. */
 import { isDeepStrictEqual } from 'node:util';
 import { parseTime, type Millis } from '../../lib/clock.js';
+import type { SitePem } from '../../model/route/certificate-pem.js';
+import { isStaging } from '../../model/route/settings.js';
 import type { CertificateOrder } from '../../proto/gen/swarm/v1/CertificateOrder.js';
 import type { IssuedCertificate, Issuer, SiteCertificate } from '../../proto/types.js';
+import { inherited } from './issued.js';
 import { DAY, holdOf, HOUR, lastValidation, retryAtOf, VALIDATIONS, type Hold } from './pace.js';
 import { CLEAR, type Sight } from './sight.js';
 import { isInternal, type Wish } from './wish.js';
@@ -30,6 +33,8 @@ export interface Situation {
   wish: Wish | undefined;
   /** The one that the wish names. */
   issuer: Issuer | undefined;
+  /** The user's own that the host had until now. Only looked for while the record has none. */
+  former: SitePem | undefined;
   seen: Seen;
   now: Millis;
 }
@@ -55,11 +60,14 @@ const EARLY_TRIES_MAX = 10;
 
 const wait = (until: Millis): Step => ({ do: 'wait', until });
 
-export function nextStep({ record, wish, issuer, seen, now }: Situation): Step {
+export function nextStep({ record, wish, issuer, former, seen, now }: Situation): Step {
   if (!wish) return whenUnused(record, now);
   const { issued, order } = record;
   const fits = (made: { issuer_id: string; profile: string }): boolean =>
     made.issuer_id === issuer?.id && made.profile === wish.profile;
+  if (former && now < former.notAfter) return { do: 'store', record: { ...record, issued: inherited(former) } };
+  if (issued && issued.issuer_id !== issuer?.id && isStaging(wish.directory) && now < parseTime(issued.not_after))
+    return wait(parseTime(issued.not_after));
   if (!issuer) return { do: 'create_issuer', wish, issuer };
   const job = { record, wish, issuer };
   if (issued && fits(issued) && now < parseTime(issued.renew_at)) return whenValid(job, issued, seen, now);

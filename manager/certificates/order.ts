@@ -10,11 +10,13 @@ import { requestForHost } from '../../proto/x509.js';
 import { AuthorityFailure, type Authority } from './authority.js';
 import { expectingAdvice, issuedFrom, withIssued } from './issued.js';
 import type { Job } from './next-step.js';
-import { HOUR, pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
+import { HOUR, MINUTE, pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
 import type { Sight } from './sight.js';
 
 /** For each step. */
 const PATIENCE: Millis = HOUR;
+/** Some authorities ask for a day's pause, and have the certificate within minutes. */
+const POLL_MOST: Millis = 10 * MINUTE;
 
 export function withNewOrder({ record, wish, issuer }: Job, key: string, sight: Sight, now: Millis): SiteCertificate {
   const { issued } = record;
@@ -22,7 +24,7 @@ export function withNewOrder({ record, wish, issuer }: Job, key: string, sight: 
   const order = { step: 'placing', since: rfc3339(now), url: '', poll_at: '', sight: sight.digest } as const;
   return {
     ...record,
-    order: { ...order, issuer_id: issuer.id, profile: wish.profile, key, replaces },
+    order: { ...order, issuer_id: issuer.id, profile: wish.profile, key, replaces, is_accepted: false },
     obstacle: sight.obstacle,
     node_addresses: sight.nodeAddresses,
   };
@@ -84,7 +86,9 @@ export class OrderRun {
       if (step !== 'finalizing') return this.#with({ step: 'finalizing', since: rfc3339(now) }, this.#unspent());
       return this.#ask(this.#authority.finalize(issuer, state.url, await requestForHost(record.host, key)));
     }
-    if (step === 'validating') return this.#ask(this.#authority.validate(issuer, state.url));
+    // Let's Encrypt calls a challenge pending until its result is known, and each request may count as a validation.
+    if (this.#order.is_accepted) return undefined;
+    if (step === 'validating') return this.#ask(this.#authority.validate(issuer, state.url), { is_accepted: true });
     const validations = withExpense(record.validations, issuer.id, now);
     return this.#with({ step: 'validating', since: rfc3339(now) }, { validations });
   }
@@ -95,9 +99,12 @@ export class OrderRun {
   }
 
   /** A refusal does not end the order: the same request of the last leader may have arrived just before. */
-  async #ask(request: Promise<Millis | undefined>): Promise<SiteCertificate | undefined> {
+  async #ask(
+    request: Promise<Millis | undefined>,
+    done?: Partial<CertificateOrder>,
+  ): Promise<SiteCertificate | undefined> {
     try {
-      return this.#polling(await request);
+      return this.#polling(await request, done);
     } catch (error) {
       if (!isAboutName(error)) throw error;
       return this.#failed({ problem: error.message, retryAt: error.retryAt }, true);
@@ -115,8 +122,9 @@ export class OrderRun {
     return withIssued(record, expectingAdvice(issuedFrom(site, this.#order), site, now), now);
   }
 
-  #polling(at: Millis | undefined): SiteCertificate | undefined {
-    return at === undefined ? undefined : this.#with({ poll_at: rfc3339(at) });
+  #polling(at: Millis | undefined, done?: Partial<CertificateOrder>): SiteCertificate | undefined {
+    if (at === undefined) return done && this.#with(done);
+    return this.#with({ ...done, poll_at: rfc3339(Math.min(at, this.#clock.now() + POLL_MOST)) });
   }
 
   #with(order: Partial<CertificateOrder>, rest: Partial<SiteCertificate> = {}): SiteCertificate {

@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import { must } from '../../lib/assert.js';
 import { rfc3339 } from '../../lib/clock.js';
 import { checkSitePem } from '../../model/route/certificate-pem.js';
+import { makeSecret } from '../../proto/objects.js';
 import { AuthorityFailure } from './authority.js';
 import { DAY, HOUR, MINUTE, SECOND } from './pace.js';
+import { ownCertificate } from './testing/own-certificate.js';
 import { DIRECTORY, World } from './testing/world.js';
 
 const SHOP = 'shop.example.com';
@@ -171,4 +173,60 @@ test('orders: another directory or tls gets a new certificate, and the old one s
     w.authority.orders.map(({ replaces }) => replaces),
     ['', ''],
   );
+});
+
+test('orders: a slow validation is requested once, and a pause of a day does not lose the order', async () => {
+  const w = await World.create();
+  w.authority.validationTakes = 20 * SECOND;
+  await w.route(SHOP);
+  await w.pass(MINUTE);
+  assert.deepEqual([w.authority.count('validate'), w.report(SHOP).state], [1, 'valid']);
+  w.authority.pollAt = w.clock.now() + DAY;
+  await w.route('blog.example.com');
+  await w.pass(11 * MINUTE);
+  assert.equal(w.report('blog.example.com').state, 'valid');
+});
+
+test('orders: the waits grow while the authority knows the account but takes no order', async () => {
+  const w = await World.create();
+  w.authority.intercept = (call) => {
+    if (call === 'place') throw new AuthorityFailure('unavailable', 'it answers 503');
+  };
+  await w.route(SHOP);
+  await w.pass(10 * MINUTE);
+  assert.equal(w.authority.count('place'), 6);
+});
+
+test('orders: a staging area replaces no certificate of another authority', async () => {
+  const w = await World.create();
+  await w.route(SHOP);
+  await w.pass(MINUTE);
+  const { issued } = must(w.record(SHOP), 'its record');
+  await w.set({ directory: 'https://staging.ca.test/directory' });
+  await w.route(SHOP, 'trial.example.com');
+  await w.pass(MINUTE);
+  assert.deepEqual([w.record(SHOP)?.issued, w.report('trial.example.com').issuer], [issued, 'staging.ca.test']);
+  assert.match(w.report(SHOP).problem, /not renewed while/);
+  await w.set({ directory: DIRECTORY });
+  await w.pass(MINUTE);
+  assert.deepEqual([w.authority.count('place'), w.report('trial.example.com').issuer], [3, 'ca.test']);
+});
+
+test("orders: a user's former certificate is kept until there is another, whatever else changes", async () => {
+  const w = await World.create();
+  const { leaf, key } = await ownCertificate([SHOP], w.clock.now(), 30 * DAY);
+  const object = makeSecret({ id: 's', spec: { name: 's', data: Buffer.from(leaf + key) } });
+  await w.store.update(() => [{ action: 'create', kind: 'secret', object }]);
+  await w.route({ host: SHOP, tls: 'secret', secret_id: 's', secret_name: 's' });
+  w.dns.set(SHOP, []);
+  await w.route(SHOP);
+  await w.pass(SECOND);
+  await w.route(SHOP);
+  await w.pass(MINUTE);
+  const kept = must(w.record(SHOP)?.issued, 'a certificate');
+  assert.ok('pem' in checkSitePem(Buffer.from(kept.chain + kept.key), SHOP, w.clock.now()));
+  assert.equal(w.report(SHOP).issuer, 'a former secret');
+  w.dns.delete(SHOP);
+  await w.pass(MINUTE);
+  assert.equal(w.report(SHOP).issuer, 'ca.test');
 });

@@ -104,3 +104,7 @@ export function setbackAfter(
 /** Returns the end of the wait. Other settings end it at once. */
 export const retryAtOf = (setback: Setback | null, settings: string): Millis =>
   setback?.settings === settings ? parseTime(setback.retry_at) : 0;
+
+/** An authority may answer about the account, and still fail at each order. That is one outage. */
+export const lastOutage = ({ setback, past_setback: past }: Issuer, now: Millis): Setback | null =>
+  setback ?? (past && now < parseTime(past.retry_at) + 10 * MINUTE ? past : null);

@@ -31,7 +31,6 @@ export class NetworkProbe implements Probe {
   /** Asks DNS alone. /etc/hosts often has the host's own name, and the authority does not see that. */
   async resolve(host: string, signal: AbortSignal): Promise<string[] | { failure: string }> {
     signal.throwIfAborted();
-    if (isIP(host)) return [host];
     const resolver = new Resolver({ timeout: limits.name_check_ms / 3, tries: 2 });
     if (this.#nameServer) resolver.setServers([this.#nameServer]);
     const cancel = (): void => resolver.cancel();

@@ -115,9 +115,9 @@ test('renewals: an old state recovers, with its expired certificates and an orde
   );
 });
 
-test("renewals: the cluster's own authority signs names, wildcards and addresses with one root", async () => {
+test("renewals: the cluster's own authority signs names and wildcards with one root", async () => {
   const w = await World.create();
-  const hosts = ['wiki.lan', '*.apps.lan', '10.1.2.3', 'fd00::1', `${'a'.repeat(63)}.example.lan`];
+  const hosts = ['wiki.lan', '*.apps.lan', `${'a'.repeat(63)}.example.lan`];
   await w.route(...hosts.map((host) => ({ host, tls: 'internal' }) as const));
   await w.pass();
   const first = issuedOf(w, 'wiki.lan');

@@ -53,7 +53,7 @@ const isBasedOn = <T extends Issuer | SiteCertificate>(changed: T, stored: T | u
   stored ? stored.version.index === changed.version.index : changed.id === '';
 
 function tell(log: Log, { host, issued, setback }: SiteCertificate, old: SiteCertificate | undefined): void {
-  if (issued && issued.chain !== old?.issued?.chain)
+  if (issued?.issuer_id && issued.chain !== old?.issued?.chain)
     log.info({ host, not_after: issued.not_after }, 'got the certificate of a site');
   if (setback && setback.at !== old?.setback?.at)
     log.warn({ host, reason: setback.problem, retry_at: setback.retry_at }, 'got no certificate for a site');

@@ -6,7 +6,7 @@ import type { Cluster, Issuer, Node, Route, Secret, SiteCertificate } from '../.
 import { nodeName } from '../node/name.js';
 import { readSitePem } from './certificate-pem.js';
 import { overdueAt, ownOverdueAt } from './certificate-times.js';
-import { acmeDirectoryOf } from './settings.js';
+import { acmeDirectoryOf, isStaging } from './settings.js';
 
 /** The part of a manager's store that tells about certificates. */
 export interface CertificateView {
@@ -34,6 +34,8 @@ export const issuerName = (directory: string): string =>
   directory === '' ? 'this cluster' : URL.canParse(directory) ? new URL(directory).host : directory;
 
 const NONE: CertificateReport = { state: 'pending', issuer: '', not_after: '', problem: '', next_attempt: '' };
+
+const KEPT = 'it is not renewed while --acme-directory names a staging area';
 
 const stateAt = (now: Millis, overdue: Millis, end: Millis): CertificateReport['state'] =>
   now >= end ? 'expired' : now >= overdue ? 'overdue' : 'valid';
@@ -63,10 +65,14 @@ function ofLeader(route: Route, view: CertificateView, now: Millis): Certificate
   const isOfOther = issued?.issuer_id !== issuer?.id;
   const isDue = !issued || isOfOther || now >= parseTime(issued.renew_at);
   const setback = (isDue ? issuer?.setback : null) ?? record?.setback;
-  const problems = [record?.obstacle, ...lostAddresses(record, view), setback?.problem];
+  const isKept = !!issued && isOfOther && isStaging(directory);
+  const problems = [isKept && KEPT, record?.obstacle, ...lostAddresses(record, view), setback?.problem];
   const report = {
     ...NONE,
-    issuer: issuerName((issued && view.issuers.get(issued.issuer_id))?.directory ?? directory),
+    issuer:
+      issued?.issuer_id === ''
+        ? 'a former secret'
+        : issuerName((issued && view.issuers.get(issued.issuer_id))?.directory ?? directory),
     problem: problems.filter(Boolean).join('; '),
     next_attempt: setback?.retry_at ?? (isDue ? '' : issued.renew_at),
   };

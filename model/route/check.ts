@@ -80,6 +80,8 @@ function targetProblem({ port, protocol, redirect }: Route): string | undefined 
 }
 
 function tlsProblem({ host, tls, secret_id, secret_name }: Route): string | undefined {
+  // Clients name no address in their handshake, so the proxy could not choose its certificate.
+  if (tls !== 'none' && parseAddress(host)) return 'an address cannot have HTTPS: use a name, or set "tls" to none';
   if (tls === 'secret') return secret_name === '' ? 'the secret with its certificate is missing' : undefined;
   if (!TLS_WORDS.includes(tls)) return `"tls" is one of ${TLS_WORDS.join(', ')}`;
   if (secret_id + secret_name !== '') return '"certificate" and "tls" exclude each other';

@@ -9,8 +9,8 @@ export const wildcardOf = (host: string): string => host.replace(/^[^.]*/, '*');
 /** Whether both get requests for a common name. */
 export const hostsOverlap = (a: string, b: string): boolean => a === b || a === wildcardOf(b) || b === wildcardOf(a);
 
-/** Single labels, IPv4 addresses, and the endings that are kept for private networks. */
-const PRIVATE = /^[^.]*$|\.(\d+|internal|local|localhost|home\.arpa|lan|home|corp)$/;
+/** Single labels, and the endings that are kept for private networks. */
+const PRIVATE = /^[^.]*$|\.(internal|local|localhost|home\.arpa|lan|home|corp)$/;
 
 /** Whether no public authority signs a certificate for the host. */
 export const isPrivateHost = (host: string): boolean => PRIVATE.test(host);

@@ -15,6 +15,9 @@ export const proxyImageOf = (cluster: Cluster | undefined): string => cluster?.s
 export const acmeDirectoryOf = (cluster: Cluster | undefined): string =>
   cluster?.spec.acme?.directory || ACME_DIRECTORY;
 
+/** Whether it is an authority's area for trials. No browser trusts its certificates, so they replace no others. */
+export const isStaging = (directory: string): boolean => /^https:\/\/[^/]*staging/i.test(directory);
+
 /** Returns the account at the authority that is set now. */
 export const acmeAccountOf = (cluster: Cluster | undefined, issuers: Iterable<Issuer>): Issuer | undefined =>
   [...issuers].find(({ directory }) => directory === acmeDirectoryOf(cluster));

@@ -27,7 +27,7 @@ test('routes: the ways to write one have one normal form', () => {
 
 test('routes: the swarm signs the names that no public authority does', () => {
   const tlsOf = (host: string): string => parseRoute(host).tls;
-  for (const host of ['wiki', '10.0.0.1', 'a.internal', '*.localhost', 'a.b.local', 'nas.home.arpa'])
+  for (const host of ['wiki', 'a.internal', '*.localhost', 'a.b.local', 'nas.home.arpa'])
     assert.equal(tlsOf(host), 'internal', host);
   for (const host of ['internal.example.com', 'a.glocal', '1.example.com']) assert.equal(tlsOf(host), 'acme', host);
 });
@@ -47,6 +47,7 @@ test('routes: a refusal says what to write', () => {
     '*.example.com:80': /wildcards cannot be ordered/,
     'a*.example.com:80': /whole first part/,
     '[::1]:80': /IPv6/,
+    '10.0.0.1:80': /an address cannot have HTTPS/,
     '10.0.0.256:80': /no IPv4 address/,
     'a..example:80': /one dot/,
     'a.example:80/x/../y': /no part "\."/,

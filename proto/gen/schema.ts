@@ -2430,6 +2430,10 @@ export const schema: object = {
         "sight": {
          "type": "string",
          "id": 9
+        },
+        "is_accepted": {
+         "type": "bool",
+         "id": 10
         }
        },
        "nested": {
@@ -2548,6 +2552,10 @@ export const schema: object = {
         "orders_paid_at": {
          "type": "string",
          "id": 13
+        },
+        "past_setback": {
+         "type": "Setback",
+         "id": 14
         }
        }
       },

@@ -1,5 +1,4 @@
 /** A client of ACME (RFC 8555) with HTTP-01, renewal information (RFC 9773) and profiles. It keeps no state of orders. */
-import { isIP } from 'node:net';
 import type { Clock, Millis } from '../../../lib/clock.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
 import { AuthorityFailure, type Account, type Advice, type Authority, type OrderState } from '../authority.js';
@@ -44,7 +43,7 @@ export class AcmeClient implements Authority {
     const { host, profile, replaces } = order;
     const { newOrder, renewalInfo } = await this.#session.directory();
     const content = {
-      identifiers: [{ type: isIP(host) ? 'ip' : 'dns', value: host }],
+      identifiers: [{ type: 'dns', value: host }],
       ...(profile && { profile }),
       ...(renewalInfo && replaces && { replaces }),
     };

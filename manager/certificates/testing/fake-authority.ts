@@ -17,6 +17,8 @@ interface Order {
   replaces: string;
   state: 'challenged' | 'ready' | 'valid' | 'invalid';
   chain?: string;
+  /** Until then, it seems as if nobody had asked for a validation. */
+  validatedAt?: Millis;
 }
 
 export class FakeAuthority {
@@ -24,6 +26,7 @@ export class FakeAuthority {
   readonly orders: Order[] = [];
   readonly failedValidations: Millis[] = [];
   lifetime = 90 * DAY;
+  validationTakes: Millis = 0;
   advice: Advice | undefined;
   /** What it answers to a request that takes time. */
   pollAt: Millis | undefined;
@@ -77,7 +80,8 @@ export class FakeAuthority {
   }
 
   #read(url: string): OrderState {
-    const { state } = this.#order(url);
+    const { state, validatedAt = 0 } = this.#order(url);
+    if (this.#clock.now() < validatedAt) return { is: 'challenged', url };
     return state === 'invalid'
       ? { is: state, problem: 'the authority could not validate the name' }
       : { is: state, url };
@@ -85,6 +89,7 @@ export class FakeAuthority {
 
   #validate(order: Order): Millis | undefined {
     order.state = this.#validates(order.host) ? 'ready' : 'invalid';
+    order.validatedAt ??= this.#clock.now() + this.validationTakes;
     if (order.state === 'invalid') this.failedValidations.push(this.#clock.now());
     return this.pollAt;
   }

@@ -43,7 +43,8 @@ export class Sites {
     const spec = { name: 'web', routes: routes.map((host) => (typeof host === 'string' ? { host, port: 80 } : host)) };
     return this.store.update(({ services }) => {
       const old = services.get('web');
-      return [{ action: old ? 'update' : 'create', kind: 'service', object: makeService({ ...old, id: 'web', spec }) }];
+      const object = makeService({ ...old, id: 'web', spec, previous_spec: old?.spec ?? null });
+      return [{ action: old ? 'update' : 'create', kind: 'service', object }];
     });
   }
 

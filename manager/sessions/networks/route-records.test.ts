@@ -19,29 +19,29 @@ const HOST = 'shop.example.com';
 const KINDS = ['proxies', 'routes', 'targets', 'certificates'] as const;
 const changesCodec = codec<object, NetworkChanges>('NetworkChanges');
 
-type Held = { [K in (typeof KINDS)[number]]: Map<string, NetworkChanges[`update_${K}`][number]> };
-const nothing = (): Held => ({ proxies: new Map(), routes: new Map(), targets: new Map(), certificates: new Map() });
+type Records = { [K in (typeof KINDS)[number]]: Map<string, NetworkChanges[`update_${K}`][number]> };
+const nothing = (): Records => ({ proxies: new Map(), routes: new Map(), targets: new Map(), certificates: new Map() });
 
-function receive(held: Held, sent: NodeNetworks): Held {
+function receive(has: Records, sent: NodeNetworks): Records {
   const changes = changesCodec.decode(Buffer.concat(sent.next().fields));
   for (const kind of KINDS) {
-    const records: Map<string, object> = held[kind];
+    const records: Map<string, object> = has[kind];
     for (const key of changes[`remove_${kind}`]) records.delete(key);
     for (const record of changes[`update_${kind}`]) records.set(record.key, record);
   }
-  return held;
+  return has;
 }
 
 /** Returns what the node has after all increments, which must be what a new manager would send it. */
-function follow(w: World, nodeId: string): () => Held {
+function follow(w: World, nodeId: string): () => Records {
   const projection = new NetworkProjection(w.store.view);
   const sent = new NodeNetworks(projection, nodeId, '');
-  const held = receive(nothing(), sent);
+  const has = receive(nothing(), sent);
   w.store.watch((commit) => void (projection.note(commit).nodes.has(nodeId) && sent.markStale()));
   return () => {
     const whole = receive(nothing(), new NodeNetworks(new NetworkProjection(w.store.view), nodeId, ''));
-    assert.deepEqual(receive(held, sent), whole);
-    return held;
+    assert.deepEqual(receive(has, sent), whole);
+    return has;
   };
 }
 
@@ -101,6 +101,18 @@ test('routes: a further route restarts no task, and a moved port does so while o
   await pass(w, MINUTE);
   assert.deepEqual(targets(), ['v1:0', 'v1:0']);
   assert.ok(before.every((id) => !n1().targets.has(id)));
+});
+
+test('routes: a port that was added without a restart is not taken for a moved one later', async () => {
+  const { w, n1, targets } = await world();
+  const before = [...n1().targets.keys()];
+  await w.setService('web', version('v1', {}, { path: '/admin', port: 9090 }));
+  await rest(w);
+  await w.setService('web', version('v1', { path: '/admin', port: 9090 }));
+  await pass(w, MINUTE);
+  assert.deepEqual([[...n1().targets.keys()], targets()], [before, ['v1:0', 'v1:0']]);
+  await w.setService('web', version('v2', { path: '/admin', port: 9091 }));
+  assert.deepEqual(targets(), ['v1:9090', 'v1:9090']);
 });
 
 test('routes: canaries have their share until the promotion', async () => {

@@ -1,5 +1,5 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
-import { readSitePem } from '../../../model/route/certificate-pem.js';
+import { formerSite, siteInSecret } from '../../../model/route/former-certificate.js';
 import { routesAt } from '../../../model/route/hosts.js';
 import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../model/route/settings.js';
@@ -42,27 +42,17 @@ export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {
 export const isRouted = (task: Task, view: StoreView): boolean =>
   task.route_ports.length > 0 || (view.services.get(task.service_id)?.spec.routes.some(leadsToTasks) ?? false);
 
-/** If a service has just given up a certificate of its own, that one serves until the leader has another. */
 export function certificateRecords(host: string, view: StoreView): ProjectedRecord[] {
   const [route] = routesAt(host, view.services);
   if (!route || route.tls === 'none') return [];
-  const pem = route.tls === 'secret' ? ownPem(route.secret_id, view) : (issuedPem(host, view) ?? formerPem(host, view));
+  const pem =
+    route.tls === 'secret'
+      ? siteInSecret(route.secret_id, view)?.pem
+      : (issuedPem(host, view) ?? formerSite(host, view)?.pem);
   return pem === undefined ? [] : [{ group: PROXY, kind: 'certificates', value: { key: host, pem } }];
 }
 
 function issuedPem(host: string, view: StoreView): string | undefined {
   const issued = view.certificates.byHost(host)?.issued;
   return issued ? `${issued.chain.trimEnd()}\n${issued.key}` : undefined;
-}
-
-function formerPem(host: string, view: StoreView): string | undefined {
-  const routes = [...view.services.byRouteHost(host)].flatMap(({ previous_spec }) => previous_spec?.routes ?? []);
-  const former = routes.find((route) => route.host === host && route.tls === 'secret');
-  return former && ownPem(former.secret_id, view);
-}
-
-function ownPem(secretId: string, view: StoreView): string | undefined {
-  const secret = view.secrets.get(secretId);
-  const site = secret && readSitePem(secret.spec.data);
-  return site && 'pem' in site ? site.pem : undefined;
 }

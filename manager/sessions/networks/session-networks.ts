@@ -4,6 +4,7 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { isAtLeast } from '../../../model/task/state.js';
 import type { InForceAnswer } from '../../../proto/gen/swarm/v1/InForceAnswer.js';
@@ -21,7 +22,7 @@ import { NodeNetworks } from './node-networks.js';
 import { NetworkProjection, type Touched } from './projection.js';
 import { isWilling, type Group } from './records.js';
 import { isRouted } from './route-records.js';
-import { Withdrawals, type Withdrawal } from './withdrawals.js';
+import { patienceFor, Withdrawals, type Withdrawal } from './withdrawals.js';
 
 /** Removed records are remembered for at least this long. An agent that was away for longer may need all records. */
 const REMOVALS_KEPT: Millis = 60_000;
@@ -124,7 +125,9 @@ export class SessionNetworks {
     const networkIds = [...new Set(tasks.flatMap(networkIdsOf))];
     const routedIds = this.#routedIds(tasks);
     const onOut = (): void => session.send({ withdrawal_ack: {} });
-    this.#withdrawals.begin([{ id: session.nodeId, networkIds, routedIds, linger: 0, onOut }], this.projection.index);
+    // A host that shuts down does not wait as long as open requests may take.
+    const times = { linger: 0, patience: limits.endpoint_withdrawal_ms };
+    this.#withdrawals.begin([{ id: session.nodeId, networkIds, routedIds, ...times, onOut }], this.projection.index);
   }
   acknowledged(session: Session, { sequence, err }: NetworkAck): void {
     const { log } = this.#options;
@@ -193,7 +196,8 @@ export class SessionNetworks {
       send(session);
     };
     const linger = Math.max(0, (this.#lingering.get(task.id) ?? 0) - clock.monotonic());
-    return { id: task.id, networkIds: networkIdsOf(task), routedIds: this.#routedIds([task]), linger, onOut };
+    const routedIds = this.#routedIds([task]);
+    return { id: task.id, networkIds: networkIdsOf(task), routedIds, linger, patience: patienceFor(routedIds), onOut };
   }
   #routedIds(tasks: readonly Task[]): string[] {
     return tasks.filter((task) => isRouted(task, this.#options.view)).map(({ id }) => id);

@@ -29,8 +29,9 @@ export interface Withdrawal {
   networkIds: string[];
   /** The tasks whose open requests must end. */
   routedIds: string[];
-  /** Shortest time to wait. */
+  /** Shortest and longest time to wait. */
   linger: Millis;
+  patience: Millis;
   /** Called when the stop may begin. */
   onOut: () => void;
 }
@@ -104,9 +105,9 @@ export class Withdrawals {
 
   #wait(withdrawal: Withdrawal, question: number): Waiting {
     const { clock, log } = this.#options;
-    const { id, linger, routedIds } = withdrawal;
+    const { id, linger, patience } = withdrawal;
     this.drop(id);
-    const cancel = clock.after(Math.max(patienceFor(routedIds), linger), () => {
+    const cancel = clock.after(Math.max(patience, linger), () => {
       log.warn({ id }, 'a task or node stops although some nodes may still send connections to it');
       this.end(id);
     });

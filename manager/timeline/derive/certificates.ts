@@ -16,9 +16,9 @@ export function ofCertificate(event: EventOf<'certificate'>, { view }: Context):
     service: owner?.name ?? '',
     stack: owner?.labels[STACK_LABEL] ?? '',
   };
-  if (issued && issued.chain !== old?.issued?.chain) {
+  if (issued?.issuer_id && issued.chain !== old?.issued?.chain) {
     const facts = { issuer: issuerName(view.issuers.get(issued.issuer_id)?.directory ?? ''), until: issued.not_after };
-    return [{ type: old?.issued ? 'certificate.renewed' : 'certificate.issued', ...about, facts }];
+    return [{ type: old?.issued?.issuer_id ? 'certificate.renewed' : 'certificate.issued', ...about, facts }];
   }
   if (!setback || setback.at === old?.setback?.at) return [];
   return [{ type: 'certificate.failed', ...about, facts: { message: setback.problem } }];
@@ -27,7 +27,9 @@ export function ofCertificate(event: EventOf<'certificate'>, { view }: Context):
 /** An outage is told once, however long it lasts. */
 export function ofIssuer(event: EventOf<'issuer'>): Told[] {
   const { id, directory, setback } = event.object;
-  if (event.action !== 'update' || !setback || setback.problem === event.old.setback?.problem) return [];
+  if (event.action !== 'update' || !setback) return [];
+  const before = event.old.setback ?? (setback.count > 1 ? event.old.past_setback : null);
+  if (setback.problem === before?.problem) return [];
   const subject = { kind: 'issuer', id, name: issuerName(directory) };
   return [{ type: 'issuer.failed', subject, facts: { message: setback.problem } }];
 }

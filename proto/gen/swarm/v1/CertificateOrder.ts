@@ -32,6 +32,7 @@ export interface CertificateOrderInput {
   'url'?: (string);
   'poll_at'?: (string);
   'sight'?: (string);
+  'is_accepted'?: (boolean);
 }
 
 export interface CertificateOrder {
@@ -44,4 +45,5 @@ export interface CertificateOrder {
   'url': (string);
   'poll_at': (string);
   'sight': (string);
+  'is_accepted': (boolean);
 }

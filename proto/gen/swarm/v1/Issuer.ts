@@ -17,6 +17,7 @@ export interface IssuerInput {
   'eab_id'?: (string);
   'setback'?: (_swarm_v1_SetbackInput | null);
   'orders_paid_at'?: (string);
+  'past_setback'?: (_swarm_v1_SetbackInput | null);
 }
 
 export interface Issuer {
@@ -33,4 +34,5 @@ export interface Issuer {
   'eab_id': (string);
   'setback': (_swarm_v1_Setback | null);
   'orders_paid_at': (string);
+  'past_setback': (_swarm_v1_Setback | null);
 }
