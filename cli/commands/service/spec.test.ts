@@ -119,6 +119,7 @@ test('a removal that finds nothing is a warning, and the rest of the update is m
     network: 'front',
     'placement-pref': 'spread=node.labels.a',
     publish: '443',
+    route: 'a.example',
     secret: 's',
     sysctl: 'net.core.somaxconn',
     ulimit: 'nofile',
