@@ -113,10 +113,10 @@ export const clusterMutations: readonly ClusterMutation[] = [
     seed: 1,
   },
   {
-    title: 'does not tell proxies when a service with tasks in the mesh gets or loses its route',
+    title: 'does not tell proxies of the tasks of a new route',
     file: 'manager/sessions/networks/projection.ts',
-    find: 'mayReroute || (old',
-    replace: 'false || (old',
+    find: 'mayReroute || (old && changesStandby(old, service))',
+    replace: 'old && changesStandby(old, service)',
     seed: 1,
   },
   {
