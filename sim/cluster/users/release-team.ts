@@ -9,7 +9,7 @@ import type {
   UpdateServiceRequestInput,
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { codec } from '../../../proto/messages.js';
-import type { Service } from '../../../proto/types.js';
+import type { Service, StackRevision } from '../../../proto/types.js';
 import type { ReleaseRules } from '../rules/releases.js';
 import { MIGRATE, releaseOf, shopRelease, STACK, WEB, WORKER, type Flaw } from './shop.js';
 import type { Surroundings } from '../surroundings.js';
@@ -18,6 +18,16 @@ import { ask } from './ask.js';
 const deploys = codec<DeployStackRequestInput, DeployStackRequest>('DeployStackRequest');
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 const FLAWS: readonly Flaw[] = ['migration', 'migration', 'broken:1', 'missing:1', 'crashes:1'];
+
+/**
+ * A rollback of the migration by hand leaves newer code beside it. Whoever asks for that revision by its number gets
+ * the code without its migration, as with a stack file that has both.
+ */
+function lacksMigration({ services }: StackRevision): boolean {
+  const migration = services.find(({ name }) => name === MIGRATE);
+  const schema = migration ? releaseOf(migration.task_template) : 0;
+  return services.some(({ task_template }) => releaseOf(task_template) > schema);
+}
 
 export class ReleaseTeam {
   readonly #rules: ReleaseRules;
@@ -74,7 +84,8 @@ export class ReleaseTeam {
     const { dice } = this.#around;
     const history = manager.probe.store.view.stackRevisions.byStack(STACK);
     if (history.length === 0) return;
-    const target = dice.chance(700) ? rollbackTarget(history) : dice.pick(history);
+    const byNumber = (picked: StackRevision) => (lacksMigration(picked) ? undefined : picked);
+    const target = dice.chance(700) ? rollbackTarget(history) : byNumber(dice.pick(history));
     if (!target || target.services.length === 0) return;
     this.#request(manager, target.services, { restores: target.number }, `roll back to revision ${target.number}`);
   }
