@@ -4,7 +4,13 @@ import { makeNetwork, makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { RouteList } from '../cluster-api.js';
 import { parseRoute, parseRoutes } from '../route/syntax.js';
 import { NO_EFFECT } from '../service/forecast.js';
-import { ingressRoomWarnings, proxyPortWarnings, routedNetworkWarnings, sharedHostWarnings } from './routes.js';
+import {
+  ingressRoomWarnings,
+  proxyPortWarnings,
+  routedNetworkWarnings,
+  sharedHostWarnings,
+  updateGapWarnings,
+} from './routes.js';
 
 const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
 const answer =
@@ -27,6 +33,20 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
   assert.match((await warnings('', {})).join('\n'), /^web: .*restarts its tasks.*\n.*a way out\n.*in plain text.*$/);
   assert.equal((await warnings('', { driver_config })).length, 2);
   assert.deepEqual(await warnings('b:80', {}), []);
+});
+
+test('route warnings: the only task stops before the next one starts', () => {
+  const site = (replicas: number, more = {}) =>
+    makeServiceSpec({ name: 'web', routes: parseRoutes('a:80'), mode: { replicated: { replicas } }, ...more });
+  const warnings = (spec: ReturnType<typeof site>, before = site(2)) =>
+    updateGapWarnings({ services: [{ spec, before }] });
+  assert.match(warnings(site(1)).join('\n'), /^web: it has one task, so visitors get 503[^\n]*$/);
+  assert.deepEqual(warnings(site(1), site(1)), []);
+  assert.deepEqual(warnings(site(3)), []);
+  assert.deepEqual(warnings(site(1, { routes: [] })), []);
+  assert.deepEqual(warnings(site(1, { update_config: { order: 'start_first' } })), []);
+  const mounts = [{ type: 'volume', source: 'data', target: '/data' }];
+  assert.deepEqual(warnings(site(1, { task_template: { container_spec: { mounts } } })), []);
 });
 
 test('route warnings: a full ingress network', async () => {

@@ -46,6 +46,25 @@ export async function routedNetworkWarnings(
 const PLAIN_TEXT =
   'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted';
 
+/** Whether each update leaves the routes without a task. With a volume, two tasks at once would be the worse fault. */
+function hasGapInUpdates(spec: ServiceSpec | null): boolean {
+  if (!spec || !isRouted(spec) || spec.canary || spec.autoscale) return false;
+  const stopsFirst = spec.update_config?.order !== 'start_first';
+  const hasData = spec.task_template.container_spec.mounts.some(
+    ({ type, read_only }) => type !== 'tmpfs' && !read_only,
+  );
+  return spec.mode.replicated?.replicas === 1 && stopsFirst && !hasData;
+}
+
+/** It is said once, since some sites can afford the gap. */
+export const updateGapWarnings = ({ services }: Proposal): string[] =>
+  services
+    .filter(({ spec, before }) => hasGapInUpdates(spec) && !hasGapInUpdates(before))
+    .map(({ spec }) => `${spec.name}: ${UPDATE_GAP}`);
+
+const UPDATE_GAP =
+  'it has one task, so visitors get 503 during each update. To avoid that, run two tasks or use the update order start-first';
+
 export async function ingressRoomWarnings({ services, forecast }: Proposal, access: ForecastAccess): Promise<string[]> {
   const specs = services.filter(becomesRouted).map(({ spec }) => spec);
   const { ingressShortage: missing } = forecast ?? (await forecastOrNone(specs, access));

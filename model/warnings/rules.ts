@@ -12,7 +12,13 @@ import { monitorWarning } from './monitor.js';
 import { placementWarnings, stayingWarnings } from './placement.js';
 import { publishWarnings } from './port-listeners.js';
 import type { Proposal, RuleAccess } from './proposal.js';
-import { ingressRoomWarnings, proxyPortWarnings, routedNetworkWarnings, sharedHostWarnings } from './routes.js';
+import {
+  ingressRoomWarnings,
+  proxyPortWarnings,
+  routedNetworkWarnings,
+  sharedHostWarnings,
+  updateGapWarnings,
+} from './routes.js';
 import { droppedOptionWarnings, policyWarnings, scaledVolumeWarnings } from './volume-settings.js';
 import { volumeWarnings } from './volumes.js';
 
@@ -31,6 +37,7 @@ const RULES = {
   ports: publishWarnings,
   proxies: proxyPortWarnings,
   routes: routedNetworkWarnings,
+  gaps: updateGapWarnings,
   hosts: sharedHostWarnings,
   ingress: ingressRoomWarnings,
   scaling: eachUpdate(scaledVolumeWarnings),
