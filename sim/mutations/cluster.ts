@@ -33,7 +33,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: ADDRESS_TABLE,
     find: 'load(node, ofNode(node))',
     replace: 'load(node, NOTHING)',
-    seed: 20,
+    seed: 27,
   },
   {
     title: 'sends a node the secrets of other nodes',
@@ -96,7 +96,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/dispatcher/withdrawal-rounds.ts',
     find: 'new Set(this.#options.relays.values())',
     replace: 'new Set([round.asker])',
-    seed: 50,
+    seed: 104,
   },
   {
     title: 'leaves demoted managers in the raft group',
@@ -113,18 +113,18 @@ export const clusterMutations: readonly ClusterMutation[] = [
     seed: 1,
   },
   {
-    title: 'does not tell proxies of the tasks of a new route',
-    file: 'manager/sessions/networks/projection.ts',
-    find: 'mayReroute || (old && changesStandby(old, service))',
-    replace: 'old && changesStandby(old, service)',
-    seed: 1,
+    title: 'gives proxies tasks that do not serve',
+    file: 'manager/sessions/networks/route-records.ts',
+    find: 'isServing(task, view)',
+    replace: 'true',
+    seed: 5,
   },
   {
     title: 'keeps the lead after its own demotion',
     file: PLAN,
     find: 'first === self && staying.length > 0',
     replace: 'false',
-    seed: 28,
+    seed: 29,
   },
   {
     title: 'keeps its loops running when it no longer leads',
@@ -138,6 +138,6 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/sessions/uplink.ts',
     find: 'RELAY_PATIENCE + 2 * delay()',
     replace: 'Infinity',
-    seed: 109,
+    seed: 138,
   },
 ];
