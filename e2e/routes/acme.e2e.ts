@@ -99,7 +99,7 @@ for (const release of ['installed', 'sid'] as const) {
   });
 }
 
-test('ACME with pebble (sid): external accounts, profiles, addresses, and advice on renewals', async (t) => {
+test('ACME with pebble (sid): external accounts, profiles, and advice on renewals', async (t) => {
   const program = await available(t, pebbleOf('sid'));
   if (!program) return;
   const eab_key = Buffer.alloc(32, 0xfb).toString('base64url');
@@ -109,14 +109,13 @@ test('ACME with pebble (sid): external accounts, profiles, addresses, and advice
     profiles: { default: { validityPeriod: 90 * 24 * 3600 }, shortlived: { validityPeriod: 160 * 3600 } },
   });
   pebble.names.set(SHOP, [HERE]);
-  await sites.route(SHOP, HERE);
+  await sites.route(SHOP);
   await says(SHOP, /needs an external account binding/);
   await sites.set({ eab_id: 'ana', eab_key: Buffer.alloc(32).toString('base64url') });
   await says(SHOP, /the authority answers: .*(JWS|binding)/i);
   await sites.set({ eab_key, profile: 'shortlived' });
   const first = await issued(SHOP);
   assert.equal(Math.round((parseTime(first.not_after) - parseTime(first.not_before)) / HOUR), 160);
-  assert.equal(new X509Certificate((await issued(HERE)).chain).checkIP(HERE), HERE);
 
   const suggestedWindow = { start: new Date(clock.now() - 2 * HOUR), end: new Date(clock.now() - HOUR) };
   const advice = {
@@ -129,6 +128,6 @@ test('ACME with pebble (sid): external accounts, profiles, addresses, and advice
   await issued(SHOP, first.chain);
   assert.deepEqual(
     pebble.front.orders.map(({ replaces }) => replaces),
-    [undefined, undefined, first.renewal_id],
+    [undefined, first.renewal_id],
   );
 });

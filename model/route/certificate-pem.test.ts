@@ -73,8 +73,8 @@ test('PEM of a site: each fault has its name', () => {
 });
 
 test('PEM of a site: a wildcard covers one label, and the common name covers nothing', () => {
-  for (const host of [SHOP, 'a.apps.example.com', '*.apps.example.com', '192.0.2.1'])
+  for (const host of [SHOP, 'a.apps.example.com', '*.apps.example.com'])
     assert.equal(faultOf(leaf + key, host), '', host);
-  for (const host of ['example.com', '*.example.com', 'apps.example.com', 'a.b.apps.example.com', '192.0.2.2', 'site'])
+  for (const host of ['example.com', '*.example.com', 'apps.example.com', 'a.b.apps.example.com', 'site'])
     assert.equal(faultOf(leaf + key, host), 'other_host', host);
 });

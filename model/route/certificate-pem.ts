@@ -1,6 +1,5 @@
 /** Reads a site's certificates and key from PEM, in the forms in which authorities and tools hand them out. */
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
-import { isIP } from 'node:net';
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { decodeText } from '../../lib/decode-text.js';
 import { someOf } from '../../lib/some-of.js';
@@ -61,7 +60,6 @@ export function checkSitePem(data: Uint8Array, host: string, now: Millis): SiteP
 
 /** Like browsers, ignores the common name. */
 export function covers(certificate: X509Certificate, host: string): boolean {
-  if (isIP(host)) return certificate.checkIP(host) !== undefined;
   if (isWildcard(host)) return namesOf(certificate).includes(host);
   return certificate.checkHost(host, { subject: 'never', partialWildcards: false }) !== undefined;
 }
