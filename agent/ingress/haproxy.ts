@@ -71,7 +71,8 @@ export class Haproxy implements LoadedProxy {
     }
     if (version !== this.#version) this.#followed = this.#steering.follow();
     this.#version = version;
-    if (this.#steering.mayHaveWorkers) await resolvesWithin(this.#host.clock, PATIENCE, this.#followed);
+    // Also if the last round has found no worker: the engine may have restarted the container since.
+    if (!this.#steering.awaitsEngine) await resolvesWithin(this.#host.clock, PATIENCE, this.#followed);
     this.#tellOpenRequests();
   }
 

@@ -43,6 +43,7 @@ export class Steering implements Processes {
   /** Samples must not pile up behind a worker that hangs. */
   readonly #counting = new SingleFlight(() => this.#turns.take(() => this.#count()));
   #hasLooked = false;
+  #isLoading = false;
   #failure = '';
 
   constructor(options: SteeringOptions) {
@@ -57,8 +58,9 @@ export class Steering implements Processes {
   get isServing(): boolean {
     return this.#workers.serving !== undefined;
   }
-  get mayHaveWorkers(): boolean {
-    return !this.#hasLooked || this.#workers.all.length > 0;
+  /** Whether no worker runs, and rounds wait until the engine has started one. */
+  get awaitsEngine(): boolean {
+    return this.#isLoading && this.#workers.all.length === 0;
   }
   get problems(): string[] {
     return [this.#failure, ...this.#configuration.problems];
@@ -94,7 +96,12 @@ export class Steering implements Processes {
   async load(start: Parameters<Processes['load']>[0]): Promise<void> {
     await this.#turns.take(async () => {
       await this.#look();
-      await this.#configuration.load(() => start((number) => this.#serves(number)));
+      this.#isLoading = true;
+      try {
+        await this.#configuration.load(() => start((number) => this.#serves(number)));
+      } finally {
+        this.#isLoading = false;
+      }
       await this.#count(); // the container before ends soon
     });
     await this.#rounds.ask();

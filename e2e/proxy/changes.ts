@@ -30,6 +30,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
   const killProxy = async (): Promise<void> => {
     await it.shell(`kill -9 ${(await it.workers()).join(' ')}`);
     await until('it serves again', async () => (await visitor.status(URL).catch(() => 0)) === 200);
+    await until('its master answers', () => it.masterAnswers());
   };
   it.route('app', ['app.test:8080,tls=none']);
   it.tasks('app', 'a');

@@ -137,6 +137,13 @@ export class ProxyStage {
   async containers(): Promise<string[]> {
     return (await this.shell('docker ps -a --filter name=swarm-proxy --format {{.Names}}')).split('\n').filter(Boolean);
   }
+  /** After a start, the master answers a moment later than its worker. */
+  async masterAnswers(): Promise<boolean> {
+    const ask = `net.connect(process.argv[1]).end("show proc\\n").pipe(process.stdout)`;
+    return (await this.shell(`${process.execPath} -e '${ask}' /run/proxy/shared/master.*.sock || true`)).includes(
+      'worker',
+    );
+  }
   /** Returns the pids of its workers, the newest last. */
   async workers(): Promise<string[]> {
     return (await this.shell('pgrep -u 99 -x haproxy || true')).split('\n').filter(Boolean);
