@@ -11,7 +11,10 @@ export function askAt(path: string, clock: Clock): Ask {
   return (line) =>
     new Promise((resolve, reject) => {
       let answer = '';
-      const socket = connect(path).setEncoding('utf8').end(`${line}\n`);
+      const socket = connect(path).setEncoding('utf8');
+      socket.write(`${line}\n`);
+      // A master closes its side after ours. It misses an end that comes with a command for a worker that has just ended.
+      socket.once('data', () => socket.end());
       const timeout = limits.proxy_answer_ms;
       const cancel = clock.after(timeout, () => socket.destroy(new Error(`no answer for ${timeout / 1000} s`)));
       socket.on('data', (text: string) => (answer += text));

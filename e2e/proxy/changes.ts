@@ -30,7 +30,8 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
   const killProxy = async (): Promise<void> => {
     await it.shell(`kill -9 ${(await it.workers()).join(' ')}`);
     await until('it serves again', async () => (await visitor.status(URL).catch(() => 0)) === 200);
-    await until('its master answers', () => it.masterAnswers());
+    // The master answers a moment later than its worker.
+    await until('its master answers', async () => (await it.askMaster('show proc')).join().includes('worker'));
   };
   it.route('app', ['app.test:8080,tls=none']);
   it.tasks('app', 'a');
@@ -56,6 +57,10 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     assert.equal(await text(events), 'data: first\n\ndata: last\n\n');
     await until('nothing is open', isDrained);
     agent.destroy();
+  });
+
+  await t.test('no command for a worker that has ended waits for its time limit', async () => {
+    assert.doesNotMatch((await it.askMaster('@!99999 show info', 100)).join(), /no answer for/);
   });
 
   await t.test('a WebSocket outlives reloads, which lose no count', async () => {
@@ -211,7 +216,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     it.certificates.set('shop.test', await pemOf('mismatch', 'wrong'));
     await it.tell();
     await until('it has failed', async () => (await it.state()).status?.state === 'failed');
-    assert.match(await it.problem(), /needs port tcp\/443, on which busybox listens/);
+    assert.match(await it.problem(), /needs port tcp\/443, but the program "busybox" listens there/);
     await it.shell(`kill ${await other.next()}`);
     await until('it serves', async () => (await visitor.certificate('www.test').catch(() => '')) === 'third');
     await until('only that is left', async () =>

@@ -137,12 +137,11 @@ export class ProxyStage {
   async containers(): Promise<string[]> {
     return (await this.shell('docker ps -a --filter name=swarm-proxy --format {{.Names}}')).split('\n').filter(Boolean);
   }
-  /** After a start, the master answers a moment later than its worker. */
-  async masterAnswers(): Promise<boolean> {
-    const ask = `net.connect(process.argv[1]).end("show proc\\n").pipe(process.stdout)`;
-    return (await this.shell(`${process.execPath} -e '${ask}' /run/proxy/shared/master.*.sock || true`)).includes(
-      'worker',
-    );
+  /** Sends a line to the master as the agent does. Returns each different answer or error. */
+  async askMaster(line: string, times = 1): Promise<string[]> {
+    return JSON.parse(
+      await this.shell(`${program('ask').join(' ')} '${line}' ${times} /run/proxy/shared/master.*.sock`),
+    ) as string[];
   }
   /** Returns the pids of its workers, the newest last. */
   async workers(): Promise<string[]> {
