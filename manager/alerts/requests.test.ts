@@ -11,7 +11,7 @@ import { ROUTED } from '../testing/requests.js';
 const MINUTE = 60_000;
 
 /** A service on n1 that gets these requests in each period. `errors` gets the time since the start. */
-async function serving(requests: number, errors: (time: Millis) => number): Promise<AlertWorld> {
+async function serving(requests: number, errors: (time: Millis) => number, timed = requests): Promise<AlertWorld> {
   const world = await AlertWorld.start();
   world.fitsNode = (_, node) => node === 'n1';
   await world.deploy([shop('web', 'web:1', ROUTED)]);
@@ -19,7 +19,7 @@ async function serving(requests: number, errors: (time: Millis) => number): Prom
   world.requestsOf = () =>
     Array.from({ length: 36 }, (_, i): Period => {
       const at = (Math.floor(world.clock.now() / SAMPLE_EVERY) - 35 + i) * SAMPLE_EVERY;
-      const stable = { ...NO_REQUESTS, requests, errors: at < start ? 0 : errors(at - start) };
+      const stable = { ...NO_REQUESTS, requests, timed, errors: at < start ? 0 : errors(at - start) };
       return { at, stable, canary: NO_REQUESTS };
     });
   return world;
@@ -34,6 +34,20 @@ test('lasting errors give a warning, one more message when most requests fail, a
     'resolved: Over: most requests to web fail',
   ]);
   assert.match(world.notices[0]?.text ?? '', /in the last \d+ seconds, 10% of 600 got an answer from 500 to 599\. /);
+});
+
+test('if no task answers at all, the message names the port', async () => {
+  const world = await serving(100, () => 100, 0);
+  await world.pass(6 * MINUTE);
+  assert.match(world.notices[0]?.text ?? '', /No task has answered at port \d+\b/);
+});
+
+test('a deploy after the first errors is not told as the change before them', async () => {
+  const world = await serving(100, (time) => (time < MINUTE ? 0 : 100));
+  await world.pass(MINUTE + 30_000);
+  await world.deploy([shop('web', 'web:2', ROUTED)]);
+  await world.pass(6 * MINUTE);
+  assert.match(world.notices[0]?.text ?? '', /before, \S+ created it/);
 });
 
 test('a site with few visitors gets an alert too', async () => {

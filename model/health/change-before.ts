@@ -35,10 +35,13 @@ export function changeBefore({ subject, since }: Problem, facts: Facts): string 
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
   if (!service) return undefined;
   const history = view.serviceRevisions.byService(service.id);
-  // A rollback that came after the problem is not the change before it.
+  // The rollback of a failed update begins its problem, but is not the change before it.
   const rollback = lastRollback(service, facts);
   const isUndone = rollback?.failed && parseTime(rollback.at) >= since;
-  const revision = lastTaskChange(isUndone ? history.slice(0, -1) : history);
+  const earlier = (isUndone ? history.slice(0, -1) : history).filter(
+    ({ created_at }) => parseTime(created_at) <= since,
+  );
+  const revision = lastTaskChange(earlier);
   if (!revision || revision.cause === 'found') return undefined;
   const age = since - parseTime(revision.created_at);
   if (age > RECENT && revision.outcome === 'well') return undefined;

@@ -1,5 +1,6 @@
 /** The rules about the answers of services with routes. */
 import type { Millis } from '../../lib/clock.js';
+import { routePortsOf } from '../route/ports.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
 import { SAMPLE_EVERY } from '../usage/use.js';
@@ -18,7 +19,7 @@ const LEAST_ERRORS = 5;
 
 export const requestsFail =
   (least: number) =>
-  ({ service }: ServiceState, { measured, now }: Facts): Finding | undefined => {
+  ({ service, up }: ServiceState, { measured, now }: Facts): Finding | undefined => {
     // Without tasks, 503 is the answer that the user has asked for.
     if (service.spec.routes.length === 0 || wantsNoTasks(service)) return undefined;
     const periods = measured.requestsOf(service.id);
@@ -27,11 +28,16 @@ export const requestsFail =
     const { name } = service.spec;
     const title = `${least < MOST_FAIL ? 'some' : 'most'} requests to ${name} fail`;
     const figures = `${percent(errorShare(tally))} of ${Math.round(tally.requests)}`;
+    const text = `${title}: in the last ${spanText(now - from)}, ${figures} got an answer from 500 to 599`;
+    const since = beginningOf(periods, from);
+    if (tally.timed > 0 || up === 0)
+      return { title, text, since, advice: `Use "swarm service logs ${name}" to see why` };
     return {
       title,
-      text: `${title}: in the last ${spanText(now - from)}, ${figures} got an answer from 500 to 599`,
-      since: beginningOf(periods, from),
-      advice: `Use "swarm service logs ${name}" and "swarm route ls" to see why`,
+      text: `${text}. No task has answered at port ${routePortsOf(service.spec).join(' or ')}`,
+      since,
+      advice:
+        'Check the port and the protocol of the route, and that the tasks listen at 0.0.0.0, not only at localhost',
     };
   };
 
