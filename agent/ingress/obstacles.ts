@@ -10,7 +10,9 @@ export const LISTENED = Object.values(PORTS).map((port) => `tcp/${port}`);
 /** Call it while no proxy serves. Throws PROXY_PORT_TAKEN. */
 export async function assertPortsFree(commands: Commands): Promise<void> {
   const [taken] = await listenersOn(commands, LISTENED).catch(() => []); // then HAProxy's own complaint must do
-  if (taken) throw swarmError('PROXY_PORT_TAKEN', { port: taken.port, program: taken.program || 'another program' });
+  if (!taken) return;
+  const program = taken.program === '' ? 'another program' : `the program "${taken.program}"`;
+  throw swarmError('PROXY_PORT_TAKEN', { port: taken.port, program });
 }
 
 /** Returns "" if the firewall is no obstacle that we know. */

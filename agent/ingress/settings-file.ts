@@ -75,6 +75,7 @@ const DEFAULTS = [
 const forServices = ({ source }: Settings): string[] => [
   // Every node has the same gateway address, so a task's answer to that would stay on the task's node.
   ...(source === '' ? [] : [`source ${source}`]),
+  'http-error status 503 content-type text/plain string "This site is not available at present.\\n"',
   // Ends the wait for a task whose node has died.
   'option srvtcpka',
   'srvtcpka-idle 10s',

@@ -28,7 +28,7 @@ export const routeColumns = (now: Millis): Column<RouteState>[] => [
   { key: 'Host', header: 'HOST', value: ({ route }) => route.host },
   { key: 'Path', header: 'PATH', value: ({ route }) => route.path || '/' },
   { key: 'Service', header: 'SERVICE', value: ({ service_name }) => service_name },
-  { key: 'Port', header: 'PORT', value: ({ route }) => String(route.port || ''), extra: true },
+  { key: 'Port', header: 'PORT', value: ({ route }) => String(route.port || '') },
   { key: 'Redirect', header: 'REDIRECT', value: ({ route }) => route.redirect, extra: true },
   { key: 'Tasks', header: 'TASKS', value: tasksOf, cell: (one) => tasksOf(one) || targetOf(one) },
   {
@@ -56,7 +56,7 @@ export function proxyNotes(proxies: readonly ProxyReport[]): string[] {
 const placeOf = ({ node_name, addr }: ProxyReport): string => (addr === '' ? node_name : `${node_name} (${addr})`);
 
 function troubleOf({ status, absence }: ProxyReport): string {
-  if (!status) return `no proxy answers: ${absence}. DNS should not lead there`;
+  if (!status) return `no proxy can be relied on: ${absence}. DNS should not lead there`;
   const trouble = reportedTrouble(status);
   if (trouble) return `the proxy ${trouble.what}${trouble.why && `: ${trouble.why}`}`;
   return status.state === 'starting' ? 'the proxy is still starting' : '';

@@ -11,7 +11,7 @@ test('https: one line serves a website at every node', async (t) => {
   const chapter = chapters(t);
 
   await chapter('three nodes and one name make one order, and all serve its certificate', async () => {
-    assert.match(await site.deployAsPrinted(t), /^shop\.example\.com +.*shop_web +3\/3 /m);
+    assert.match(await site.deployAsPrinted(t), /^shop\.example\.com +.*shop_web +8080 +3\/3 /m);
     assert.equal(new Set(await site.certificates()).size, 1);
     assert.equal((await pebble.counts()).orders, 1);
   });

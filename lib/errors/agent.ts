@@ -10,7 +10,7 @@ export const agent = {
   PROXY_REFUSED: row('the proxy refuses a change, and serves as before: {detail}', 'INTERNAL'),
   PROXY_FAILED: row('the proxy does not start with the image {image}: {detail}', 'FAILED_PRECONDITION'),
   PROXY_PORT_TAKEN: row(
-    'the proxy needs port {port}, on which {program} listens. Stop that program, or give this node the label swarm-ts.proxy=false',
+    'the proxy needs port {port}, but {program} listens there. Stop it, or give this node the label swarm-ts.proxy=false',
     'FAILED_PRECONDITION',
   ),
 };

@@ -35,6 +35,7 @@ test('routes: the swarm signs the names that no public authority does', () => {
 test('routes: a refusal says what to write', () => {
   const cases = {
     ':8080': /host name is missing/,
+    'tls=none': /put a route with options in quotes/,
     'a.example:0': /0 is not a port/,
     'a.example:70000': /70000 is not a port/,
     'a.example:http': /expected HOST/,

@@ -54,6 +54,8 @@ export function splitRoute(text: string): WrittenRoute {
     if (value.trim() !== '') fields.set(key, value.trim());
   }
   const { host = '', port, ...rest } = Object.fromEntries(fields);
+  if (host === '' && fields.size > 0)
+    throw invalidRoute(text, 'the host name is missing. In a list with brackets, put a route with options in quotes');
   if (port !== undefined && !/^\d+$/.test(port)) throw invalidRoute(text, `"${port}" is not a port`);
   return { host, ...(port !== undefined && { port: Number(port) }), ...rest };
 }

@@ -8,6 +8,7 @@ import {
   ingressRoomWarnings,
   proxyPortWarnings,
   routedNetworkWarnings,
+  routeLabelWarnings,
   sharedHostWarnings,
   updateGapWarnings,
 } from './routes.js';
@@ -47,6 +48,13 @@ test('route warnings: the only task stops before the next one starts', () => {
   assert.deepEqual(warnings(site(1, { update_config: { order: 'start_first' } })), []);
   const mounts = [{ type: 'volume', source: 'data', target: '/data' }];
   assert.deepEqual(warnings(site(1, { task_template: { container_spec: { mounts } } })), []);
+});
+
+test('route warnings: a misspelt label', () => {
+  const labels = { 'swarm-ts.routes': 'a:80', 'swarm-ts.route': 'b:80', 'swarm.router': 'c' };
+  assert.deepEqual(routeLabelWarnings(makeServiceSpec({ name: 'web', labels })), [
+    'web: the label swarm-ts.routes has no effect. Routes are read from swarm-ts.route',
+  ]);
 });
 
 test('route warnings: a full ingress network', async () => {

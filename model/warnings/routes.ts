@@ -5,6 +5,7 @@ import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Network, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { ROUTE_LABEL } from '../labels.js';
 import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
 import { howToMakeRoom } from '../network/room.js';
 import { nodeName } from '../node/name.js';
@@ -19,6 +20,11 @@ type Change = Proposal['services'][number];
 
 const isRouted = (spec: ServiceSpec | null): boolean => spec?.routes.some(leadsToTasks) ?? false;
 const becomesRouted = ({ spec, before }: Change): boolean => isRouted(spec) && !isRouted(before);
+
+export const routeLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
+  Object.keys(labels)
+    .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))
+    .map((label) => `${name}: the label ${label} has no effect. Routes are read from ${ROUTE_LABEL}`);
 
 /** Proxies reach tasks by the ingress network, which may be less closed than the service's own networks. */
 export async function routedNetworkWarnings(

@@ -16,6 +16,7 @@ import {
   ingressRoomWarnings,
   proxyPortWarnings,
   routedNetworkWarnings,
+  routeLabelWarnings,
   sharedHostWarnings,
   updateGapWarnings,
 } from './routes.js';
@@ -37,6 +38,7 @@ const RULES = {
   ports: publishWarnings,
   proxies: proxyPortWarnings,
   routes: routedNetworkWarnings,
+  labels: eachService([routeLabelWarnings]),
   gaps: updateGapWarnings,
   hosts: sharedHostWarnings,
   ingress: ingressRoomWarnings,

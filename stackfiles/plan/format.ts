@@ -65,7 +65,7 @@ const MAIN_KEYS = ['image', 'deploy.mode', 'deploy.replicas', 'ports'];
 
 /** Returns the main settings of a new service, and the names of its other sections. */
 function summary(all: readonly Difference[]): string {
-  const main = all.filter(({ key }) => MAIN_KEYS.includes(key));
+  const main = all.filter(({ key }) => MAIN_KEYS.includes(key) || key.startsWith('deploy.x-route'));
   const sections = all.flatMap((one) =>
     main.includes(one) ? [] : (/^(?:deploy\.)?([^.[]+)/.exec(one.key)?.[1] ?? []),
   );

@@ -24,7 +24,7 @@ const LISTED: ListRoutesResponseInput = {
 };
 const FILES = { 'a.yml': 'services: {web: {image: a, deploy: {x-route: "a.example:80"}}}' };
 const TROUBLES = `On n2 (10.0.0.2), the proxy has failed: nginx has port 80
-On n3 (10.0.0.3), no proxy answers: it is down. DNS should not lead there
+On n3 (10.0.0.3), no proxy can be relied on: it is down. DNS should not lead there
 `;
 
 async function start(t: TestContext, listed = LISTED) {
@@ -40,10 +40,10 @@ test('route ls: shows each route, and the troubles of proxies only to people', a
   assert.deepEqual(
     out.split('\n').map((line) => line.trimEnd().split(/ {2,}/).join('|')),
     [
-      'HOST|PATH|SERVICE|TASKS|CERTIFICATE|ERROR',
-      'a.example|/|shop_web|2/3|valid, 10 days left',
+      'HOST|PATH|SERVICE|PORT|TASKS|CERTIFICATE|ERROR',
+      'a.example|/|shop_web|80|2/3|valid, 10 days left',
       'b.example|/|shop_web|redirect to https://a.example|pending|no address in DNS',
-      'c.example|/api|api|2/3|none',
+      'c.example|/api|api|80|2/3|none',
       '',
     ],
   );
