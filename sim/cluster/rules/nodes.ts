@@ -147,10 +147,11 @@ export class NodeRules {
     if (since === undefined || task?.status.state !== 'running' || task.networks.length === 0) return;
     this.counts.withdrawals++;
     if (this.#now - since >= LAG) return;
-    const addresses = addressesOf(task);
     for (const host of members) {
       // The leader does not wait for a node that is down. It may still have a manager that is cut off itself.
       if (this.#connectedSince(host) > since || view.nodes.get(host.id)?.status.state === 'down') continue;
+      const networks = task.networks.filter(({ network_id }) => hasClients(host, network_id, view));
+      const addresses = addressesOf({ ...task, networks });
       const address = destinationsOf(host).find((each) => addresses.includes(each));
       rule(
         !address,
@@ -160,6 +161,15 @@ export class NodeRules {
       );
     }
   }
+}
+
+/** Clients are the host's own tasks in the network. In the ingress network, they come by ports and routes. */
+function hasClients(host: Host, networkId: string, view: StoreView): boolean {
+  if (view.networks.get(networkId)?.spec.ingress)
+    return [...view.services.values()].some(({ spec }) => spec.routes.length > 0 || spec.endpoint_spec?.ports.length);
+  return [...view.tasks.byNode(host.id)].some(
+    ({ networks, status }) => !isTerminal(status.state) && networks.some(({ network_id }) => network_id === networkId),
+  );
 }
 
 /** A node that counts as down may go on using its own tasks. */
