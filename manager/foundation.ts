@@ -4,6 +4,7 @@ import { knownFeatures } from '../model/features/features.js';
 import { isReader } from '../model/node/readers.js';
 import type { Standings } from '../proto/rpc/server.js';
 import type { ClusterServer } from '../proto/rpc/transport.js';
+import type { Membership } from '../raft/membership.js';
 import { wasDemoted } from './ca/demoted.js';
 import { writeCheck } from './features/guards.js';
 import { managerAddrs } from './members/addresses.js';
@@ -11,6 +12,7 @@ import { Admission } from './members/admission.js';
 import { Departed } from './members/departed.js';
 import { openGroup, type OpenedGroup } from './members/open-group.js';
 import { barrier } from './members/outage.js';
+import { isStillNeeded } from './members/quorum.js';
 import type { ManagerOptions } from './options.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { Store } from './store/types.js';
@@ -54,7 +56,8 @@ export async function openFoundation(options: ManagerOptions): Promise<Foundatio
     signal: stopping.signal,
   });
   let leads = false;
-  const server = dialer.server(standingsIn(store, () => leads));
+  let membership = (): Membership => ({ members: [] });
+  const server = dialer.server(standingsIn(store, { leads: () => leads, membership: () => membership() }));
   const timeline = new Timeline({
     ...shared,
     openDb: (onLost) => disk.history('timeline', onLost),
@@ -72,6 +75,7 @@ export async function openFoundation(options: ManagerOptions): Promise<Foundatio
     const group = await openGroup({ ...shared, disk, advertiseAddr, found, admission, listen, onFatal });
     const { raft, raftTransport } = group;
     raft.onLeadership((leading) => (leads = leading));
+    membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
     return {
       ...{ ...group, store, server, admission, timeline, usage, stopping, listen },
@@ -91,11 +95,12 @@ export async function openFoundation(options: ManagerOptions): Promise<Foundatio
   }
 }
 
-function standingsIn(store: Store, leads: () => boolean): Standings {
+function standingsIn(store: Store, group: { leads: () => boolean; membership: () => Membership }): Standings {
   const departed = new Departed(store);
+  // Only the leader knows all removed nodes. Another manager may not have received a new node yet.
+  const isGone = (nodeId: string): boolean => departed.has(nodeId) || (group.leads() && !store.view.nodes.get(nodeId));
   return {
-    // Only the leader knows all removed nodes. Another manager may not have received a new node yet.
-    isRemoved: (nodeId) => departed.has(nodeId) || (leads() && !store.view.nodes.get(nodeId)),
+    isRemoved: (nodeId) => isGone(nodeId) && !isStillNeeded(nodeId, group.membership(), isGone),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
     isReader: (nodeId) => isReader(store.view.nodes.get(nodeId)),
   };

@@ -28,6 +28,7 @@ import { notLeader } from '../not-leader.js';
 import { isSameAddr, managerAddr } from './addresses.js';
 import type { GroupLeader } from './group.js';
 import { isSilent, withManager } from './plan.js';
+import { isStillNeeded } from './quorum.js';
 import { roleOf } from './role.js';
 
 interface Dependencies {
@@ -64,6 +65,10 @@ async function join(
   const { role, leader } = group.status();
   if (role !== 'leader') throw notLeader(managerAddr(store.view, leader));
   await group.readBarrier(); // from here on, this store is up to date, and no other manager leads
+  // The answer that it was removed makes a manager delete its log.
+  const isGone = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
+  if (isGone(id) && isStillNeeded(id, group.status().membership, isGone))
+    throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
   const node = nodeToJoin(store, id);
   const isMember = everybodyIn(group.status().membership).has(id);
   if (empty) checkMayManage(store.view, featureLevel, node);

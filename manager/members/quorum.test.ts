@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { quorumLoss } from './quorum.js';
+import { isStillNeeded, quorumLoss } from './quorum.js';
 
 // Voters as letters, with capital letters for reachable ones; the voter that is left out; of the rest, how many answer,
 // how many there are, and how many are needed.
@@ -28,3 +28,15 @@ for (const [letters, without, expected] of table) {
     if (loss) assert.equal(loss.total, letters.length);
   });
 }
+
+test('a removed voter is needed only while the others are no majority without it', () => {
+  const needed = (members: string, removed: string, outgoing = '') =>
+    [...removed].filter((id) =>
+      isStillNeeded(id, { members: [...members], outgoing: [...outgoing] }, (voter) => removed.includes(voter)),
+    );
+  assert.deepEqual(needed('ab', 'a'), ['a']);
+  assert.deepEqual(needed('b', 'a'), []);
+  assert.deepEqual(needed('b', 'a', 'ab'), ['a']);
+  assert.deepEqual(needed('abc', 'a'), []);
+  assert.deepEqual(needed('abc', 'abx'), ['a', 'b']);
+});

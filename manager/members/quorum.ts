@@ -1,6 +1,7 @@
 /** Whether the managers can do without one of them. */
 import { swarmError } from '../../lib/errors.js';
 import type { Node } from '../../proto/types.js';
+import type { Membership } from '../../raft/membership.js';
 import type { StoreView } from '../store/types.js';
 import type { GroupMember } from './group.js';
 
@@ -31,6 +32,16 @@ export function quorumLoss(voters: readonly Voter[], without: string): QuorumLos
 
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
+}
+
+/**
+ * Whether the group needs this voter, although its node was removed. That is so if the voters that stay are no majority
+ * by themselves, as one of two. They could not even take it out of the group.
+ */
+export function isStillNeeded(id: string, group: Membership, isRemoved: (id: string) => boolean): boolean {
+  return [group.members, group.outgoing ?? []].some(
+    (voters) => voters.includes(id) && voters.filter((voter) => !isRemoved(voter)).length < majorityOf(voters.length),
+  );
 }
 
 /**
