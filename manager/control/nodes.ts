@@ -71,10 +71,12 @@ export class NodeApi {
   }
 
   /**
-   * Removes a node permanently. Its certificate is refused from then on. Without `force`, the node must not be ready,
-   * and must be no manager. A manager that the quorum needs is never removed, even with `force`: this flag already
-   * confirms that the node is a manager, and is too easily typed to confirm both. To remove such a manager, demote it
-   * by force first. Throws NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK.
+   * Removes a node permanently. Its certificate is refused from then on, or once raft no longer needs its vote.
+   * Without `force`, the node must not be ready, and must be no manager.
+   *
+   * A manager that the quorum needs is never removed, even with `force`: this flag already confirms that the node is a
+   * manager, and is too easily typed to confirm both. To remove such a manager, demote it by force first. Throws
+   * NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK.
    */
   async remove(request: RemoveNodeRequest): Promise<void> {
     const { id } = this.get(request.ref);

@@ -65,8 +65,8 @@ async function join(
   const { role, leader } = group.status();
   if (role !== 'leader') throw notLeader(managerAddr(store.view, leader));
   await group.readBarrier(); // from here on, this store is up to date, and no other manager leads
-  // The answer that it was removed makes a manager delete its log.
   const isGone = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
+  // NODE_REMOVED would make it delete its log, and the group would lose its vote.
   if (isGone(id) && isStillNeeded(id, group.status().membership, isGone))
     throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
   const node = nodeToJoin(store, id);

@@ -1,4 +1,4 @@
-/** Warnings about what routes change beside the websites. */
+/** Warnings about routes: what keeps them from serving, and what they change beside the websites. */
 import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
@@ -21,6 +21,7 @@ type Change = Proposal['services'][number];
 const isRouted = (spec: ServiceSpec | null): boolean => spec?.routes.some(leadsToTasks) ?? false;
 const becomesRouted = ({ spec, before }: Change): boolean => isRouted(spec) && !isRouted(before);
 
+/** Names labels that look like the route's, but are spelt otherwise. */
 export const routeLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
   Object.keys(labels)
     .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))

@@ -54,7 +54,7 @@ interface Open {
 
 /** What the cluster's state says about callers with a valid certificate. */
 export interface Standings {
-  /** Whether the node was removed from the cluster. */
+  /** Whether the node was removed from the cluster, and raft no longer needs its vote. */
   isRemoved: (nodeId: string) => boolean;
   /** Whether a node with a manager's certificate has become a worker since that was issued. */
   wasDemoted: (facts: NodeCertificateFacts) => boolean;
