@@ -3,6 +3,7 @@ import test from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeSecret } from '../../proto/objects.js';
 import { promotion } from '../control/promotion.js';
 import { DeployWorld, shop } from '../testing/deploys.js';
@@ -348,4 +349,30 @@ test('a version does not start if a service that it was deployed with has rolled
   assert.deepEqual(world.serving, ['api:1', 'web:1']);
   await world.deploy([api('api:1'), web('web:3')]);
   assert.deepEqual(world.serving, ['api:1', 'web:3']);
+});
+
+test('a pruned service that a rollback creates again still waits for a migration that was undone', async () => {
+  for (const [second, expected] of [
+    ['migrate:bad', []],
+    ['migrate:2', ['worker:2']], // it has run, so it does not wait
+  ] as const) {
+    const world = await DeployWorld.start();
+    const migrate = (image: string) => shop('migrate', image, JOB);
+    const worker = shop('worker', 'worker:2', MIGRATED);
+    // With this one, no deploy succeeds. So the rollback returns to the state that was made by hand.
+    const stuck = shop('stuck', 'stuck:huge');
+    await world.begin([migrate('migrate:1'), stuck]);
+    await world.pass(5_000);
+    await world.begin([migrate(second), worker, stuck]);
+    await world.pass(30_000);
+    const { id, version } = world.named('migrate');
+    const undo = { ref: id, version: version.index, rollback: true, to_revision: 1 };
+    await world.services.update(undo as UpdateServiceRequest);
+    await world.pass(30_000);
+    await world.deploy([migrate('other:bad')], { ...ATOMIC, remove_services: ['worker'] });
+    assert.deepEqual([world.images, world.serving], [['migrate:1', 'stuck:huge', 'worker:2'], expected]);
+    await world.deploy([migrate('migrate:3'), worker]);
+    await world.pass(30_000);
+    assert.deepEqual(world.serving, ['worker:2']);
+  }
 });

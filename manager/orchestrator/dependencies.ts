@@ -9,8 +9,9 @@ import { groupBy } from '../../lib/group-by.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { taskReason } from '../../model/reasons.js';
 import { deployOf, hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
+import { hasDoneItsWork, isBehind } from '../../model/revision/stack-history.js';
 import { jobSize } from '../../model/service/mode.js';
-import type { ServiceDependency, Service, Task } from '../../proto/types.js';
+import type { ServiceDependency, Service, ServiceRevision, Task } from '../../proto/types.js';
 import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
 import { isRollingBack, isUpdating } from '../../model/service/update-state.js';
@@ -162,10 +163,26 @@ function needsWhatWasUndone(
 ): boolean {
   const own = deployOf(view.serviceRevisions.byService(dependent.id));
   const history = view.serviceRevisions.byService(dependency.id);
-  if (!own || !hasGoneBack(history, own.spec_version.index)) return false;
+  if (!own) return false;
+  if (own.cause === 'created' && returnsWithout(own, dependency, condition, view)) return true;
+  if (!hasGoneBack(history, own.spec_version.index)) return false;
   const isSameStack = dependent.spec.labels[STACK_LABEL] === dependency.spec.labels[STACK_LABEL];
   const cameTogether = own.stack_revision !== 0 && history.some((one) => one.stack_revision === own.stack_revision);
   return condition === 'completed' || (isSameStack && cameTogether);
+}
+
+/** The same for a service that the rollback of its stack has created again. Only the stack has its history. */
+function returnsWithout(
+  { spec, stack_revision }: ServiceRevision,
+  dependency: Service,
+  condition: ServiceDependency['condition'],
+  view: StoreView,
+): boolean {
+  const history = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '');
+  const rollback = history.find(({ number }) => number === stack_revision);
+  const target = history.find(({ number }) => number === rollback?.restores);
+  if (!target || hasDoneItsWork(spec, target, history)) return false;
+  return isBehind(history, dependency.spec, spec, { together: condition !== 'completed' });
 }
 
 /** Returns how many of the service's slots or nodes meet the condition, and how many must. */

@@ -1,6 +1,6 @@
 /** Questions about the revisions of one stack. Each list has the oldest first. */
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
-import { isSameVersion } from './version.js';
+import { isSameTask, isSameVersion } from './version.js';
 
 type History = readonly StackRevision[];
 
@@ -38,10 +38,33 @@ export function rollbackTarget(history: History): StackRevision | undefined {
   );
 }
 
-/** Whether a job of `target` has done its work with this version, so that a rollback need not run it. */
-export const hasDoneItsWork = (job: ServiceSpec, target: StackRevision, history: History): boolean =>
-  (target.cause === 'found' && !target.unproven.includes(job.name)) ||
-  history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, job));
+/** Whether this version of a service of `target` has run well. A rollback need not run such a job again. */
+export const hasDoneItsWork = (spec: ServiceSpec, target: StackRevision, history: History): boolean =>
+  (target.cause === 'found' && !target.unproven.includes(spec.name)) ||
+  history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
+
+/**
+ * Whether `dependency` has gone back to tasks from before the deploy that brought the tasks of `dependent`. With
+ * `together`, that counts only if this deploy has changed the dependency too.
+ */
+export function isBehind(
+  history: History,
+  dependency: ServiceSpec,
+  dependent: ServiceSpec,
+  { together }: { together: boolean },
+): boolean {
+  const at = history.findIndex((revision) => hasTasks(revision, dependent));
+  const [previous, deploy] = [history[at - 1], history[at]];
+  const needed = deploy?.services.find(({ name }) => name === dependency.name);
+  if (!previous || deploy?.cause !== 'deployed' || !needed) return false;
+  if (together && hasTasks(previous, needed)) return false;
+  const hasPresent = (revision: StackRevision): boolean => hasTasks(revision, dependency);
+  const forward = history.slice(at).filter(({ cause }) => cause === 'deployed');
+  return history.slice(0, at).some(hasPresent) && !forward.some(hasPresent);
+}
+
+const hasTasks = ({ services }: StackRevision, { name, task_template }: ServiceSpec): boolean =>
+  services.some((spec) => spec.name === name && isSameTask(spec.task_template, task_template));
 
 /** Whether both have the same services in the same versions. */
 export function isSameStack(a: readonly ServiceSpec[], b: readonly ServiceSpec[]): boolean {
