@@ -233,6 +233,7 @@ export class Agent {
           talk.begun();
           withdrawal.begun(welcome);
           samples.begun(welcome);
+          shortcomings?.connected();
         },
         onWithdrawn: () => withdrawal.confirmed(),
         onCopied: (reason) => {

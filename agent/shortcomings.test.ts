@@ -7,7 +7,7 @@ import { Shortcomings } from './shortcomings.js';
 const HOUR = 3_600_000;
 
 /** Watches a host. `looks` are the results of the checks, and `told` records the calls of `onChange`. */
-function watched(looks: (string[] | Error)[]) {
+function watched(looks: (string[] | Error)[], { isConnected = true } = {}) {
   const clock = new SimClock();
   const stop = new AbortController();
   const told: unknown[] = [];
@@ -18,6 +18,7 @@ function watched(looks: (string[] | Error)[]) {
   const onChange = () => told.push(shortcomings.known);
   const shortcomings: Shortcomings = new Shortcomings({ look, onChange, clock, log: silentLog });
   const running = shortcomings.watch(stop.signal);
+  if (isConnected) shortcomings.connected();
   const end = async () => {
     stop.abort();
     await running;
@@ -46,4 +47,20 @@ test('shortcomings: checked at once on request, and again after an hour', async 
   await clock.advance(HOUR);
   assert.deepEqual([told.length, looks.length], [2, 0]);
   await end();
+});
+
+test('shortcomings: the first check waits for a session, but only for two seconds', async () => {
+  for (const getsSession of [true, false]) {
+    const looks = [[], []];
+    const { clock, shortcomings, end } = watched(looks, { isConnected: false });
+    await clock.advance(1_999);
+    assert.equal(looks.length, 2);
+    if (getsSession) shortcomings.connected();
+    await clock.advance(getsSession ? 0 : 1);
+    assert.equal(looks.length, 1);
+    shortcomings.connected();
+    await clock.advance(5_000);
+    assert.equal(looks.length, 1);
+    await end();
+  }
 });

@@ -1,6 +1,6 @@
 /**
  * Finds out what this host lacks to be a node, for `swarm node inspect`. The check starts programs, and hosts seldom
- * change. So it runs at the start, each hour, and when another part of the agent notices a change.
+ * change. So it runs after the start, each hour, and when another part of the agent notices a change.
  */
 import type { Clock, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
@@ -8,6 +8,11 @@ import type { Log } from '../lib/log.js';
 import { pause } from './pause.js';
 
 const PERIOD: Millis = 3_600_000;
+/**
+ * Longest time that the first check waits for a session. After a crash of the daemon, the node is down unless it has
+ * one within seconds, and the check's programs would delay it.
+ */
+const SESSION_FIRST: Millis = 2_000;
 
 export interface ShortcomingsOptions {
   /** Returns one line for each problem: what is missing, and how to fix it. */
@@ -22,6 +27,7 @@ export class Shortcomings {
   readonly #options: ShortcomingsOptions;
   #known: readonly string[] = [];
   #next = new AbortController();
+  readonly #connected = new AbortController();
 
   constructor(options: ShortcomingsOptions) {
     this.#options = options;
@@ -36,8 +42,14 @@ export class Shortcomings {
     this.#next.abort();
   }
 
+  /** Call it when a session has begun. */
+  connected(): void {
+    this.#connected.abort();
+  }
+
   /** Runs until `signal` is aborted. */
   async watch(signal: AbortSignal): Promise<void> {
+    await pause(this.#options.clock, SESSION_FIRST, AbortSignal.any([signal, this.#connected.signal]));
     while (!signal.aborted) {
       this.#next = new AbortController();
       const next = AbortSignal.any([signal, this.#next.signal]);

@@ -33,6 +33,12 @@ import { RemoteReads } from './remote-reads.js';
 import type { NodeState } from './state/directory.js';
 import { NodeFile } from './state/node-file.js';
 
+/**
+ * Longest time that a resumed manager waits until its agent has a session with another one. After a crash of the
+ * daemon, the node is down unless it has one within seconds, and reading the raft log would delay it.
+ */
+const AGENT_FIRST: Millis = 1_000;
+
 export class Member {
   readonly identity: LiveIdentity;
   /** Reads the swarm through another node's manager. */
@@ -193,6 +199,7 @@ export class Member {
   /** For a host that was a member before. Resolves when its manager runs, or when it is known why it does not. */
   async resumed(): Promise<void> {
     this.#file.adopt();
+    if (this.state.role === 'manager' && otherManagers(this.state).length > 0) await this.isConnected(AGENT_FIRST);
     this.#roles.start();
     await this.#roles.until(() => this.#roles.step === 'rest' || this.#roles.error !== undefined);
   }
