@@ -1,7 +1,8 @@
 /** Differences between two specifications for people: in the words and units of a stack file. */
+import { isDeepStrictEqual } from 'node:util';
 import { STACK_LABEL } from '../labels.js';
 import { meaningOf } from '../task/meaning.js';
-import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
+import type { NetworkSpec, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { changesBetween } from './field-changes.js';
 import { at, hidden, keyOf, mapping, message, UNSET, withDefault, always, type Row, type Setting } from './rows.js';
 import { service, task } from './service.js';
@@ -26,10 +27,15 @@ export const describeDifference = ({ key, old, new: next }: Difference): string 
  * new tasks, they appear under the names of `inspect`.
  */
 export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
-  const [before, after] = [old && meaningOf(old.task_template), meaningOf(next.task_template)];
-  const ofTasks = orRaw(differences(task, before, after), { task_template: before }, { task_template: after });
+  const ofTasks = taskDifferences(old && old.task_template, next.task_template);
   const rest = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
   return orRaw([...ofTasks, ...differences(service, old, next)], rest(old), rest(next));
+}
+
+function taskDifferences(old: TaskSpec | null, next: TaskSpec): Difference[] {
+  if (isDeepStrictEqual(old, next)) return []; // much cheaper than wording both, and managers do this for each update
+  const [before, after] = [old && meaningOf(old), meaningOf(next)];
+  return orRaw(differences(task, before, after), { task_template: before }, { task_template: after });
 }
 
 const network = message<NetworkSpec>({
