@@ -176,16 +176,18 @@ test('a daemon that runs but does not answer is not reported as stopped', async 
 });
 
 test('a leave that takes long says what it waits for', async () => {
+  const notice = 'This node is leaving. Its containers may take a while to stop.\n';
   let answer = (): void => undefined;
   const isNoticed = new Promise<void>((resolve) => (answer = resolve));
   fake.onRequest = () => isNoticed;
   let said = '';
   const err = (text: string | Uint8Array): void => {
     said += String(text);
-    answer();
+    // On this clock, the look for stopping tasks begins at once too. Its own notice may come first.
+    if (said.includes(notice)) answer();
   };
   await fake.swarm(['leave'], { patience: { noticeMs: 1, answerMs: 60_000 }, err });
-  assert.match(said, /^This node is leaving\. Its containers may take a while to stop\.\n/);
+  assert.ok(said.includes(notice), said);
 });
 
 test('a watch that is refused many times is retried, and the command says what it waits for', async () => {
