@@ -9,7 +9,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { taskReason } from '../../model/reasons.js';
 import { deployOf, hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
-import { hasDoneItsWork, isBehind } from '../../model/revision/stack-history.js';
+import { hasProvedItself, isBehind } from '../../model/revision/stack-history.js';
 import { jobSize } from '../../model/service/mode.js';
 import type { ServiceDependency, Service, ServiceRevision, Task } from '../../proto/types.js';
 import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
@@ -181,7 +181,7 @@ function returnsWithout(
   const history = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '');
   const rollback = history.find(({ number }) => number === stack_revision);
   const target = history.find(({ number }) => number === rollback?.restores);
-  if (!target || hasDoneItsWork(spec, target, history)) return false;
+  if (!target || hasProvedItself(spec, target, history)) return false;
   return isBehind(history, dependency.spec, spec, { together: condition !== 'completed' });
 }
 

@@ -39,7 +39,7 @@ export function rollbackTarget(history: History): StackRevision | undefined {
 }
 
 /** Whether this version of a service of `target` has run well. A rollback need not run such a job again. */
-export const hasDoneItsWork = (spec: ServiceSpec, target: StackRevision, history: History): boolean =>
+export const hasProvedItself = (spec: ServiceSpec, target: StackRevision, history: History): boolean =>
   (target.cause === 'found' && !target.unproven.includes(spec.name)) ||
   history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
 

@@ -2,7 +2,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
-import { hasDoneItsWork, hasVersion } from '../../model/revision/stack-history.js';
+import { hasProvedItself, hasVersion } from '../../model/revision/stack-history.js';
 import { restoredSpec } from '../../model/revision/version.js';
 import { secretsOf } from '../../model/route/secrets.js';
 import { isOneOffJob, modeOf } from '../../model/service/mode.js';
@@ -78,7 +78,7 @@ const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, an
 
 /** Otherwise, a "rollback" to a failed deploy would ship its code without its migration. */
 function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
-  return isOneOffJob(spec) && !hasDoneItsWork(spec, target, revisions);
+  return isOneOffJob(spec) && !hasProvedItself(spec, target, revisions);
 }
 
 /**
