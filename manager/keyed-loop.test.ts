@@ -10,9 +10,16 @@ import { KeyedLoop } from './keyed-loop.js';
 import { localStore } from './testing/store.js';
 import type { StoreEvent } from './store/types.js';
 
+interface Settings {
+  rest?: number;
+  width?: number;
+  clock?: SimClock;
+  startDelay?: number;
+}
+
 function setUp(
   reconcile: (key: string, loop: KeyedLoop) => Promise<void>,
-  { rest, width = 1, clock = new SimClock() }: { rest?: number; width?: number; clock?: SimClock } = {},
+  { rest, width = 1, clock = new SimClock(), startDelay = 0 }: Settings = {},
 ) {
   const store = localStore(clock);
   const fatal: unknown[] = [];
@@ -31,7 +38,8 @@ function setUp(
     }
   }
   const random = new SeededRandom(1);
-  const loop = new Loop({ store, clock, random, log: silentLog, onFatal: (error) => fatal.push(error) });
+  const onFatal = (error: unknown) => fatal.push(error);
+  const loop = new Loop({ store, clock, random, log: silentLog, onFatal, startDelay: () => startDelay });
   return { clock, store, loop, fatal };
 }
 
@@ -224,4 +232,27 @@ test('keys run side by side up to the width, but none beside itself; a stop wait
   void loop.stop().then(() => begun.push('.'));
   assert.equal(await after(() => ends.get('a')?.()), 'abca');
   assert.equal(await after(() => ends.get('c')?.()), 'abca.');
+});
+
+test('after each start, keys wait for the delay, and no change of that time is missed', async () => {
+  const seen: string[] = [];
+  const { clock, store, loop } = setUp((key) => Promise.resolve(void seen.push(key)), { startDelay: 100 });
+  loop.start();
+  await clock.advance(50);
+  await store.update(() => [{ action: 'create', kind: 'secret', object: makeSecret({ id: 'early' }) }]);
+  await clock.advance(49);
+  assert.equal(seen.length, 0);
+  await clock.advance(1);
+  assert.deepEqual(seen, ['early']);
+
+  loop.mark('later');
+  await clock.advance(0);
+  assert.deepEqual(seen, ['early', 'later']);
+
+  await loop.stop();
+  loop.start();
+  await clock.advance(99);
+  await loop.stop(); // does not wait for the delay
+  await clock.advance(1);
+  assert.deepEqual(seen, ['early', 'later']);
 });

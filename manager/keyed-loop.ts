@@ -21,6 +21,8 @@ export interface LoopOptions {
   log: Log;
   /** Called with an unexpected error. The process should end. */
   onFatal: (error: unknown) => void;
+  /** How long a loop that starts now only watches the store, before it begins to work. Default: 0. */
+  startDelay?: () => Millis;
 }
 
 /**
@@ -49,6 +51,8 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   readonly #timers = new Map<string, { at: Millis; cancel: Cancel }>();
   readonly #backoffs = new Map<string, Backoff>();
   #started = false;
+  /** No key runs before this time. */
+  #notBefore: Millis = 0;
   #unwatch: Cancel | undefined;
   #running: Promise<void> | undefined;
   #endRest: () => void = () => undefined;
@@ -90,7 +94,9 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   }
   start(): void {
     assert(!this.#started, `the loop ${this.name} is started once`);
-    this.#unwatch = this.options.store.watch((commit) => {
+    const { store, clock, startDelay } = this.options;
+    this.#notBefore = clock.monotonic() + (startDelay?.() ?? 0);
+    this.#unwatch = store.watch((commit) => {
       if (commit.reset) this.markAll();
       for (const event of commit.events) this.take(event);
     });
@@ -156,12 +162,14 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     return false;
   }
   async #rest(): Promise<void> {
-    const { rest } = this;
+    const { clock } = this.options;
     // Lets pending promise callbacks run first, including those that answer callers.
     await new Promise((resolve) => process.nextTick(resolve));
+    const early = this.#notBefore - clock.monotonic();
+    const rest = early > 0 ? Math.max(early, this.rest ?? 0) : this.rest;
     if (rest === undefined || !this.#started) return;
     return new Promise((resolve) => {
-      const cancel = this.options.clock.after(rest, resolve);
+      const cancel = clock.after(rest, resolve);
       this.#endRest = () => {
         cancel();
         resolve();

@@ -1,5 +1,12 @@
+import type { Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import type { LeaderLoop } from './store/types.js';
+
+/**
+ * After an election, the writes that have waited for it go first. For this long, the leader's loops put off their pass
+ * over the whole state, and the other managers put off the TLS handshakes of their links.
+ */
+export const WRITES_FIRST: Millis = 100;
 
 /**
  * Whether the decisions of the leader's loops may be written. When this manager leads again, a loop from an earlier

@@ -6,7 +6,7 @@
  * Writes: only through the loops and the API. Never: runs a loop while it does not lead; needs other managers to start,
  * except when it joins the group.
  */
-import type { Cancel } from '../lib/clock.js';
+import type { Cancel, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Pieces } from '../lib/pieces.js';
 import type { SignIns } from '../model/access/sign-ins.js';
@@ -28,7 +28,7 @@ import { LeaderLink } from './control/leader-link.js';
 import { checkReadable } from './features/levels.js';
 import { openFoundation, type Foundation } from './foundation.js';
 import { leaderLoops } from './leader-loops.js';
-import { Leadership, LeaderTerm } from './leadership.js';
+import { Leadership, LeaderTerm, WRITES_FIRST } from './leadership.js';
 import { MergedLogs } from './logs/merged-logs.js';
 import { membershipHandlers } from './members/join-service.js';
 import { tellOutages } from './members/leaderless.js';
@@ -107,7 +107,8 @@ export class Manager {
     const { identity } = dialer;
     const { view } = store;
     const term = new LeaderTerm();
-    const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal };
+    const startDelay = (): Millis => (raft.status().membership.members.length > 1 ? WRITES_FIRST : 0);
+    const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
     const callNode = nodeCalls({ dial, view, clock });

@@ -123,17 +123,32 @@ test('scheduler: a second pass over the same state decides nothing', async () =>
   assert.deepEqual(atOnce(schedule(state, clock.now())), []);
 });
 
-function started(store: MemoryStore, clock: SimClock): Scheduler {
+function started(store: MemoryStore, clock: SimClock, startDelay = 0): Scheduler {
   const scheduler = new Scheduler({
     store,
     clock,
     random: new SeededRandom(1),
     log: silentLog,
     onFatal: (error) => assert.ifError(error),
+    startDelay: () => startDelay,
   });
   scheduler.start();
   return scheduler;
 }
+
+test('scheduler: it places nothing during the delay after its start, which a stop ends', async () => {
+  const clock = new SimClock();
+  const store = await storeWith(clock, [create('node', node('n1', 'a', 0)), service]);
+  const placed = () => [...store.view.tasks.values()].map(({ node_id }) => node_id);
+  await started(store, clock, 100).stop();
+  const scheduler = started(store, clock, 100);
+  await store.update(() => [create('task', task(1, { cpus: 0, max: 0, spread: false }))]);
+  await clock.advance(99);
+  assert.deepEqual(placed(), ['']);
+  await clock.advance(1);
+  assert.deepEqual(placed(), ['n1']);
+  await scheduler.stop();
+});
 
 test('scheduler: a large service is committed in batches', async () => {
   const clock = new SimClock();

@@ -14,8 +14,7 @@
  * decision that they have overtaken is not written.
  */
 import { Backoff } from '../../lib/backoff.js';
-import type { Cancel, Clock } from '../../lib/clock.js';
-import { sleep } from '../../lib/clock.js';
+import { sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -34,6 +33,7 @@ export class Scheduler implements LeaderLoop {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #onFatal: (error: unknown) => void;
+  readonly #startDelay: LoopOptions['startDelay'];
   readonly #backoff: Backoff;
   /** Undefined: it must be read from the store. */
   #state: ClusterState | undefined;
@@ -50,13 +50,14 @@ export class Scheduler implements LeaderLoop {
     this.#clock = options.clock;
     this.#log = options.log.child({ component: this.name });
     this.#onFatal = options.onFatal;
+    this.#startDelay = options.startDelay;
     this.#backoff = new Backoff({ first: 50, most: 5_000, random: options.random });
   }
 
   start(): void {
     this.#stopping = new AbortController();
     this.#unwatch = this.#store.watch((commit) => this.#note(commit));
-    this.#wake();
+    this.#wake(this.#startDelay?.());
   }
 
   async stop(): Promise<void> {
@@ -73,12 +74,13 @@ export class Scheduler implements LeaderLoop {
     this.#wake();
   }
 
-  #wake(): void {
-    this.#work ??= this.#run().catch(this.#onFatal);
+  #wake(delay: Millis = 0): void {
+    this.#work ??= this.#run(delay).catch(this.#onFatal);
   }
 
-  async #run(): Promise<void> {
+  async #run(delay: Millis): Promise<void> {
     await Promise.resolve(); // leaves the watch's callback first
+    if (delay > 0) await this.#pause(delay);
     while (!this.#stopping.signal.aborted && (this.#isBehind || this.#state?.hasWork)) {
       const state = await inSlices(this.#catchUp(), this.#clock);
       if (!state.hasWork) continue;
@@ -113,7 +115,7 @@ export class Scheduler implements LeaderLoop {
       obsolete = decisions;
       if (!(error instanceof SwarmError)) throw error;
       this.#log.warn({ err: error, decisions: decisions.length }, 'placements not stored, deciding again');
-      await this.#pause();
+      await this.#pause(this.#backoff.next()); // so that a failing store does not get constant requests
     }
     for (const { from } of obsolete) state.restore(from.id, this.#store.view.tasks.get(from.id));
   }
@@ -138,10 +140,10 @@ export class Scheduler implements LeaderLoop {
     return obsolete;
   }
 
-  /** Waits, so that a failing store does not get constant requests. */
-  async #pause(): Promise<void> {
+  /** A stop ends the pause. */
+  async #pause(ms: Millis): Promise<void> {
     try {
-      await sleep(this.#clock, this.#backoff.next(), this.#stopping.signal);
+      await sleep(this.#clock, ms, this.#stopping.signal);
     } catch (error) {
       if (!this.#stopping.signal.aborted) throw error;
     }

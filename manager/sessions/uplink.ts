@@ -10,6 +10,7 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { FromLeader } from '../../proto/gen/swarm/v1/FromLeader.js';
 import type { ToLeader } from '../../proto/gen/swarm/v1/ToLeader.js';
+import { WRITES_FIRST } from '../leadership.js';
 import type { IndexWaiters } from './index-waiters.js';
 import { toLeader, type Dial, type Link } from './link.js';
 import { RELAY_BEAT, RELAY_PATIENCE } from './timing.js';
@@ -21,12 +22,6 @@ const REDIAL = { first: 20, most: 2_000 };
  * must not hold an agent for long.
  */
 const ARRIVAL_WAIT: Millis = 1_000;
-
-/**
- * After an election, the writes that have waited for it go first. The TLS handshake of a new link would delay them, on
- * the leader too.
- */
-export const WRITES_FIRST: Millis = 100;
 
 /** A leader as this manager reaches it. */
 export interface LeaderRoute {

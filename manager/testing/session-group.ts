@@ -7,10 +7,10 @@ import { SeededRandom } from '../../lib/random.js';
 import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.js';
 import { makeNode, makeNodeDescription } from '../../proto/objects.js';
 import { agentLinks, type AgentLinks } from '../agent-links.js';
+import { WRITES_FIRST } from '../leadership.js';
 import { dialHere, type Dial } from '../sessions/link.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import { WRITES_FIRST } from '../sessions/uplink.js';
 import { Agent, newNode, web } from './dispatcher.js';
 
 const IDS = ['m1', 'm2', 'm3'];
