@@ -61,7 +61,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   }
 
   protected markAll(): void {
-    for (const service of this.options.store.view.services.values()) this.#markService(service);
+    this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
   }
   protected take(event: StoreEvent): void {
     if (endsUpdate(event)) this.markAll();

@@ -67,7 +67,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   }
 
   protected markAll(): void {
-    for (const service of this.options.store.view.services.values()) this.#markService(service);
+    this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
   }
   protected take({ kind, object }: StoreEvent): void {
     if (kind === 'service') this.#markService(object);

@@ -85,7 +85,10 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   protected markAll(): void {
     const { services, tasks } = this.options.store.view;
     this.#global.clear();
-    for (const service of services.values()) this.#markService(service);
+    this.markEach(services.values(), ({ id }) => {
+      const service = services.get(id);
+      if (service) this.#markService(service);
+    });
     this.markEach(tasks.values(), ({ service_id: id }) => {
       if (!services.get(id)) this.mark(id);
     });

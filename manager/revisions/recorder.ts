@@ -37,7 +37,7 @@ export class RevisionRecorder extends KeyedLoop {
   protected markAll(): void {
     const { view } = this.options.store;
     if (!keepsRevisions(view)) return;
-    for (const { id } of view.services.values()) this.mark(id);
+    this.markEach(view.services.values(), ({ id }) => this.mark(id));
     this.markEach(view.serviceRevisions.values(), ({ service_id }) => this.mark(service_id));
   }
   protected take(event: StoreEvent): void {
