@@ -41,7 +41,7 @@ test('a lost node with five services gives one message and one all-clear', async
   await world.pass(20 * MINUTE);
   assert.deepEqual(world.messages, ['firing: node n1 is down']);
   const [{ text, labels, channel_ids, severity } = assert.fail()] = world.notices;
-  assert.match(text, /^node n1 is down \(heartbeat failure\)\. It ran tasks of a, b, c, d, e\.\n/);
+  assert.match(text, /^node n1 is down \(heartbeat failure\)\. It had tasks of a, b, c, d, e\.\n/);
   assert.equal(text.match(/^- \w runs 0 of 1 task: node n1 is down$/gm)?.length, 5);
   assert.deepEqual([labels, channel_ids, severity], [{ node: 'n1' }, ['ops'], 'critical']);
 

@@ -26,10 +26,12 @@ export function nodeDown(node: Node, facts: Facts): Finding | undefined {
   const name = nodeName(node);
   const title = `${node.manager_status ? 'manager' : 'node'} ${name} is down`;
   const services = [...new Set(tasksLostWith(node, facts).map(({ service_name }) => service_name))].sort();
-  const removal = `${node.manager_status ? `"swarm node demote ${name}" and ` : ''}"swarm node rm ${name}"`;
+  const removal = node.manager_status
+    ? `"swarm node rm --force ${name}", and then promote another node`
+    : `"swarm node rm ${name}"`;
   return {
     title,
-    text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It ran tasks of ${someOf(services, 8)}` : ''}`,
+    text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It had tasks of ${someOf(services, 8)}` : ''}`,
     since: parseTime(down_since || node.updated_at),
     advice: `Check its host, its swarmd and its network. If it is gone for good, use ${removal}`,
   };
