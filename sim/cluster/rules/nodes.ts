@@ -2,6 +2,7 @@
  * Rules about what nodes are sent and have in force. They compare the agents and their kernels with the latest commit,
  * and know nothing of how managers get it there.
  */
+import { TASK_LABEL } from '../../../engine/labels.js';
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
@@ -145,6 +146,8 @@ export class NodeRules {
     const [since, task] = [this.#stopping.get(taskId), view.tasks.get(taskId)];
     this.#stopping.delete(taskId);
     if (since === undefined || task?.status.state !== 'running' || task.networks.length === 0) return;
+    // The order stops nothing if the container has ended, and its agent has already withdrawn the task for that.
+    if (task.status.withdrawn && !members.some((host) => runs(host, taskId))) return;
     this.counts.withdrawals++;
     if (this.#now - since >= LAG) return;
     for (const host of members) {
@@ -162,6 +165,9 @@ export class NodeRules {
     }
   }
 }
+
+const runs = ({ engine }: Host, taskId: string): boolean =>
+  engine.containers.some(({ labels, state }) => labels[TASK_LABEL] === taskId && state === 'running');
 
 /** Clients are the host's own tasks in the network. In the ingress network, they come by ports and routes. */
 function hasClients(host: Host, networkId: string, view: StoreView): boolean {
