@@ -107,6 +107,7 @@ export class Manager {
     const { identity } = dialer;
     const { view } = store;
     const term = new LeaderTerm();
+    // A single manager leads from its start, so no write has waited for an election.
     const startDelay = (): Millis => (raft.status().membership.members.length > 1 ? WRITES_FIRST : 0);
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);

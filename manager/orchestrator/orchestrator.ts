@@ -86,7 +86,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     const { services, tasks } = this.options.store.view;
     this.#global.clear();
     this.markEach(services.values(), ({ id }) => {
-      const service = services.get(id);
+      const service = services.get(id); // one that was removed meanwhile must not return to #global
       if (service) this.#markService(service);
     });
     this.markEach(tasks.values(), ({ service_id: id }) => {

@@ -84,12 +84,12 @@ function runningDependencies(dependencies: readonly ServiceDependency[], view: S
     if (stopped && !required) return [];
     const all = [...view.tasks.byService(other.id)];
     const tasks = all.filter((task) => isWanted(task) && !hasEnded(task));
-    return tasks.length === 0 && hasProvedItself(all) ? [] : [{ name, condition, stopped, tasks }];
+    return tasks.length === 0 && hasDoneItsWork(all) ? [] : [{ name, condition, stopped, tasks }];
   });
 }
 
 /** Whether a service that is meant to end, such as one that prepares a volume, has done so. */
-function hasProvedItself(tasks: readonly Task[]): boolean {
+function hasDoneItsWork(tasks: readonly Task[]): boolean {
   const last = tasks.at(-1);
   return last?.status.state === 'complete' && !last.status.unheard;
 }
