@@ -26,7 +26,8 @@ async function setUp(t: TestContext) {
   const at = { address: '192.0.2.1', isStandIn: false, isOfInterface: false };
   const begin = async (options: { nodeId?: string; managers?: string[] } & Partial<Tunnels['volumeWork']> = {}) => {
     const { nodeId = 'n1', managers = ['m1'], ...work } = options;
-    const volumeWork = { check: () => Promise.resolve(), removeLeft: () => Promise.resolve(), ...work };
+    const done = () => Promise.resolve(undefined);
+    const volumeWork = { check: done, mark: done, removeLeft: done, ...work };
     const transport = new FakeTransport();
     const agent = new Agent({
       probes: new FakeProbes().probes,

@@ -186,9 +186,7 @@ export class Agent {
     });
     // If the administrator has moved the engine's socket, something else may be at the usual path.
     const dockerApi = isDockersSocket(engine.addr.replace('unix://', '')) ? this.#options.dockerApi : undefined;
-    const checkVolume = async (name: string, options: { mustExist: boolean }) =>
-      this.#tunnels?.volumeWork.check(name, options);
-    const volumes = { checkVolume, driverOptions: () => this.#tunnels?.driverOptions };
+    const volumes = { volumes: this.#tunnels?.volumeWork, driverOptions: () => this.#tunnels?.driverOptions };
     const folder = this.#folder;
     const preparer = new Preparer({ nodeId, allowed, info, store, networks, dockerApi, ...volumes, folder });
     const reporter = new Reporter({ clock });

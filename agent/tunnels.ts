@@ -8,8 +8,8 @@ import type { VolumeWork } from './volumes/work.js';
 export interface Tunnels {
   /** Connects to the manager that has asked for it, and serves its requests. */
   open(request: TunnelRequest): void;
-  /** Knows which volumes have only a part of their data, because a copy runs or was interrupted. */
-  readonly volumeWork: Pick<VolumeWork, 'check' | 'removeLeft'>;
+  /** Knows the marks of volumes, and which have only a part of their data, because a copy runs or was interrupted. */
+  readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
   /** Missing if the engine has no volumes, as in simulations. */
   readonly driverOptions?: DriverOptions;
   close(): void;

@@ -16,4 +16,4 @@ export const BUILD = buildOf(typeof COMMIT === 'string' ? COMMIT : '');
  * The highest level in model/features/table.ts that this version can use. Nodes and callers report it. Versions that
  * report none have level 0.
  */
-export const FEATURE_LEVEL = 7;
+export const FEATURE_LEVEL = 8;

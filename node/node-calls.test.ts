@@ -70,7 +70,7 @@ test('node calls: the work stops when the manager gives up, the node falls silen
 });
 
 test('node calls: a survey tells which volumes exist, and when their files have changed', async (t) => {
-  const { call, fake } = await connected(t, ({ copies }) => surveyCalls(copies.work.engine, new SimClock()));
+  const { call, fake } = await connected(t, ({ copies }) => surveyCalls(copies.work, new SimClock()));
   for (const Name of ['db', 'new']) await fake.copies.work.engine.create({ Name });
   const [folder, file] = [
     `${fake.folder('db')}/base`,
@@ -82,7 +82,7 @@ test('node calls: a survey tells which volumes exist, and when their files have 
   utimesSync(folder, 5, 5);
   const found = new Map((await call('h1', 'volume-survey', { names: ['db', 'new', 'none'] }, forever)).found);
   const { bytes = 0, ...db } = found.get('db')!;
-  assert.deepEqual(db, { shared: false, empty: false, modified: 9000 });
+  assert.deepEqual(db, { shared: false, empty: false, modified: 9000, mark: '' });
   assert.ok(bytes >= 100_000, String(bytes));
   assert.deepEqual([found.get('new')?.empty, found.has('none')], [true, false]);
 });

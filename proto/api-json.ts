@@ -70,7 +70,15 @@ const OMITTED_AT_ZERO = new Set([
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
 /** Fields that only our own code reads. Users get the messages that follow from them. */
-const NEVER_SHOWN = new Set(['reason_code', 'awaited_services', 'run_skipped', 'stack_revision', 'excused']);
+const NEVER_SHOWN = new Set([
+  'reason_code',
+  'awaited_services',
+  'run_skipped',
+  'stack_revision',
+  'excused',
+  'volume_marks',
+  'unsurveyed_nodes',
+]);
 
 /**
  * Whether a field is left out, as with the API's "omitempty". Zero and false stay, since they

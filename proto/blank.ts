@@ -22,6 +22,7 @@ import type { SecretReference, SecretReferenceInput } from './gen/swarm/v1/Secre
 import type { TmpfsOptions, TmpfsOptionsInput } from './gen/swarm/v1/TmpfsOptions.js';
 import type { UpdateConfig, UpdateConfigInput } from './gen/swarm/v1/UpdateConfig.js';
 import type { VolumeOptions, VolumeOptionsInput } from './gen/swarm/v1/VolumeOptions.js';
+import type { VolumeCopy, VolumeCopyInput } from './gen/swarm/v1/VolumeCopy.js';
 import type { VolumeOperation, VolumeOperationInput } from './gen/swarm/v1/VolumeOperation.js';
 import type { VolumePolicy, VolumePolicyInput } from './gen/swarm/v1/VolumePolicy.js';
 import { codec } from './messages.js';
@@ -54,5 +55,6 @@ export const makeSecretReference = maker<SecretReferenceInput, SecretReference>(
 export const makeTmpfsOptions = maker<TmpfsOptionsInput, TmpfsOptions>('TmpfsOptions');
 export const makeUpdateConfig = maker<UpdateConfigInput, UpdateConfig>('UpdateConfig');
 export const makeVolumeOptions = maker<VolumeOptionsInput, VolumeOptions>('VolumeOptions');
+export const makeVolumeCopy = maker<VolumeCopyInput, VolumeCopy>('VolumeCopy');
 export const makeVolumeOperation = maker<VolumeOperationInput, VolumeOperation>('VolumeOperation');
 export const makeVolumePolicy = maker<VolumePolicyInput, VolumePolicy>('VolumePolicy');

@@ -4,9 +4,11 @@ import { must } from '../../lib/assert.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { BackupSource } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
+import { isSameCopy } from '../../model/volume/marks.js';
 import { repositoryFolder } from '../../model/volume/repository.js';
 import type { CallContext } from '../server/calls.js';
 import { inUse } from '../volumes/engine.js';
+import { readMark } from '../volumes/marks.js';
 import { ResticContainer } from './container.js';
 import { BACKUP_LABEL, type BackupDeps } from './deps.js';
 import type { Source } from '../exec/exec.js';
@@ -101,13 +103,14 @@ function mountOf(volume: string): MountSettings {
   return { Type: 'volume', Source: volume, Target: PATHS.files, ReadOnly: true, VolumeOptions } as MountSettings;
 }
 
-/** Throws BACKUP_VOLUME_MISSING, IN_USE, and if a copy has left the volume with a part of its data. */
+/** Throws BACKUP_VOLUME_MISSING, VOLUME_MISSING, IN_USE, and if a copy has left the volume with a part of its data. */
 async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<void> {
   if (source.kind !== 'files') return;
-  const { volume: name, atRest } = source;
+  const { volume: name, atRest, mark } = source;
   await work.check(name);
   const volume = await work.engine.named(name);
   if (!volume || volume.Labels?.[UNWANTED_LABEL] !== undefined) throw swarmError('BACKUP_VOLUME_MISSING', { name });
+  if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   if (!atRest) return;
   const users = (await work.engine.containers({ volume: name })).filter(({ Labels: labels }) => !labels[BACKUP_LABEL]);
   if (users.length > 0) throw inUse(name, users);

@@ -64,7 +64,7 @@ export class NodeTunnels {
     const parts = { client: this.#engine.client, work, staging: this.#staging };
     this.#backups = new Backups({ ...options, ...options.host, ...parts });
     const handlers = {
-      ...surveyCalls(work.engine, options.clock),
+      ...surveyCalls(work, options.clock),
       ...this.#staging.calls,
       ...this.#sender.calls,
       ...receiverCalls(this.#staging, work.engine, options.clock),
@@ -83,11 +83,11 @@ export class NodeTunnels {
     this.#server.serve(stream);
   }
 
-  /** Knows which volumes have only a part of their data. */
-  get volumeWork(): Pick<VolumeWork, 'check' | 'removeLeft'> {
+  get volumeWork(): Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'> {
     const { work } = this.#volumes;
     return {
       check: (...call) => work.check(...call),
+      mark: (...call) => work.mark(...call),
       removeLeft: async () => {
         await work.removeLeft();
         await this.#staging.removeLeft();

@@ -98,6 +98,7 @@ export class Effects {
     const made = await makeContainer({ engine, gate, images, spec: task.spec.container_spec, whileWanted }, config);
     if (!made) return;
     this.#runner.onCreated(made);
+    await preparer.markVolumes(task);
     if (made.warning !== '') log.warn({ task: task.id }, `the engine warns: ${made.warning}`);
     if (made.note !== '') log.warn({ task: task.id }, `created${made.note}`);
   }

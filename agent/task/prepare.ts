@@ -11,6 +11,7 @@ import { containerConfig } from '../engine/container-config.js';
 import type { Container, ContainerConfig, EngineInfo } from '../engine/engine.js';
 import { addressesOf } from '../network/task-networking.js';
 import type { DriverOptions } from '../volumes/driver-options.js';
+import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
 import { differsByNode, expandContainerSpec, type TemplateContext } from '../../model/template/template.js';
 import { templateContext } from '../../model/template/context.js';
@@ -26,8 +27,7 @@ export interface PreparerOptions {
   networks?: TaskNetworks;
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
-  /** Throws VOLUME_AWAITED or VOLUME_UNFILLED if no task may use this volume yet, and VOLUME_MISSING. */
-  checkVolume?: ((name: string, options: { mustExist: boolean }) => Promise<void>) | undefined;
+  volumes?: Pick<VolumeWork, 'check' | 'mark'> | undefined;
   driverOptions?: () => Pick<DriverOptions, 'mountFor' | 'beforeStart'> | undefined;
 }
 
@@ -99,10 +99,16 @@ export class Preparer {
     const { dockerApi } = this.#options;
     const expanded = this.#expanded(task);
     await this.#checkVolumes(task, expanded);
+    await this.markVolumes(task); // the agent may have ended right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
     if (!(await this.hasFiles(task))) await this.#write(task, expanded);
     const { links } = dockerSockets(expanded, dockerApi);
     if (links.length > 0) await unpack(await linkArchive(links));
+  }
+  /** Marks the volumes that get their first data from the task. Call this once its container has them. */
+  async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
+    for (const [name, mark] of Object.entries(volume_marks))
+      if (!expected_volumes.includes(name)) await this.#options.volumes?.mark(name, mark);
   }
   /** Whether the files of its secrets and configs exist, or it needs none. */
   async hasFiles(task: Task): Promise<boolean> {
@@ -131,11 +137,10 @@ export class Preparer {
     return this.#options.folder.release(task.id);
   }
 
-  async #checkVolumes({ expected_volumes: expected }: Task, { mounts }: ContainerSpec): Promise<void> {
-    const { checkVolume } = this.#options;
-    if (!checkVolume) return;
-    for (const { type, source } of mounts)
-      if (type === 'volume') await checkVolume(source, { mustExist: expected.includes(source) });
+  async #checkVolumes({ expected_volumes, volume_marks }: Task, { mounts }: ContainerSpec): Promise<void> {
+    const marks = new Map(Object.entries(volume_marks));
+    for (const { source: name } of mounts.filter(({ type }) => type === 'volume'))
+      await this.#options.volumes?.check(name, { mustExist: expected_volumes.includes(name), mark: marks.get(name) });
   }
   #write(task: Task, expanded: ContainerSpec): Promise<FileMount[]> {
     const { store, folder, info } = this.#options;

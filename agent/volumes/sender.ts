@@ -39,7 +39,10 @@ export class Sender {
 
   get calls(): CallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
     return {
-      'transfer-scan': ({ last, ...transfer }, { signal }) => this.#scan(transfer, last, signal).catch(explained),
+      'transfer-scan': async ({ last, mark, ...transfer }, { signal }) => {
+        await this.#work.check(transfer.volume, { mustExist: mark !== undefined, mark });
+        return this.#scan(transfer, last, signal).catch(explained);
+      },
       'transfer-send': async ({ root, ...transfer }, { download }) => {
         const sending = this.#find(transfer);
         if (!sending?.scanned) throw swarmError('MOVE_FORGOTTEN', {});
@@ -63,7 +66,6 @@ export class Sender {
   }
 
   async #scan(transfer: Transfer, last: boolean, signal: AbortSignal): Promise<Changes> {
-    await this.#work.check(transfer.volume);
     const sending = this.#find(transfer) ?? (await this.#begin(transfer, last));
     const { path } = sending.folder;
     const settled = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;

@@ -47,11 +47,11 @@ export class Staging {
 
   get calls(): CallHandlers<keyof StagingCalls> {
     return {
-      'staging-adopt': async ({ labels, ...names }, { signal }) => {
+      'staging-adopt': async ({ labels, mark, ...names }, { signal }) => {
         const adopt = (filled: EngineVolume) => this.#adoption.adopt(filled, { name: names.volume, labels }, signal);
         const setAside = await this.resume(names, adopt);
         this.#sweep(names.staging);
-        return { setAside };
+        return { setAside, ...(mark !== undefined && (await this.#work.mark(names.volume, mark))) };
       },
       'staging-discard': async ({ volume }) => {
         await this.#discard(volume);

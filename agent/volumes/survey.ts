@@ -1,27 +1,45 @@
-/** Tells managers what this node has under the names of volumes, and removes volumes for them. */
+/** Tells managers what this node has under the names of volumes, and marks and removes volumes for them. */
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { isPlain, isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import type { Clock } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { SurveyCalls, VolumeFinding } from '../../model/volume/calls/survey.js';
 import type { CallHandlers } from '../server/calls.js';
-import { inUse, type VolumeEngine } from './engine.js';
+import { inUse } from './engine.js';
+import { readMark } from './marks.js';
 import { unlessGone } from './tree.js';
+import type { VolumeWork } from './work.js';
 
 /** Units of `Stats.blocks` (stat(2)). */
 const BLOCK_BYTES = 512;
 const SEPARATOR = Buffer.from('/');
 
-export function surveyCalls(engine: VolumeEngine, clock: Clock): CallHandlers<keyof SurveyCalls> {
+export function surveyCalls(work: VolumeWork, clock: Clock): CallHandlers<keyof SurveyCalls> {
+  const { engine } = work;
   return {
-    'volume-survey': async ({ names }) => {
-      const volumes = names ? await Promise.all(names.map((name) => engine.named(name))) : await engine.local();
+    'volume-survey': async ({ names, unread = [], marked = false }) => {
+      const now = clock.now();
+      const asked = new Set(names);
+      const isWanted = (volume: EngineVolume): boolean =>
+        !names || asked.has(volume.Name) || Boolean(readMark(volume).mark);
+      const volumes =
+        names && !marked
+          ? await Promise.all(names.map((name) => engine.named(name)))
+          : (await engine.local()).filter(isWanted);
       const until = clock.monotonic() + limits.volume_scan_ms;
-      const isLate = (): boolean => clock.monotonic() > until;
-      const present = volumes.filter((volume) => volume !== undefined);
-      return { found: await Promise.all(present.map(async (one) => [one.Name, await findingOf(one, isLate)])) };
+      const find = async (volume: EngineVolume): Promise<[string, VolumeFinding]> => {
+        const isRead = !names || (asked.has(volume.Name) && !unread.includes(volume.Name));
+        return [volume.Name, await findingOf(volume, () => !isRead || clock.monotonic() > until)];
+      };
+      return { found: await Promise.all(volumes.filter((volume) => volume !== undefined).map(find)), now };
+    },
+    'volume-mark': async ({ name, mark, replaces }) => {
+      const marked = await work.mark(name, mark, replaces);
+      if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
+      return marked;
     },
     'volume-remove': async ({ name }) => {
       const users = await engine.containers({ volume: name }, true);
@@ -38,10 +56,10 @@ export function surveyCalls(engine: VolumeEngine, clock: Clock): CallHandlers<ke
 const ENDED = new Set(['exited', 'dead']);
 
 async function findingOf(volume: EngineVolume, isLate: () => boolean): Promise<VolumeFinding> {
-  const shared = isShared(volume);
+  const known = { shared: isShared(volume), ...readMark(volume) };
   // A folder that only the engine can reach may have any data.
-  if (!isPlain(volume) || !existsSync(volume.Mountpoint)) return { shared, empty: false, modified: 0 };
-  return { shared, ...(await scan(volume.Mountpoint, isLate)) };
+  if (!isPlain(volume) || !existsSync(volume.Mountpoint)) return { ...known, empty: false, modified: 0 };
+  return { ...known, ...(await scan(volume.Mountpoint, isLate)) };
 }
 
 /** Reads the folder's tree, upper levels first, until it is too late. Names are bytes, since they may be no UTF-8. */
@@ -56,7 +74,8 @@ async function scan(top: string, isLate: () => boolean): Promise<Omit<VolumeFind
       const path = Buffer.concat([folder, SEPARATOR, name]);
       const stats = await lstat(path).catch(unlessGone);
       if (stats?.isDirectory()) folders.push(path);
-      found.modified = Math.max(found.modified, Math.floor(stats?.mtimeMs ?? 0));
+      // A write sets both times. `touch` can set the first to any time, and `chown` sets only the second.
+      found.modified = Math.max(found.modified, Math.floor(Math.min(stats?.mtimeMs ?? 0, stats?.ctimeMs ?? 0)));
       bytes += (stats?.blocks ?? 0) * BLOCK_BYTES;
     }
   }

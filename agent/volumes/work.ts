@@ -17,6 +17,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { Turns } from '../../lib/turns.js';
+import { isSameCopy, type Expected } from '../../model/volume/marks.js';
+import { readMark, writeMark, type Marked } from './marks.js';
 import { UnfilledVolumes, unfilledError, type Unfilled } from './unfilled.js';
 import { inUse, PLACE, tidying, VolumeEngine, type Container, type VolumeClient } from './engine.js';
 import { flush, isLocal, recoverExchange } from '../../engine/archives/volume-folder.js';
@@ -58,6 +61,7 @@ export class VolumeWork {
   #looked = Promise.resolve();
   /** Volumes that may have only a part of their data. */
   readonly #partial = new Set<string>();
+  readonly #marking = new Turns();
 
   constructor(client: VolumeClient, { clock, log }: { clock: Clock; log: Log }) {
     this.engine = new VolumeEngine(client);
@@ -84,10 +88,17 @@ export class VolumeWork {
   }
 
   /** Throws VOLUME_AWAITED or VOLUME_UNFILLED if the volume may have only a part of its data, and VOLUME_MISSING. */
-  async check(volume: string, { mustExist = false } = {}): Promise<void> {
-    const unfilled = await this.findUnfilled(volume);
-    if (unfilled) throw unfilledError(volume, unfilled);
-    if (mustExist && !(await this.engine.named(volume))) throw swarmError('VOLUME_MISSING', { name: volume });
+  async check(name: string, { mustExist = false, mark }: Expected = {}): Promise<void> {
+    const unfilled = await this.findUnfilled(name);
+    if (unfilled) throw unfilledError(name, unfilled);
+    if (!mustExist) return;
+    const volume = await this.engine.named(name);
+    if (!isSameCopy(volume && readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
+  }
+  /** As the call `volume-mark`. Returns undefined if there is no such volume. */
+  async mark(name: string, mark: string, replaces?: string): Promise<Marked | undefined> {
+    const volume = await this.engine.named(name);
+    return volume && this.#marking.take(() => writeMark(volume, mark, replaces));
   }
   /** Returns where the data is if a failed copy has left the volume without it. Throws VOLUME_AWAITED. */
   async findUnfilled(volume: string): Promise<Unfilled | undefined> {

@@ -31,7 +31,11 @@ export const volumes = {
     'FAILED_PRECONDITION',
   ),
   VOLUME_MISSING: row(
-    'the volume {name} had data on this node, but is gone. Bring it back, or run "swarm volume restore {name}". To start with an empty one, run "swarm volume rm --force NODE:{name}" with the name of this node',
+    'the volume {name} had data on this node, but was removed since. "swarm status" says what to do',
+    'FAILED_PRECONDITION',
+  ),
+  VOLUME_EMPTY: row(
+    'the volume {name} on {node} is empty. Put its data there first, or start without it by "swarm volume use --empty {ref}"',
     'FAILED_PRECONDITION',
   ),
   VOLUME_DIFFERS: row(

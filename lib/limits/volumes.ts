@@ -4,12 +4,16 @@ export const volumes = {
    * A new task waits this long for the nodes to say who has its volume. A node that is slower counts as one without.
    */
   volume_survey_ms: 5000,
-  /** The same after a recovery of the managers, for nodes that are not down. */
+  /** The same after a recovery of the managers, if the task may start without its data. Others wait without a limit. */
   volume_recovery_ms: 120_000,
   /** A node reads a volume's folders for this long to find its size and its last change. The rest is left out. */
   volume_scan_ms: 2000,
-  /** Records of volumes that no service uses are compared with their nodes this often, and dropped with the volume. */
+  /** Records of volumes are compared with their nodes this often. An unused one is dropped with its volume. */
   volume_recheck_ms: 24 * 3600_000,
+  /** The same for the true copy of a service while no task runs on it. */
+  volume_watch_ms: 60_000,
+  /** A task whose copy a user has replaced has this long to stop, besides its grace period. Later writes split it. */
+  volume_stop_ms: 30_000,
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
   /** Names of removed services that a volume remembers. */

@@ -46,19 +46,25 @@ export function checkStoppable(view: StoreView, volume: Volume): void {
 
 /** A backup of other data than the true one would be the one that a restore chooses, and would push out good ones. */
 function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
-  const { shared, has_data, survey, node_id, copies, backup_status: status } = volume;
+  const { shared, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
   if (shared) return 'it was created with a driver or options, so back it up where its data is stored';
   if (!has_data || node_id === '') return 'no task has started on it yet';
   if (survey !== 'done') return 'the nodes have yet to say which of them have it';
   if (!isUp(view, node_id)) return `its node ${shownNode(view, node_id)} is not ready`;
-  const split = copies.find(({ state, since }) => state === 'split' && since > status.last_good_at);
+  if (missing !== 'present')
+    return `its data is missing on ${shownNode(view, node_id)}. "swarm status" says what to do`;
+  // Other splits leave no doubt that the true copy continues what was backed up.
+  const split = copies.find(
+    ({ state, cause, since }) =>
+      state === 'split' && ['forked', 'guessed'].includes(cause) && since > status.last_good_at,
+  );
   if (!split || status.last_good_at === '') return undefined;
   const ref = refOf(view, volume);
   return `it was split after its last backup, and ${shownNode(view, split.node_id)} may have the better data. Decide with "swarm volume use ${ref} NODE"`;
 }
 
 function passOf(view: StoreView, volume: Volume, policy: BackupPolicy): BackupPlan['pass'] {
-  const files = { kind: 'files', volume: volume.name, atRest: false } as const;
+  const files = { kind: 'files', volume: volume.name, atRest: false, mark: volume.mark } as const;
   const inTask = (command: string[]): ContainerCommand => ({ containerId: containerOf(view, volume, policy), command });
   return {
     source: policy.method === 'dump' ? { kind: 'dump', ...inTask(policy.dump) } : files,

@@ -134,6 +134,7 @@ test('backup: data that may not be the true one is refused, with the reason', as
   await assert.rejects(world.backUp(), /it was split after its last backup, and h2 may have the better data/);
   await world.cluster.putVolume({ copies: [], shared: true });
   await assert.rejects(world.backUp(), /created with a driver or options/);
+  world.nodes.data.clear();
   await world.cluster.putVolume({ shared: false, node_id: '', has_data: false });
   await assert.rejects(world.backUp(), /no task has started on it yet/);
 });
@@ -158,7 +159,7 @@ test('backup: the repository is checked once a week; damage shows, and leaves th
 test('schedule: nothing has a timer without one, or while no service uses the volume', async () => {
   const plain = await BackupWorld.withDatabase();
   await plain.pass(MINUTE);
-  assert.equal(plain.cluster.clock.next(), undefined);
+  assert.ok(plain.cluster.clock.next()! > plain.cluster.clock.now() + 23 * HOUR, 'only the daily survey');
 
   const world = await BackupWorld.withDatabase({ schedule: '@hourly' });
   await world.cluster.removeService('db');

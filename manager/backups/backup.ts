@@ -67,7 +67,7 @@ async function storeAndConfirm(
   callNode: CallNode,
   signal: AbortSignal,
 ): Promise<{ backup: StoredBackup; warnings: string[] }> {
-  const { name, node_id: nodeId, generation, backup_status: status } = run.volume;
+  const { name, node_id: nodeId, generation, mark, backup_status: status } = run.volume;
   const store = (step: string, what: BackupPlan['pass'], create: boolean): Promise<ResultOf<'backup-store'>> => {
     run.report({ step });
     const request = { ...what, repository, create, generation, node: shownNode(run.view, nodeId) };
@@ -81,7 +81,11 @@ async function storeAndConfirm(
     checkStoppable(run.view, run.volume);
     run.report({ step: 'stopping the tasks' });
     await run.hold(maxPauseOf(policy));
-    stored = await store('storing what has changed', { source: { kind: 'files', volume: name, atRest: true } }, false);
+    stored = await store(
+      'storing what has changed',
+      { source: { kind: 'files', volume: name, atRest: true, mark } },
+      false,
+    );
   }
   // This write fails if another copy has become the true one, or another manager leads. Then nothing is confirmed.
   run.report({ step: 'removing old backups' });

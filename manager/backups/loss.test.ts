@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { withTrueCopy } from '../../model/volume/copies.js';
+import { stale, withTrueCopy } from '../../model/volume/copies.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import { awaitsVolume } from '../volumes/waits.js';
 import { BackupWorld, HOUR, MINUTE } from './testing/backup-world.js';
@@ -17,13 +17,13 @@ async function lost(policies: Record<string, VolumePolicyInput> = { data: RESTOR
 }
 const failureOf = ({ cluster }: BackupWorld): string => cluster.volume().backup_status.restore_failure;
 
-test('loss: after ten minutes the volume is restored elsewhere, and the old copy stays as a stale one', async () => {
+test('loss: after ten minutes the volume is restored elsewhere, and the old copy is split', async () => {
   const world = await lost();
   await world.pass(10 * MINUTE - 1000);
   assert.equal(world.cluster.volume().operation, null);
   await world.pass(10_000);
   await world.cluster.setNode('h1', 'ready');
-  assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h2 for db; stale on h1'], 'h2']);
+  assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h2 for db; split on h1'], 'h2']);
   assert.equal(world.nodes.data.get('h1:data'), 'rows');
 });
 
@@ -120,7 +120,7 @@ test('loss: the volumes of a task end on one node, even if the old one returns w
   await world.pass(10.5 * MINUTE);
   await world.cluster.setNode('h1', 'ready');
   await world.pass(MINUTE);
-  assert.deepEqual(world.cluster.records(), ['data on h2 for db; stale on h1', 'logs on h2 for db; stale on h1']);
+  assert.deepEqual(world.cluster.records(), ['data on h2 for db; split on h1', 'logs on h2 for db; split on h1']);
 });
 
 test('loss: nothing is restored if another volume of the task must wait for the node', async () => {
@@ -134,7 +134,7 @@ test('loss: a user can go back to the old copies one by one, and none is restore
   const world = await lost({ data: RESTORE, logs: RESTORE });
   await world.pass(11 * MINUTE);
   await world.cluster.setNode('h1', 'ready');
-  await world.cluster.putVolume(withTrueCopy(world.cluster.volume(), { nodeId: 'h1', leaves: 'stale', now: '' }));
+  await world.cluster.putVolume(withTrueCopy(world.cluster.volume(), { nodeId: 'h1', leaves: stale(''), now: '' }));
   await world.pass(HOUR);
-  assert.deepEqual(world.cluster.records(), ['data on h1 for db; stale on h2', 'logs on h2 for db; stale on h1']);
+  assert.deepEqual(world.cluster.records(), ['data on h1 for db; stale on h2', 'logs on h2 for db; split on h1']);
 });

@@ -3,13 +3,14 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { onLossOf } from '../../model/volume/binding.js';
-import { copyOn } from '../../model/volume/copies.js';
+import { copyOn, isReturned } from '../../model/volume/copies.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
 import type { Context } from '../orchestrator/plan.js';
 import { waitsUntil } from '../orchestrator/wait.js';
 import type { StoreView } from '../store/types.js';
+import { shownNode } from '../volumes/find.js';
 import { withOperation } from '../volumes/operation.js';
-import { claimsOn, companionsOf, isGone, nodeForRestore } from './nodes.js';
+import { claimsOn, companionsOf, isGone, isUp, nodeForRestore } from './nodes.js';
 
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
@@ -65,7 +66,9 @@ export function withAutomaticRestore({ view, now, newId }: Context, volume: Volu
 /** To restore only some volumes of a task would not start it, and would keep it from starting when the node returns. */
 function checkRestorable(view: StoreView, volume: Volume): void {
   const lost = companionsOf(view, volume).filter((other) => other.has_data && isGone(view, other.node_id));
+  const returned = volume.copies.find((copy) => isReturned(volume, copy) && isUp(view, copy.node_id));
   const reasons = [
+    returned && `${shownNode(view, returned.node_id)} has joined with its data`,
     whyNoBackup(view, volume, 'it'),
     ...lost.map((other) => {
       const subject = `its tasks also need ${other.name}, which`;

@@ -35,7 +35,7 @@ test('restore: for a lost node it goes to one that fits, and the task does not g
   await assert.rejects(world.restore({ node: 'h2' }), /the constraints or platforms of the service db exclude h2/);
   assert.match(await world.restore(), /^succeeded: restored on h3 .* The old data stays in h1:data /);
   await world.cluster.setNode('h1', 'ready');
-  assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h3 for db; stale on h1'], 'h3']);
+  assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h3 for db; split on h1'], 'h3']);
 });
 
 test('restore: a test stops no task, and leaves nothing behind', async () => {

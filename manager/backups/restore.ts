@@ -8,7 +8,7 @@ import type { Random } from '../../lib/random.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import { stagingName } from '../../model/volume/calls/staging.js';
-import { copyOn, withFilledCopy } from '../../model/volume/copies.js';
+import { copyOn, split, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
 import { lastingName } from '../../model/volume/names.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { BackupChoice, Volume } from '../../proto/types.js';
@@ -16,7 +16,9 @@ import { resolveNode } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
 import { refOf, shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
+import { markOf } from '../volumes/operation.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
+import type { Adopted } from '../volumes/transfer.js';
 import { progressOf, withStatus } from './backup.js';
 import { findBackup, repositoryOf } from './choice.js';
 import { loaderOf } from './loader.js';
@@ -65,7 +67,7 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
   run.report({ step: 'stopping the tasks' });
   await run.hold(limits.restore_pause_ms);
   run.report({ step: ADOPTING });
-  const setAside = await adopt(run, staging, options);
+  const { setAside, mark } = await adopt(run, staging, options);
   const done = `restored on ${shownNode(view, nodeId)} from ${described(backup, clock.now())}`;
   const earlier = volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${mayHaveReplaced(run)}`] : [];
   const notes = [...oldData(view, volume, nodeId, setAside), ...earlier, ...stillMissing(view, volume, nodeId)];
@@ -73,7 +75,10 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
     message: [done, ...notes].join('. '),
     change: (stored, view) => {
       checkNeeded(view, stored);
-      const filled = withFilledCopy(stored, { nodeId, setAside, now: rfc3339(clock.now()) });
+      const now = rfc3339(clock.now());
+      // A lost node has what was written since the backup, and its task may still be writing.
+      const leaves = isGone(view, stored.node_id) || stored.operation?.automatic ? split('lost') : stale(now);
+      const filled = withFilledCopy(stored, { nodeId, mark, setAside, leaves, now });
       return withStatus(filled, { restored: choice, restore_failure: '' });
     },
   };
@@ -103,12 +108,14 @@ function stage(
   });
 }
 
-/** Returns the name under which the node has set aside what it had. */
-async function adopt(run: Run, staging: string, { callNode }: Options): Promise<string> {
+async function adopt(run: Run, staging: string, { callNode }: Options): Promise<Adopted> {
   const { volume, operation, view, signal } = run;
-  const request = { volume: volume.name, staging, labels: labelsOf(view, volume) };
+  // If the commit fails, the record must still know the true copy's node by its mark.
+  const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
+  const request = { volume: volume.name, staging, labels: labelsOf(view, volume), mark };
   try {
-    return (await callNode(operation.node_id, 'staging-adopt', request, { signal })).setAside;
+    const result = await callNode(operation.node_id, 'staging-adopt', request, { signal });
+    return { setAside: result.setAside, mark: result.mark === mark ? mark : '' };
   } catch (error) {
     if (!hasCode(error, 'NODE_CALL_BROKEN') || operation.node_id !== volume.node_id) throw error;
     throw swarmError('RESTORE_UNCLEAR', { why: messageOf(error), left: mayHaveReplaced(run) }, { cause: error });
@@ -136,12 +143,11 @@ function checkNeeded(view: StoreView, volume: Volume): void {
 
 /** If the last step has begun, the node may have the restored data under the volume's name. No task may start on it. */
 function afterFailure(volume: Volume, message: string): Volume {
-  const { automatic, node_id, progress, requested_at: since } = must(volume.operation, 'the operation that fails');
+  const operation = must(volume.operation, 'the operation that fails');
+  const { automatic, node_id, progress, requested_at: since } = operation;
   const mayHaveCopy = progress?.step === ADOPTING && node_id !== volume.node_id && !copyOn(volume, node_id);
-  const copies = mayHaveCopy
-    ? [...volume.copies, { node_id, state: 'stale' as const, since, name: '' }]
-    : volume.copies;
-  return withStatus({ ...volume, copies }, automatic ? { restore_failure: message } : {});
+  const next = mayHaveCopy ? withCopy(volume, { node_id, state: 'stale', since, mark: markOf(operation) }) : volume;
+  return withStatus(next, automatic ? { restore_failure: message } : {});
 }
 
 /** Returns the labels with which a task would create the volume, such as that of its stack. */
@@ -167,12 +173,13 @@ function age(ms: Millis): string {
 /** Says where the data is that the restore has replaced. */
 function oldData(
   view: StoreView,
-  { name, node_id: old, has_data }: Volume,
+  { name, node_id: old, has_data, missing }: Volume,
   nodeId: string,
   setAside: string,
 ): string[] {
   const places = setAside === '' ? [] : [`${shownNode(view, nodeId)}:${setAside}`];
-  if (has_data && old !== nodeId && view.nodes.get(old)) places.unshift(`${shownNode(view, old)}:${name}`);
+  if (has_data && missing !== 'gone' && old !== nodeId && view.nodes.get(old))
+    places.unshift(`${shownNode(view, old)}:${name}`);
   return places.length === 0 ? [] : [`The old data stays in ${places.join(' and ')} until you remove it`];
 }
 

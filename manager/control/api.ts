@@ -252,7 +252,7 @@ function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
     getVolume: method('GetVolume', ({ ref }) => volumes.get(ref)),
     measureVolumes: method('MeasureVolumes', ({ ref }, { signal }) => volumes.measure(ref, signal)),
     useVolume: method('UseVolume', (request, { signal }) => volumes.use(request, signal)),
-    noteVolumeCopy: method('NoteVolumeCopy', (request) => emptyAnswer(volumes.noteCopy(request))),
+    noteVolumeCopy: method('NoteVolumeCopy', (request, { signal }) => emptyAnswer(volumes.noteCopy(request, signal))),
     removeVolumeCopy: method('RemoveVolumeCopy', (request, { signal }) =>
       emptyAnswer(volumes.removeCopy(request, signal)),
     ),

@@ -60,7 +60,7 @@ export class BackupApi {
     return this.#write((view) => {
       const volume = recordOf(view, ref);
       const { id: node_id } = placeOf(view, volume, request);
-      if (!test && !replace && volume.has_data && !isGone(view, volume.node_id))
+      if (!test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
       return withOperation(
         volume,

@@ -17,9 +17,14 @@ async function setUp(volume: VolumeInput = {}, engines = ['h1:data', 'h2:data'])
     if (nodes.fails) return Promise.reject(nodes.fails);
     if (call === 'volume-remove') nodes.has.delete(`${node}:${name}`);
     const found = (names ?? ['data']).filter((each) => nodes.has.has(`${node}:${each}`));
-    return Promise.resolve({ found: found.map((each) => [each, { bytes: 4096 }]) });
+    return Promise.resolve({ found: found.map((each) => [each, { bytes: 4096, empty: false, modified: 0 }]) });
   };
-  const api = new VolumeApi({ store: store.store, clock: store.clock, callNode: answer as CallNode });
+  const api = new VolumeApi({
+    store: store.store,
+    clock: store.clock,
+    random: store.options.random,
+    callNode: answer as CallNode,
+  });
   return {
     store,
     nodes,
@@ -142,15 +147,15 @@ test('remove: not even force removes a copy during an operation, or reports a mi
 
 test("a user's copy replaces what was known of its node, but not the true copy", async () => {
   const { store, api } = await setUp(on('h2', 'stale'));
-  for (const node of ['h1', 'h2']) await api.noteCopy({ name: 'data', node });
-  await api.noteCopy({ name: 'unknown', node: 'h3' });
+  for (const node of ['h1', 'h2']) await api.noteCopy({ name: 'data', node }, signal);
+  await api.noteCopy({ name: 'unknown', node: 'h3' }, signal);
   assert.deepEqual(store.records(), ['data on h1 for db; copied on h2']);
 });
 
 test("a user's copy is the data of a volume on which no task has run yet", async () => {
   for (const node_id of ['', 'h1', 'h2']) {
     const { store, api } = await setUp({ node_id, has_data: false });
-    await api.noteCopy({ name: 'data', node: 'h2' });
+    await api.noteCopy({ name: 'data', node: 'h2' }, signal);
     assert.deepEqual([store.records(), store.volume().has_data], [['data on h2 for db'], true], node_id);
   }
 });

@@ -1,28 +1,57 @@
-import { rfc3339, type Clock } from '../../lib/clock.js';
+import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
+import { newId } from '../../lib/id.js';
+import { limits } from '../../lib/limits.js';
+import type { Random } from '../../lib/random.js';
+import { graceOf } from '../../model/service/defaults.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
-import { copyOn, withTrueCopy } from '../../model/volume/copies.js';
+import type { VolumeFinding } from '../../model/volume/calls/survey.js';
+import {
+  copyOn,
+  decided,
+  isFollowed,
+  isReturned,
+  stale,
+  withCopy,
+  withoutTrueCopy,
+  withTrueCopy,
+  type Fate,
+} from '../../model/volume/copies.js';
+import { isSameCopy } from '../../model/volume/marks.js';
 import type { RemoveVolumeCopyRequest } from '../../proto/gen/swarm/v1/RemoveVolumeCopyRequest.js';
 import type { UseVolumeRequest } from '../../proto/gen/swarm/v1/UseVolumeRequest.js';
 import type { VolumeOnNode } from '../../proto/gen/swarm/v1/VolumeOnNode.js';
+import { sameMessage } from '../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
+import { isLost } from '../orchestrator/task.js';
 import { resolveNode } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { whyVolumeClosed } from '../tunnels/containers.js';
-import { resolveVolume, shownNode, tasksOn } from '../volumes/find.js';
+import { isAsAsked, isWrittenLate, namesOn, withAnswer, type Answer } from '../volumes/answer.js';
+import { surveyNode } from '../volumes/ask-node.js';
+import { refOf, resolveVolume, shownNode, tasksOn } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { checkIdle, ended, sharingOperation, updated } from '../volumes/operation.js';
 
+interface Options {
+  store: Store;
+  clock: Clock;
+  random: Random;
+  callNode: CallNode;
+}
+
+const MAY_HAVE_MORE = 'may have data that the true copy lacks';
+
 /** Serves the users' requests about the records of volumes and their copies. */
 export class VolumeApi {
+  readonly #options: Options;
   readonly #store: Store;
   readonly #clock: Clock;
-  readonly #callNode: CallNode;
 
-  constructor({ store, clock, callNode }: { store: Store; clock: Clock; callNode: CallNode }) {
-    this.#store = store;
-    this.#clock = clock;
-    this.#callNode = callNode;
+  constructor(options: Options) {
+    this.#options = options;
+    this.#store = options.store;
+    this.#clock = options.clock;
   }
 
   list(): Volume[] {
@@ -33,7 +62,12 @@ export class VolumeApi {
   }
 
   async measure(node: string, signal: AbortSignal): Promise<{ bytes: Record<string, number> }> {
-    const { found } = await this.#callNode(resolveNode(this.#store.view, node).id, 'volume-survey', {}, { signal });
+    const { found } = await this.#options.callNode(
+      resolveNode(this.#store.view, node).id,
+      'volume-survey',
+      {},
+      { signal },
+    );
     return {
       bytes: Object.fromEntries(found.flatMap(([name, { bytes }]) => (bytes === undefined ? [] : [[name, bytes]]))),
     };
@@ -43,40 +77,64 @@ export class VolumeApi {
     const known = this.get(ref);
     const nodeId = node === '' ? '' : resolveNode(this.#store.view, node).id;
     checkChoice(this.#store.view, known, nodeId);
-    try {
-      if (nodeId !== '' && nodeId !== known.node_id) await this.#checkExists(known.name, nodeId, signal);
-    } catch (error) {
-      if (!hasCode(error, 'NODE_TOO_OLD') || !copyOn(known, nodeId)) throw error;
-    }
+    const needsLook = nodeId !== '' && (nodeId !== known.node_id || known.missing !== 'present');
+    const mark = needsLook ? await this.#accept(known, nodeId, signal) : known.mark;
     await this.#store.update((view) => {
       const volume = this.#stored(known.id);
       checkChoice(view, volume, nodeId);
-      const now = rfc3339(this.#clock.now());
+      if (volume.generation !== known.generation) throw swarmError('VOLUME_CHANGED', { name: known.name });
+      const now = this.#clock.now();
       // Two records must not claim the same data.
       const former = rivalOf(view, volume, nodeId);
-      return [updated(chosen(volume, nodeId, now)), ...(former ? [updated(withoutTrueCopy(former, now))] : [])];
+      const next = chosen(view, volume, { nodeId, ...(needsLook && { mark }) }, now);
+      return [updated(next), ...(former ? [updated(withoutTrueCopy(former, rfc3339(now)))] : [])];
     });
     return this.#stored(known.id);
   }
-  async #checkExists(name: string, nodeId: string, signal: AbortSignal): Promise<void> {
-    const { found } = await this.#callNode(nodeId, 'volume-survey', { names: [name] }, { signal });
-    if (found.length === 0) throw swarmError('VOLUME_NO_COPY', { name, node: shownNode(this.#store.view, nodeId) });
+  /** Returns the mark that the node's copy has from now on. Throws VOLUME_NO_COPY and VOLUME_EMPTY. */
+  async #accept(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
+    const { view } = this.#store;
+    const { name } = volume;
+    try {
+      const { empty } = await this.#find(name, nodeId, signal);
+      if (empty && nodeId === volume.node_id)
+        throw swarmError('VOLUME_EMPTY', { name, node: shownNode(view, nodeId), ref: refOf(view, volume) });
+    } catch (error) {
+      if (!hasCode(error, 'NODE_TOO_OLD') || (!copyOn(volume, nodeId) && nodeId !== volume.node_id)) throw error;
+    }
+    return this.#mark(volume, nodeId, signal);
+  }
+  /** Throws VOLUME_NO_COPY. */
+  async #find(name: string, nodeId: string, signal: AbortSignal): Promise<VolumeFinding> {
+    const finding = (await surveyNode(this.#options, nodeId, { names: [name] }, signal)).found.get(name);
+    if (!finding) throw swarmError('VOLUME_NO_COPY', { name, node: shownNode(this.#store.view, nodeId) });
+    return finding;
+  }
+  /** Another copy gets a new mark, since the leader may be about to remove its old one. "": the node keeps none. */
+  async #mark(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
+    const { callNode, random } = this.#options;
+    const request = { name: volume.name, mark: (nodeId === volume.node_id && volume.mark) || newId(random) };
+    try {
+      return (await callNode(nodeId, 'volume-mark', request, { signal })).mark === request.mark ? request.mark : '';
+    } catch (error) {
+      if (hasCode(error, 'NODE_TOO_OLD')) return '';
+      throw error;
+    }
   }
 
   /** A name without a record needs no note: the survey finds the data when a service mounts it. */
-  noteCopy({ name, node }: VolumeOnNode): Promise<void> {
-    return this.#store.update((view) => {
-      const { id: nodeId } = resolveNode(view, node);
-      const records = [...view.volumes.byName(name)];
-      const [volume, ...more] = records.filter(({ services }) => services.length > 0);
-      const own = records.find(({ node_id }) => node_id === nodeId);
-      if (own) return own.has_data ? [] : [updated({ ...own, has_data: true })];
-      if (!volume || more.length > 0) return [];
+  async noteCopy({ name, node }: VolumeOnNode, signal: AbortSignal): Promise<void> {
+    const { id: nodeId } = resolveNode(this.#store.view, node);
+    const known = recordForCopy(this.#store.view, name, nodeId);
+    if (!known) return;
+    const mark = await this.#mark(known, nodeId, signal);
+    await this.#store.update((view) => {
+      const volume = this.#stored(known.id);
+      if (volume.node_id === nodeId) return [updated({ ...volume, has_data: true, missing: 'present', mark })];
       const now = rfc3339(this.#clock.now());
-      const copy: VolumeCopy = { node_id: nodeId, state: 'copied', since: now, name: '' };
-      const noted = { ...volume, copies: [...volume.copies.filter((each) => each !== copyOn(volume, nodeId)), copy] };
+      const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark });
       const isFirst = !volume.has_data && !volume.operation && tasksOn(view, volume).length === 0;
-      return [updated(isFirst ? withTrueCopy(noted, { nodeId, leaves: 'stale', now }) : noted)];
+      return [updated(isFirst ? withTrueCopy(noted, { nodeId, leaves: stale(now), now }) : noted)];
     });
   }
 
@@ -88,21 +146,35 @@ export class VolumeApi {
     if (closed) throw swarmError('VOLUME_CLOSED', { name, why: closed });
     const owner = ownerOf(view, name, nodeId);
     if (owner) checkIdle(owner.volume);
-    const why = force ? undefined : (whyNeeded(view, owner) ?? (await this.#whyLast(owner, signal)));
+    const why = force ? undefined : (whyNeeded(view, owner) ?? (await this.#whyNeededStill(owner, signal)));
     if (why !== undefined) throw swarmError('VOLUME_NEEDED', { name, node: shownNode(view, nodeId), why });
-    if (!owner) await this.#checkExists(name, nodeId, signal);
-    await this.#callNode(nodeId, 'volume-remove', { name }, { signal });
+    if (!owner) await this.#find(name, nodeId, signal);
+    await this.#options.callNode(nodeId, 'volume-remove', { name }, { signal });
     await this.#store.update((view) => this.#forget(ownerOf(view, name, nodeId)));
   }
-  /** The record does not know it if somebody has removed the true copy in the engine. */
-  async #whyLast(owner: Owner | undefined, signal: AbortSignal): Promise<string | undefined> {
-    if (!owner) return undefined;
-    const { name, node_id } = owner.volume;
-    const { found } = await this.#callNode(node_id, 'volume-survey', { names: [name] }, { signal });
-    const hasData = found.some(([, { empty }]) => !empty);
-    return hasData
-      ? undefined
-      : `is stale, but the true copy on ${shownNode(this.#store.view, node_id)} is missing or empty`;
+  /** Looks at both copies, since the record may not know yet that somebody has written to one, or removed the other. */
+  async #whyNeededStill(owner: Owner | undefined, signal: AbortSignal): Promise<string | undefined> {
+    if (!owner?.copy) return undefined;
+    const { volume, copy } = owner;
+    const ask = (id: string): Promise<Answer> => surveyNode(this.#options, id, { names: namesOn(volume, id) }, signal);
+    const [home, other] = await Promise.all([ask(volume.node_id), ask(copy.node_id)]);
+    await this.#store.update((view) => {
+      const stored = this.#stored(volume.id);
+      const current = [home, other].filter(({ nodeId }) => isAsAsked(stored, volume, nodeId) && !stored.operation);
+      const now = rfc3339(this.#clock.now());
+      const next = current.reduce((each, answer) => withAnswer(view, each, answer, now), stored);
+      return sameMessage(stored, next) ? [] : [updated(next)];
+    });
+    const { view } = this.#store;
+    const found = home.found.get(volume.name);
+    if (found?.empty !== false || !isSameCopy(found, volume.mark))
+      return `is stale, but the true copy on ${shownNode(view, volume.node_id)} is missing or empty`;
+    const name = copy.name || volume.name;
+    const finding = other.found.get(name);
+    if (finding && isWrittenLate(copy, finding))
+      return `was written after it had been replaced, and so ${MAY_HAVE_MORE}`;
+    const present = ownerOf(view, name, copy.node_id);
+    return present && whyNeeded(view, present);
   }
   #forget(owner: Owner | undefined): StoreChange[] {
     if (!owner) return [];
@@ -136,28 +208,43 @@ const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | unde
   );
 
 function checkChoice(view: StoreView, volume: Volume, nodeId: string): void {
-  const { name, services, in_use, shared } = volume;
+  const { name, spread_services, in_use, shared } = volume;
   checkIdle(volume);
-  if (shared || (in_use && services.length === 0)) throw swarmError('VOLUME_UNBOUND', { name });
+  if (shared || (in_use && !isFollowed(volume))) throw swarmError('VOLUME_UNBOUND', { name });
   const rival = rivalOf(view, volume, nodeId);
-  if (rival?.in_use) throw swarmError('VOLUME_TAKEN', { name, node: shownNode(view, nodeId), id: rival.id });
+  const isOfReplica = rival && !isFollowed(rival) && spread_services.length > 0;
+  if (rival?.in_use && !isOfReplica)
+    throw swarmError('VOLUME_TAKEN', { name, node: shownNode(view, nodeId), id: rival.id });
   if (rival) checkIdle(rival);
 }
 
 /** Returns the record after a user has chosen the copy of a node, or with "" an empty volume. */
-function chosen(volume: Volume, nodeId: string, now: string): Volume {
-  const isKept = nodeId === volume.node_id;
-  const next = isKept ? volume : { ...withTrueCopy(volume, { nodeId, leaves: 'stale', now }), has_data: nodeId !== '' };
-  return {
-    ...next,
-    copies: next.copies.map((copy) => ({ ...copy, state: 'stale' })),
-    // The survey after a recovery prefers the copy that has changed last, and so could overrule the user.
-    survey: next.survey === 'after_recovery' ? 'done' : next.survey,
+function chosen(view: StoreView, volume: Volume, choice: { nodeId: string; mark?: string }, now: Millis): Volume {
+  const { nodeId, mark = volume.mark } = choice;
+  /** The user gives up what a task writes while it is stopped, but not what one writes that nobody can stop. */
+  const givenUp = (node_id: string): Fate => {
+    const tasks = tasksOn(view, { ...volume, node_id }).filter((task) => !isLost(task, view));
+    const stop = tasks.length > 0 ? graceOf(tasks.map(({ spec }) => spec)) + limits.volume_stop_ms : 0;
+    return stale(rfc3339(now + stop));
   };
+  const returned = copyOn(volume, nodeId);
+  // A host that has joined again has left nothing on the node that it was.
+  const isLeft = view.nodes.get(volume.node_id) !== undefined && !(returned && isReturned(volume, returned));
+  const succession = { ...choice, leaves: givenUp(volume.node_id), now: rfc3339(now) };
+  const next: Volume =
+    nodeId === volume.node_id
+      ? { ...volume, mark, missing: 'present' }
+      : { ...withTrueCopy({ ...volume, has_data: volume.has_data && isLeft }, succession), has_data: nodeId !== '' };
+  const copies = next.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
+  return decided({ ...next, copies });
 }
 
-const withoutTrueCopy = (volume: Volume, now: string): Volume =>
-  withTrueCopy({ ...volume, has_data: false }, { nodeId: '', leaves: 'stale', now });
+/** Returns the record that must know of new data in the node's volume. */
+function recordForCopy(view: StoreView, name: string, nodeId: string): Volume | undefined {
+  const records = [...view.volumes.byName(name)];
+  const [bound, ...more] = records.filter(({ services }) => services.length > 0);
+  return records.find(({ node_id }) => node_id === nodeId) ?? (more.length === 0 ? bound : undefined);
+}
 
 /** The record that knows a volume of an engine. Without `copy`, that is its true copy. */
 interface Owner {
@@ -181,9 +268,10 @@ function whyNeeded(view: StoreView, owner: Owner | undefined): string | undefine
     return tracksVolumes(view.cluster()) ? 'is no copy of a volume that the swarm knows' : 'may be the only copy';
   if (!owner.copy) return 'is the true copy';
   if (owner.copy.state === 'stale') {
-    const { node_id, has_data } = owner.volume;
+    const { node_id, has_data, survey } = owner.volume;
+    if (survey !== 'done') return 'may be the true copy, since not all nodes have said yet what they have';
     const isReplaced = has_data && view.nodes.get(node_id)?.status.state === 'ready';
     return isReplaced ? undefined : 'is stale, but no node that is ready has a true copy with data';
   }
-  return owner.copy.state === 'split' ? 'may have data that the true copy lacks' : 'was put there by a user';
+  return owner.copy.state === 'split' ? MAY_HAVE_MORE : 'was put there by a user';
 }

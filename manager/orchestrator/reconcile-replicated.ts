@@ -7,6 +7,7 @@ import type { Moment, Plan, Slot } from './plan.js';
 import { lastWithData } from './data-node.js';
 import { fillSlot, slotState, tendSlot } from './slot.js';
 import { endedByItself, endedWithService, isLost } from './task.js';
+import { rankByData } from './volumes.js';
 
 /** Keeps as many slots at work as the service has replicas. Returns the slots that stay. */
 export function reconcileReplicated(plan: Plan, service: Service, replicas: number): Slot[] {
@@ -58,8 +59,8 @@ function scaleUp(
 }
 
 /**
- * Keeps running slots first, then those that spread evenly over the nodes, then the lowest numbers: the first task of a
- * stateful service is often its primary (as in swarmkit).
+ * Keeps the slots with the data first, then running ones, then those that spread evenly over the nodes, then the lowest
+ * numbers: the first task of a stateful service is often its primary (as in swarmkit).
  */
 function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[], replicas: number): NumberedSlot[] {
   const isRunning = ({ tasks }: Slot): boolean =>
@@ -69,9 +70,17 @@ function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[
     const node = slot.tasks.find(isWanted)?.node_id ?? '';
     const copy = node === '' ? Infinity : (copies.get(node) ?? 0) + 1;
     copies.set(node, copy);
-    return { slot, copy, idle: isRunning(slot) ? 0 : 1 };
+    return {
+      slot,
+      copy,
+      idle: isRunning(slot) ? 0 : 1,
+      data: rankByData(slot.place.slot, slot.tasks, service, plan.view),
+    };
   });
-  ranked.sort((a, b) => a.idle - b.idle || compare(a.copy, b.copy) || a.slot.place.slot - b.slot.place.slot);
+  ranked.sort(
+    (a, b) =>
+      compare(a.data, b.data) || a.idle - b.idle || compare(a.copy, b.copy) || a.slot.place.slot - b.slot.place.slot,
+  );
   for (const { slot } of ranked.slice(replicas)) vacate(plan, service, slot);
   const kept = ranked.slice(0, replicas).map(({ slot }) => slot);
   return kept.sort((a, b) => a.place.slot - b.place.slot);

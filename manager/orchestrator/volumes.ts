@@ -1,10 +1,11 @@
 /** What the records of volumes mean for tasks that have a node. The scheduler decides about the others. Pure. */
 import type { TaskError } from '../../model/reasons.js';
+import { localVolumes } from '../../model/service/local-volumes.js';
 import { isWanted } from '../../model/task/state.js';
-import { volumesUsedBy } from '../../model/volume/binding.js';
-import { copyOn } from '../../model/volume/copies.js';
-import type { Mounter } from '../../model/volume/names.js';
-import type { Service, Task } from '../../proto/types.js';
+import { onLossOf, volumesUsedBy } from '../../model/volume/binding.js';
+import { isReplacedOn } from '../../model/volume/copies.js';
+import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
+import type { Service, Task, Volume } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from '../volumes/needs.js';
 import { awaitsVolume, leftCopy, stoppedForHold } from '../volumes/waits.js';
@@ -44,7 +45,7 @@ export const awaitsRecord = (task: Task, service: Service, view: StoreView): boo
 /** Whether the records decide how long a slot waits for this node, and not the history of its tasks. */
 export function overrulesHistory(task: Task, nodeId: string, service: Service, view: StoreView): boolean {
   return needsOf(nextOf(task, service), service, view).some(
-    ({ volume, isStrict }) => isStrict || (volume && copyOn(volume, nodeId)?.state === 'stale'),
+    ({ volume, isStrict }) => isStrict || (volume && isReplacedOn(volume, nodeId)),
   );
 }
 
@@ -59,6 +60,24 @@ export function startsBesideOld(tasks: readonly Task[], service: Service, view: 
   if (!rulesOf(service).isStartFirst) return false;
   const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
   return old.length > 0 && !old.some((task) => sharesCopy(task, service, view));
+}
+
+/**
+ * Returns in which order slots stay when their service is scaled down, the lowest first. The task on a true copy stays,
+ * even if it does not run. Where each slot has its own volume, the first slots have the oldest data.
+ */
+export function rankByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
+  const task = tasks.findLast(isWanted);
+  if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
+  const { name } = service.spec;
+  const records = volumeNamesOf(task)
+    .flatMap((each) => [...view.volumes.byName(each)])
+    .filter((volume) => volume.services.includes(name) || volume.spread_services.includes(name));
+  const hasData = ({ node_id, has_data }: Volume): boolean =>
+    has_data && node_id === (task.node_id || task.data_node_id);
+  const isOwn = localVolumes(task.spec).some((source) => isNamedBySlot(source, task));
+  const isKept = (volume: Volume): boolean => onLossOf(volume, view.cluster()) !== 'empty';
+  return records.some((volume) => (isOwn ? volume.has_data && isKept(volume) : hasData(volume))) ? slot : Infinity;
 }
 
 /** Whether a volume of the task is being moved, which takes the task along. */

@@ -21,7 +21,7 @@ import { keepsOrigins } from '../store/origin.js';
 import { encodeTransaction, fitTransaction } from '../store/transaction.js';
 import { newEpoch } from '../timeline/keys.js';
 import { managerName, otherManagers, soleManager, type Survivor } from './sole-manager.js';
-import { doubtVolumes } from './volumes.js';
+import { doubtVolumes, withUnsurveyedNodes } from './volumes.js';
 
 export interface OfflineOptions {
   /** As ManagerOptions.dir. No other process may have it open. */
@@ -89,7 +89,7 @@ function closing(store: MemoryStore, survivor: Survivor, clock: Clock): Uint8Arr
   return applied(
     store,
     fitTransaction([
-      ...newEpoch(view, clock.now()),
+      ...newEpoch(view, clock.now()).map((change) => ({ ...change, object: withUnsurveyedNodes(change.object, view) })),
       ...soleManager(view, survivor),
       ...doubtVolumes(view, clock.now()),
     ]),

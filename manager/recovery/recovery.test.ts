@@ -90,13 +90,14 @@ async function writeLog(offline: OfflineOptions, kept: MemoryStore): Promise<voi
   await storage.close();
 }
 
-/** The cluster object is the one from before, with the time of the recovery. */
+/** The cluster object is the one from before, with the time of the recovery, and the nodes to ask for volumes. */
 function assertRecovered(view: StoreView, before: StoreView): void {
   const cluster = view.cluster();
   assert.deepEqual(cluster, {
     ...before.cluster(),
     version: cluster?.version,
     recovered_at: '2026-01-01T00:00:00.000Z',
+    unsurveyed_nodes: ['m1', 'm2', 'm3', 'w1'],
   });
 }
 

@@ -3,6 +3,7 @@ import type { Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
 import { taskReason } from '../../model/reasons.js';
+import { doubtLine, doubtsOf } from '../../model/volume/doubts.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import type { NodeVerdict } from '../../proto/gen/swarm/v1/NodeVerdict.js';
 import { constraintText, isMet, parseConstraint } from '../../model/service/constraint.js';
@@ -12,7 +13,6 @@ import type { Node, Service, Task } from '../../proto/types.js';
 import { lastWithData } from '../orchestrator/data-node.js';
 import { startsAt } from '../orchestrator/wait.js';
 import type { StoreView } from '../store/types.js';
-import { splitNote } from '../volumes/waits.js';
 import { formatDuration } from './figures.js';
 import { Demands } from './demands.js';
 import { nodeWithout } from './place.js';
@@ -33,7 +33,9 @@ export function* explainTask(view: StoreView, task: Task, now: Millis): Steps<Ex
     ...verdict,
     refusals: [...verdict.refusals, ...experience(view, task, verdict.node_id)],
   }));
-  const notes = terms.volumes.map((volume) => splitNote(view, volume));
+  const notes = terms.volumes
+    .flatMap((volume) => doubtsOf(volume, view))
+    .flatMap((doubt) => (doubt.kind === 'split' ? doubtLine(doubt) : []));
   return { task, summary: sentences(summary(view, task, verdicts, terms, now), ...notes), nodes };
 }
 

@@ -114,7 +114,7 @@ export function* draftVolumes(draft: Draft, changes: readonly Change[]): Steps {
     yield;
   }
   for (const name of names) {
-    for (const change of trackVolume(draft, name)) {
+    for (const change of trackVolume(draft, name, '')) {
       if (change.action === 'remove') draft.volumes.remove(change.object.id);
       else if (change.kind === 'volume') draft.volumes.put(change.object);
     }

@@ -257,15 +257,15 @@ class Pass {
   #assign(task: Task, info: NodeInfo, message: string): void {
     const status: TaskStatus = { ...task.status, timestamp: this.#timestamp, state: 'assigned', message, ...NO_ERROR };
     const assigned_generic_resources = this.#predecessors.without(task, info, () => info.assign(task));
-    const hasVolumes = localVolumes(task.spec).length > 0;
-    const expected_volumes = hasVolumes ? this.#termsOf(task).expectedOn(info.id) : task.expected_volumes;
-    const to = { ...task, node_id: info.id, assigned_generic_resources, expected_volumes, status };
+    const terms = localVolumes(task.spec).length > 0 ? this.#termsOf(task) : undefined;
+    const writes = terms?.writes(info.id, this.#timestamp);
+    const expected = writes && terms?.expectedOn(info.id, writes);
+    const to = { ...task, node_id: info.id, assigned_generic_resources, ...expected, status };
     this.#state.reserve(to);
-    this.decisions.push({ from: task, to, node: info.node, ...(hasVolumes && { volumes: this.#claim(task, to) }) });
+    this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(to, writes) }) });
   }
 
-  #claim(task: Task, assigned: Task): VolumeWrite[] {
-    const writes = this.#termsOf(task).writes(assigned.node_id, this.#timestamp);
+  #claim(assigned: Task, writes: readonly VolumeWrite[]): VolumeWrite[] {
     this.#draft.tasks.put(assigned);
     for (const { to } of writes) this.#draft.volumes.put(to);
     // If one transaction cannot hold them all, the task's successor claims the rest.

@@ -1,6 +1,7 @@
 import { atOnce } from '../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { makeVolumeCopy } from '../../proto/blank.js';
 import type { ServiceSpec, VolumeCopy } from '../../proto/types.js';
 import type { Commit } from '../store/types.js';
 import { JOB, specOf, START_FIRST, VolumeCluster } from '../testing/volume-cluster.js';
@@ -10,7 +11,7 @@ import { preview } from './preview.js';
 
 const on = (host: string) => ({ constraints: [`node.hostname==${host}`] });
 const NONE = { mode: { replicated: { replicas: 0 } } };
-const copy = (node_id: string, state: VolumeCopy['state']): VolumeCopy => ({ node_id, state, since: '', name: '' });
+const copy = (node_id: string, state: VolumeCopy['state']): VolumeCopy => makeVolumeCopy({ node_id, state });
 const why = (c: VolumeCluster, name: string) => atOnce(explainTask(c.view, c.task(name), c.clock.now()));
 const plan = (c: VolumeCluster, ...specs: ServiceSpec[]) =>
   atOnce(preview(c.view, { specs, remove_services: [] }, c.clock.now())).services;
@@ -120,7 +121,7 @@ test('volumes: a task that cannot run on its node says why, and what ends the wa
   assert.equal(err(), 'was removed. To end the wait, start without the data by "swarm volume use --empty data"');
   const backup_status = { ...c.volume().backup_status, last_good_at: '2026-01-01T00:00:00Z' };
   await c.change(updated({ ...c.volume(), backup_status, copies: [copy('h3', 'stale')] }));
-  assert.match(err(), /"swarm volume restore data", or .* "swarm volume use data h3", or .*--empty data"$/);
+  assert.match(err(), /"swarm volume use data h3", or .* "swarm volume restore data", or .*--empty data"$/);
   assert.equal(c.shown('db'), 'pending: awaits_volume');
 });
 
@@ -146,7 +147,10 @@ test('volumes: a fresh start avoids stale and split copies, and says so if no ot
   await c.setSpec('h3', { availability: 'pause' });
   const copies = [copy('h1', 'stale'), copy('h2', 'split')];
   await c.change(updated({ ...c.volume(), node_id: '', has_data: false, copies }));
-  assert.match(c.task('db').status.err, /"swarm volume use data h1", or remove it with "swarm volume rm h1:data"$/);
+  assert.match(
+    c.task('db').status.err,
+    /"swarm volume use data h1", or remove it with "swarm volume rm --force h1:data"$/,
+  );
   await c.setSpec('h3', { availability: 'active' });
   assert.equal(c.shown('db'), 'running on h3');
 });
@@ -165,7 +169,7 @@ test('volumes: under empty, a service that must go elsewhere takes the true copy
   await c.deploy('db', { cpus: 1 });
   await c.deploy('big', { cpus: 2 });
   assert.deepEqual([c.shown('big'), c.records()], ['running on h2', ['data on h1 for db, big; split on h2']]);
-  assert.match(why(c, 'big').summary, /Volume data is split\. The copy on node h2 may .* "swarm volume use data NODE"/);
+  assert.match(why(c, 'big').summary, /volume data is split: h2:data .* "swarm volume use data h1"/);
   await c.deploy('big', { image: 'app:2' });
   assert.equal(c.shown('big'), 'running on h2', 'it continues with what it has written');
 });

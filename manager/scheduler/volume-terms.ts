@@ -1,10 +1,12 @@
 /** What the records of volumes mean for the placement of one task, and what its placement means for them. Pure. */
+import { MARKS_LEVEL } from '../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import { tracksVolumes, volumesUsedBy } from '../../model/volume/binding.js';
-import { copyOn, withTrueCopy } from '../../model/volume/copies.js';
+import { copyOn, isFork, split, stale, withCopy, withTrueCopy } from '../../model/volume/copies.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
+import { nodeLevel } from '../features/levels.js';
 import { fitsPlacement, isAlive } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 import { boundServices, tasksOn } from '../volumes/find.js';
@@ -19,7 +21,14 @@ import {
   type KnownNeed,
   type Need,
 } from '../volumes/needs.js';
-import { awaitsFreeNode, awaitsRelease, awaitsReunion, awaitsVolume, whereIs } from '../volumes/waits.js';
+import {
+  awaitsCertainty,
+  awaitsFreeNode,
+  awaitsRelease,
+  awaitsReunion,
+  awaitsVolume,
+  whereIs,
+} from '../volumes/waits.js';
 
 /** A record before and after an assignment. If both are the same, the write only proves that it has not changed. */
 export interface VolumeWrite {
@@ -81,7 +90,7 @@ export class VolumeTerms {
     const { data_node_id: last } = this.#task;
     if (this.#bonds.length === 0) return [last];
     // The last task of the slot has worked on a split copy. Its successor continues there until a user decides.
-    const isOnSplit = this.#bonds.some(({ volume }) => copyOn(volume, last)?.state === 'split');
+    const isOnSplit = this.#bonds.some(({ volume }) => isFork(copyOn(volume, last)));
     const homes = this.#bonds.flatMap((bond) => (bond.home && !this.#startsBesideWriter(bond) ? bond.home : []));
     const copied = this.volumes.flatMap(({ copies }) => copies.filter(({ state }) => state === 'copied'));
     return [...(isOnSplit ? [last] : []), ...homes, ...copied.map(({ node_id }) => node_id)];
@@ -132,12 +141,17 @@ export class VolumeTerms {
     return blocked ? awaitsRelease(blocked) : { err: this.refusals(node.id).join('; '), reason_code: 'awaits_volume' };
   }
 
-  /** Returns the volumes that the node must already have. */
-  expectedOn(nodeId: string): string[] {
-    const expected = this.#bonds.filter(
-      ({ isStrict, volume }) => isStrict && volume.has_data && volume.node_id === nodeId,
-    );
-    return expected.map(({ name }) => name);
+  /** Returns what the node must find in the task's volumes, or put there. `writes`: those of the assignment. */
+  expectedOn(nodeId: string, writes: readonly VolumeWrite[]): Pick<Task, 'expected_volumes' | 'volume_marks'> {
+    const here = this.#bonds.flatMap((bond) => {
+      const volume = writes.find(({ from }) => from === bond.volume)?.to;
+      return volume?.node_id === nodeId ? [{ ...bond, volume }] : [];
+    });
+    const expected = here.filter(({ isStrict, home, volume }) => isStrict && home && volume.has_data);
+    return {
+      expected_volumes: expected.map(({ name }) => name),
+      volume_marks: Object.fromEntries(here.flatMap(({ name, volume: { mark } }) => (mark ? [[name, mark]] : []))),
+    };
   }
   /** Returns the writes that must be committed together with the assignment to the node. `now`: RFC 3339. */
   writes(nodeId: string, now: string): VolumeWrite[] {
@@ -151,9 +165,15 @@ export class VolumeTerms {
     // Only the service tells which records bind the task. The orchestrator is about to remove it.
     if (!this.#service && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
       return quiet('its service was removed');
+    const doubted = needs.flatMap(
+      ({ volume, isStrict }) => (volume && awaitsCertainty(this.#view, volume, isStrict)) ?? [],
+    );
+    if (doubted[0]) return { text: doubted[0].err, error: doubted[0] };
     const unknown = needs.find((need) => !isKnown(need));
     if (unknown) return quiet(`the leader asks the nodes who has volume ${unknown.name}`);
-    const blocked = this.awaitedHold ?? this.#bonds.find(({ volume, home }) => !home && isRelocating(volume))?.volume;
+    const isFilled = ({ volume, home }: Bond): boolean =>
+      isRelocating(volume) && (!home || volume.missing !== 'present');
+    const blocked = this.awaitedHold ?? this.#bonds.find(isFilled)?.volume;
     if (blocked) return { text: `it is ${awaitsRelease(blocked).err}`, error: awaitsRelease(blocked) };
     const busy = this.#bonds.find((bond) => tasksOn(this.#view, bond.volume).some((old) => this.#follows(old, bond)));
     return busy && quiet(`an earlier task still writes to volume ${busy.name}, and is being stopped`);
@@ -196,7 +216,7 @@ export class VolumeTerms {
 
   #claimed({ volume, home }: Bond, nodeId: string, now: string): Volume {
     if (nodeId === volume.node_id) return volume;
-    if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, leaves: 'stale', now });
+    if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, leaves: stale(now), now });
     const stays = (other: Task): boolean =>
       other.service_id !== this.#task.service_id &&
       other.job_iteration === null &&
@@ -204,12 +224,13 @@ export class VolumeTerms {
       isAlive(other, this.#view);
     // Another service that works on the true copy must find it there again after a restart.
     if (tasksOn(this.#view, volume).some(stays)) {
-      const old = copyOn(volume, nodeId);
-      if (old?.state === 'split') return volume;
-      const copies = volume.copies.filter((copy) => copy !== old);
-      return { ...volume, copies: [...copies, { node_id: nodeId, state: 'split', since: now, name: '' }] };
+      if (isFork(copyOn(volume, nodeId))) return volume;
+      return withCopy(volume, { ...copyOn(volume, nodeId), node_id: nodeId, since: now, ...split('forked') });
     }
-    return withTrueCopy({ ...volume, has_data: home !== undefined }, { nodeId, leaves: 'split', now });
+    const node = this.#view.nodes.get(nodeId);
+    // The task's id is as good as any other random one.
+    const mark = node && nodeLevel(node) >= MARKS_LEVEL ? this.#task.id : '';
+    return withTrueCopy({ ...volume, has_data: home !== undefined }, { nodeId, mark, leaves: split('forked'), now });
   }
 }
 

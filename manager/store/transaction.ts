@@ -239,6 +239,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     data_node_id: task.data_node_id,
     follows: task.follows,
     expected_volumes: task.expected_volumes,
+    volume_marks: task.volume_marks,
     excused: task.excused,
     not_ready_since: task.not_ready_since,
     canary: task.canary,

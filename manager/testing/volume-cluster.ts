@@ -2,7 +2,7 @@
 import { millisToNanos, rfc3339, type Millis } from '../../lib/clock.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
-import { withFilledCopy } from '../../model/volume/copies.js';
+import { stale, withFilledCopy } from '../../model/volume/copies.js';
 import type { NodeSpecInput } from '../../proto/gen/swarm/v1/NodeSpec.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
@@ -13,6 +13,7 @@ import { isLost } from '../orchestrator/task.js';
 import { TaskReaper } from '../orchestrator/task-reaper.js';
 import { Scheduler } from '../scheduler/scheduler.js';
 import type { StoreChange } from '../store/types.js';
+import type { AskNode } from '../volumes/ask-node.js';
 import { ended, updated, withOperation } from '../volumes/operation.js';
 import { VolumeSurveyor } from '../volumes/surveyor.js';
 import { VolumeTracker } from '../volumes/tracker.js';
@@ -67,16 +68,16 @@ export class VolumeCluster extends VolumeStore {
   }
   #startLoops(): void {
     const finding = { shared: false, empty: false, modified: 0 };
-    const ask = async (nodeId: string, names: string[]) => {
+    const ask: AskNode = async (nodeId, { names }) => {
       await this.surveys;
       const has = (name: string): boolean =>
         [...this.view.volumes.byName(name)].some((volume) =>
           [volume, ...volume.copies].some(({ node_id }) => node_id === nodeId),
         );
-      return new Map(names.filter(has).map((name) => [name, finding]));
+      return { nodeId, found: new Map(names.filter(has).map((name) => [name, finding])) };
     };
     for (const Loop of [Orchestrator, TaskReaper, VolumeTracker, Scheduler]) new Loop(this.options).start();
-    new VolumeSurveyor({ ...this.options, ask }).start();
+    new VolumeSurveyor({ ...this.options, ask, onSkipped: () => undefined }).start();
   }
 
   /** Lets the loops and the nodes work until nothing changes any more, then lets `ms` pass, and does so again. */
@@ -139,7 +140,8 @@ export class VolumeCluster extends VolumeStore {
   /** Ends the operation and its hold. With `nodeId`, it has put the data there. */
   end(nodeId?: string, id = 'data'): Promise<void> {
     const now = this.clock.now();
-    const volume = nodeId ? withFilledCopy(this.volume(id), { nodeId, now: rfc3339(now) }) : this.volume(id);
+    const filled = { leaves: stale(rfc3339(now)), now: rfc3339(now) };
+    const volume = nodeId ? withFilledCopy(this.volume(id), { nodeId, ...filled }) : this.volume(id);
     return this.change(updated(ended(volume, { state: 'succeeded', message: '' }, now)));
   }
 

@@ -15,7 +15,7 @@ const hex = (value: number, digits: number): string => value.toString(16).padSta
 const epochOf = (cluster: Cluster | undefined): Millis => (cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0);
 
 /** Returns the write of a recovery. The epoch rises even if the clock is wrong. */
-export function newEpoch(view: StoreView, now: Millis): StoreChange[] {
+export function newEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
   const cluster = view.cluster();
   if (!cluster || !keepsOrigins(view)) return [];
   const recovered_at = rfc3339(Math.max(now, epochOf(cluster) + 1));

@@ -1,15 +1,41 @@
 /** Asks a node about its volumes, in the way that its version supports. */
 import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
-import { hasCode } from '../../lib/errors.js';
+import type { Clock } from '../../lib/clock.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import type { TaskContainers } from '../../model/cluster-api.js';
+import type { RequestOf } from '../../model/volume/calls/calls.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 import { nodeEngine } from '../tunnels/node-engine.js';
+import type { Answer } from './answer.js';
 import type { CallNode } from './node-calls.js';
-import type { AskNode } from './surveyor.js';
 
-export function askNode(call: CallNode, dial: TaskContainers['dial']): AskNode {
+export type Question = RequestOf<'volume-survey'> & { names: string[] };
+
+/** Rejects if the node does not answer in time. */
+export type AskNode = (nodeId: string, question: Question, signal: AbortSignal) => Promise<Answer>;
+
+interface Options {
+  callNode: CallNode;
+  clock: Clock;
+}
+
+/** Throws NODE_TOO_OLD, and the errors of the call. */
+export async function surveyNode({ callNode, clock }: Options, ...call: Parameters<AskNode>): Promise<Answer> {
+  const [nodeId, question, signal] = call;
+  const began = clock.now();
+  const { found, now = began } = await callNode(nodeId, 'volume-survey', question, { signal });
+  const corrected = found.map(([name, finding]): [string, VolumeFinding] => [
+    name,
+    { ...finding, modified: finding.modified && finding.modified + began - now },
+  ]);
+  return { nodeId, found: new Map(corrected) };
+}
+
+export function askNode(options: Options & { dial: TaskContainers['dial'] }): AskNode {
+  const { clock, dial } = options;
   /** The engine tells which volumes exist, but not what is in them. */
-  const askEngine: AskNode = async (nodeId, names, signal) => {
+  const askEngine: AskNode = async (nodeId, { names }, signal) => {
     const { engine, close } = nodeEngine(() => dial(nodeId, signal));
     const found = new Map<string, VolumeFinding>();
     try {
@@ -20,14 +46,21 @@ export function askNode(call: CallNode, dial: TaskContainers['dial']): AskNode {
     } finally {
       close();
     }
-    return found;
+    return { nodeId, found };
   };
-  return async (nodeId, names, signal) => {
+  return async (nodeId, question, callers) => {
+    const late = new AbortController();
+    const signal = AbortSignal.any([callers, late.signal]);
+    const cancel = clock.after(limits.volume_survey_ms, () =>
+      late.abort(swarmError('CANCELLED', { why: 'no answer in time' })),
+    );
     try {
-      return new Map((await call(nodeId, 'volume-survey', { names }, { signal })).found);
+      return await surveyNode(options, nodeId, question, signal);
     } catch (error) {
-      if (hasCode(error, 'NODE_TOO_OLD')) return askEngine(nodeId, names, signal);
+      if (hasCode(error, 'NODE_TOO_OLD')) return await askEngine(nodeId, question, signal);
       throw error;
+    } finally {
+      cancel();
     }
   };
 }

@@ -3,6 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
+import { meantOf, namesIn, volumeRef } from '../../model/volume/refs.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
 import { nodeName, resolveNode } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
@@ -16,9 +17,7 @@ export function resolveVolume(view: StoreView, ref: string): Volume {
   const name = ref.slice(at + 1);
   const nodeId = at > 0 ? resolveNode(view, ref.slice(0, at)).id : undefined;
   const named = [...view.volumes.byName(name)].filter(({ node_id }) => nodeId === undefined || node_id === nodeId);
-  // The tasks of a global service may mount the volume of a database too. The user means the database's.
-  const bound = named.filter(({ services }) => services.length > 0);
-  const found = bound.length > 0 ? bound : named;
+  const found = meantOf(named);
   if (found.length > 1) {
     const refs = someOf(found.map((volume) => refOf(view, volume)));
     throw swarmError('VOLUME_AMBIGUOUS', { name, count: found.length, refs });
@@ -33,12 +32,14 @@ export function resolveVolume(view: StoreView, ref: string): Volume {
 }
 
 /** Returns how a user names the volume in a command. */
-export function refOf(view: StoreView, volume: Volume): string {
-  const isAlone = [...view.volumes.byName(volume.name)].every(
-    ({ id, services }) => id === volume.id || (services.length === 0 && volume.services.length > 0),
-  );
-  if (isAlone) return volume.name;
-  return view.nodes.get(volume.node_id) ? `${shownNode(view, volume.node_id)}:${volume.name}` : volume.id;
+export const refOf = (view: StoreView, volume: Volume): string =>
+  volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view));
+
+/** Returns an id for a new record: the wish, or that with a number. */
+export function freeId(wish: string, isTaken: (id: string) => boolean): string {
+  let id = wish;
+  for (let number = 2; isTaken(id); number++) id = `${wish}-${number}`;
+  return id;
 }
 
 /** Returns the node's name, or its id if it was removed. */
@@ -52,6 +53,16 @@ export function tasksOn(view: StoreView, { name, node_id }: Pick<Volume, 'name' 
   return [...view.tasks.byVolume(name)].filter(
     (task) => task.node_id === node_id && isAtLeast(task.status.state, 'assigned') && !isTerminal(task.status.state),
   );
+}
+
+/** Whether the task's program may have written to its volumes. */
+export const hasStarted = ({ running_since, status: { state } }: Task): boolean =>
+  running_since !== '' || state === 'starting' || state === 'complete';
+
+/** Whether the task may have written to the true copy, and not to an earlier one on that node. */
+export function hasUsed(task: Task, { name, node_id, mark }: Volume): boolean {
+  if (task.node_id === '' || task.node_id !== node_id || !hasStarted(task)) return false;
+  return mark === '' || task.volume_marks[name] === mark || !isTerminal(task.status.state);
 }
 
 /** Returns the stored services whose tasks go to the true copy. */

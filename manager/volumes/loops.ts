@@ -8,6 +8,7 @@ import type { LeaderLoop } from '../store/types.js';
 import { askNode } from './ask-node.js';
 import { moveProcedure } from './move.js';
 import type { CallNode } from './node-calls.js';
+import { NodeSurveyor } from './node-surveyor.js';
 import { VolumeOperations, type Procedures } from './operations.js';
 import { VolumeSurveyor } from './surveyor.js';
 
@@ -24,8 +25,11 @@ export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     test: testProcedure(options),
     move: moveProcedure(options.callNode),
   };
+  const ask = askNode(options);
+  const nodes = new NodeSurveyor({ ...options, ask });
   return [
-    new VolumeSurveyor({ ...options, ask: askNode(options.callNode, options.dial) }),
+    new VolumeSurveyor({ ...options, ask, onSkipped: (nodeId) => nodes.survey(nodeId) }),
+    nodes,
     new VolumeOperations({ ...options, procedures }),
     new BackupScheduler(options),
     new LossRestorer(options),

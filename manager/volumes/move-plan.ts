@@ -105,8 +105,11 @@ function checkSource(view: StoreView, volume: Volume): void {
   if (why) throw refused(name, why);
 }
 
-function whyUnmovable(view: StoreView, { shared, survey, has_data, services, in_use, node_id }: Volume): string {
+function whyUnmovable(view: StoreView, volume: Volume): string {
+  const { shared, survey, has_data, services, in_use, node_id } = volume;
   if (shared) return 'it has a driver or options, so its data does not belong to one node';
+  if (volume.missing !== 'present' || survey === 'after_recovery')
+    return 'it is not certain where its data is. "swarm status" says why, and what to do';
   if (!has_data) return survey === 'done' ? 'no task has used it yet, so it has no data' : SURVEY_DUE;
   if (in_use && services.length === 0)
     return 'its service has several tasks, each of which uses the copy of its own node. "swarm volume cp" copies one';

@@ -5,7 +5,7 @@ import { limits } from '../../lib/limits.js';
 import { loginFor } from '../../model/image/registry-login.js';
 import { graceOf } from '../../model/service/defaults.js';
 import type { Changes } from '../../model/volume/calls/transfer.js';
-import { copyOn, withFilledCopy } from '../../model/volume/copies.js';
+import { copyOn, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
 import type { Volume } from '../../proto/types.js';
 import { isLost } from '../orchestrator/task.js';
 import { formatBytes, formatDuration } from '../scheduler/figures.js';
@@ -14,7 +14,7 @@ import { Pace } from './move-pace.js';
 import { planMove, type MovePlan } from './move-plan.js';
 import type { CallNode } from './node-calls.js';
 import type { Outcome, Procedure, Run } from './run.js';
-import { onNode, VolumeTransfer } from './transfer.js';
+import { onNode, VolumeTransfer, type Adopted } from './transfer.js';
 
 /** Without --max-pause, the tasks may be stopped for this many times the expected pause. */
 const LEEWAY = 4;
@@ -55,14 +55,15 @@ class Move {
     this.#plan();
     // If the move ends between the adoption and its commit, the new node has a copy that no task may use.
     await run.update((volume) => this.#withStaleCopy(volume));
-    const asides = new Map<string, string>();
-    for (const transfer of this.#transfers) asides.set(transfer.volume.id, await transfer.adopt());
+    const adopted = new Map<string, Adopted>();
+    for (const transfer of this.#transfers) adopted.set(transfer.volume.id, await transfer.adopt(run.mark));
     return {
-      message: this.#summary([...asides.values()].filter((name) => name !== '')),
+      message: this.#summary([...adopted.values()].flatMap(({ setAside }) => setAside || [])),
       change: (volume, view) => {
         if (tasksOn(view, volume).some((task) => !isLost(task, view))) throw this.#refused('a task has started on it');
         const now = rfc3339(run.clock.now());
-        return withFilledCopy(volume, { nodeId: this.#nodeId, setAside: asides.get(volume.id) ?? '', now });
+        const succession = { nodeId: this.#nodeId, ...adopted.get(volume.id), leaves: stale(now), now };
+        return withFilledCopy(this.#withoutStaleCopy(volume), succession);
       },
     };
   }
@@ -140,7 +141,11 @@ class Move {
   #withStaleCopy(volume: Volume): Volume {
     if (copyOn(volume, this.#nodeId)) return volume;
     const since = rfc3339(this.#run.clock.now());
-    return { ...volume, copies: [...volume.copies, { node_id: this.#nodeId, state: 'stale', since, name: '' }] };
+    return withCopy(volume, { node_id: this.#nodeId, since, mark: this.#run.mark, ...stale(since) });
+  }
+  /** Data that the new node has set aside is only stale if it was so before this move. */
+  #withoutStaleCopy(volume: Volume): Volume {
+    return { ...volume, copies: volume.copies.filter(({ mark }) => mark !== this.#run.mark) };
   }
 
   #summary(asides: readonly string[]): string {

@@ -2,14 +2,13 @@
 import { isJob } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
 import { bindingsOf, onLossOf, type Binding } from '../../model/volume/binding.js';
-import { copyOn } from '../../model/volume/copies.js';
+import { copyOn, isReplacedOn } from '../../model/volume/copies.js';
 import { lastingName, type Mounter } from '../../model/volume/names.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
 import { fitsPlacement, isLost } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
-import { tasksOn } from './find.js';
-import { hasStarted } from './records.js';
+import { hasStarted, hasUsed, tasksOn } from './find.js';
 
 /** A volume whose true copy a task needs. */
 export interface Need extends Binding {
@@ -60,7 +59,7 @@ export function hasHome(volume: Volume, view: StoreView): boolean {
   if (volume.node_id === '') return false;
   if (volume.has_data) return true;
   if (tasksOn(view, volume).some((task) => task.status.state !== 'assigned' || !isLost(task, view))) return true;
-  return [...view.tasks.byVolume(volume.name)].some((task) => task.node_id === volume.node_id && hasStarted(task));
+  return [...view.tasks.byVolume(volume.name)].some((task) => hasUsed(task, volume));
 }
 
 /**
@@ -88,10 +87,10 @@ export const bothWrite = (a: Mounter, b: Mounter, name: string): boolean => writ
 export const withHoldOn = (view: StoreView, name: string, nodeId: string): Volume | undefined =>
   [...view.volumes.byName(name)].find(({ hold, node_id }) => hold && nodeId !== '' && node_id === nodeId);
 
-/** Whether the task is on a copy that its record has replaced, or does not know. A split copy may be used. */
+/** Whether the task is on a copy that its record has replaced, or does not know. A fork may be used. */
 export function isOnWrongCopy(task: Task, { volume }: KnownNeed): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;
-  const copy = copyOn(volume, task.node_id);
+  if (copyOn(volume, task.node_id)) return isReplacedOn(volume, task.node_id);
   // A job may have begun before it joined the record.
-  return copy ? copy.state === 'stale' : task.job_iteration === null || !hasStarted(task);
+  return task.job_iteration === null || !hasStarted(task);
 }

@@ -18,6 +18,9 @@ export function sharingOperation(view: StoreView, { id, operation }: Volume): Vo
     .filter((volume) => volume.operation?.id === operation.id);
 }
 
+/** Returns the mark for the copy that the present attempt fills. */
+export const markOf = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
+
 /** Throws VOLUME_BUSY while an operation runs. */
 export function checkIdle({ name, operation }: Volume): void {
   if (operation) throw swarmError('VOLUME_BUSY', { name, kind: operation.kind });

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { sleep } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { withFilledCopy } from '../../model/volume/copies.js';
+import { stale, withFilledCopy } from '../../model/volume/copies.js';
 import { VolumeStore } from '../testing/volumes.js';
 import { ended, updated, withOperation } from './operation.js';
 import { VolumeOperations } from './operations.js';
@@ -14,7 +14,10 @@ const moving = (ms: number, more: Partial<Procedure> = {}): Procedure => ({
   async run(run) {
     await run.hold(60_000);
     await sleep(run.clock, ms);
-    return { message: 'moved', change: (volume) => withFilledCopy(volume, { nodeId: 'h2', now: '' }) };
+    return {
+      message: 'moved',
+      change: (volume) => withFilledCopy(volume, { nodeId: 'h2', leaves: stale(''), now: '' }),
+    };
   },
   ...more,
 });

@@ -4,8 +4,8 @@ import { limits } from '../../lib/limits.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
 import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
-import { ownNamesOf } from '../../model/volume/binding.js';
-import { copyOn, outdated } from '../../model/volume/copies.js';
+import { onLossOf, ownNamesOf } from '../../model/volume/binding.js';
+import { copyOn, isFollowed, outdated, split, withCopy, withoutTrueCopy } from '../../model/volume/copies.js';
 import { lastingName, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeVolume, sameMessage } from '../../proto/objects.js';
@@ -13,7 +13,8 @@ import type { OnLoss, Service, Task, Volume, VolumePolicy } from '../../proto/ty
 import { hasCrashed } from '../orchestrator/restart.js';
 import { fitsPlacement } from '../orchestrator/task.js';
 import type { StoreChange, StoreView } from '../store/types.js';
-import { shownNode, tasksOn } from './find.js';
+import { freeId, hasStarted, hasUsed, shownNode, tasksOn } from './find.js';
+import { writesTo } from './needs.js';
 
 /** A service that mounts the volume. */
 interface User {
@@ -26,20 +27,23 @@ interface User {
   isBound: boolean;
 }
 
-/** Returns the changes for the records of this name. */
-export function trackVolume(view: StoreView, name: string): StoreChange[] {
+/** Returns the changes for the records of this name. `now`: RFC 3339. */
+export function trackVolume(view: StoreView, name: string, now: string): StoreChange[] {
   const stored = [...view.volumes.byName(name)];
   const records = new Records(view, name, stored);
   const users = usersOf(view, name, stored);
   const [bound, unbound] = [users.filter(({ isBound }) => isBound), users.filter(({ isBound }) => !isBound)];
-  for (const { service } of unbound) records.leave(service);
+  for (const { service } of unbound) records.spread(service);
+  const returned = bound.filter(({ service }) => records.rejoin(service));
   for (const user of bound) if (!isJob(user.service.spec)) records.joinService(user);
-  for (const { tasks } of unbound) for (const task of tasks) if (hasStarted(task)) records.noteOwnCopy(task.node_id);
+  for (const { tasks } of unbound) for (const task of tasks) if (hasStarted(task)) records.noteOwnCopy(task);
   for (const user of bound) if (isJob(user.service.spec)) records.joinJob(user, unbound);
-  const next = records.all
-    .map((volume) => refreshed(view, volume, users))
-    .filter((one) => isWorthKeeping(view, one, records.all));
-  return changesBetween(stored, next);
+  records.refresh(users);
+  for (const user of bound) records.gather(user.service, returned.includes(user), now);
+  return changesBetween(
+    stored,
+    records.all.filter((one) => isWorthKeeping(view, one, records.all)),
+  );
 }
 
 class Records {
@@ -53,9 +57,19 @@ class Records {
     this.#name = name;
   }
 
-  leave({ spec }: Service): void {
-    const volume = this.#of(spec.name);
-    if (volume) this.#put({ ...volume, services: volume.services.filter((name) => name !== spec.name) });
+  /** A service with several tasks is not bound to its true copy, but the record remembers it. */
+  spread({ spec: { name } }: Service): void {
+    const volume = this.#of(name);
+    if (!volume) return;
+    const spread_services = [...volume.spread_services, name].slice(-limits.volume_former_services_max);
+    this.#put({ ...volume, services: without(volume.services, name), spread_services });
+  }
+  /** Binds a service that has one task again to the copy that it had before. Returns whether there is one. */
+  rejoin(service: Service): boolean {
+    const { name } = service.spec;
+    const volume = this.all.find(({ spread_services }) => spread_services.includes(name));
+    if (volume) this.#join({ ...volume, spread_services: without(volume.spread_services, name) }, service);
+    return volume !== undefined;
   }
 
   /**
@@ -86,31 +100,49 @@ class Records {
       own ??
       prefer(this.all.filter(({ services }) => !services.some((name) => this.#isApart(name, service))));
     if (own && volume === own) return;
-    this.leave(service);
+    if (own) this.#put({ ...own, services: without(own.services, service.spec.name) });
     this.#join(volume ?? this.#create(service.spec.name, homeOf(tasks)), service);
   }
 
-  /** Records the copy that a task without a binding has made on its node. */
-  noteOwnCopy(nodeId: string): void {
-    if (!this.#view.nodes.get(nodeId) || this.all.some((volume) => volume.node_id === nodeId || copyOn(volume, nodeId)))
-      return;
-    const id = this.#freeId(`${this.#name}@${shownNode(this.#view, nodeId)}`);
+  /** Records the copy that a task without a binding has made on its node, or has made its own by writing to it. */
+  noteOwnCopy(task: Task): void {
+    const { node_id: nodeId } = task;
+    const known = this.all.find((volume) => volume.node_id === nodeId || copyOn(volume, nodeId));
+    const copy = known && copyOn(known, nodeId);
+    const takesOver = copy && copy.state !== 'split' && isWanted(task) && writesTo(task, this.#name);
+    if (!this.#view.nodes.get(nodeId) || (known && (!takesOver || known.operation))) return;
+    if (known) this.#put({ ...known, copies: known.copies.filter((each) => each !== copy) });
+    const id = freeId(`${this.#name}@${shownNode(this.#view, nodeId)}`, this.#isTaken);
     this.#put(makeVolume({ id, name: this.#name, node_id: nodeId, generation: 1, has_data: true, survey: 'due' }));
   }
 
+  refresh(users: readonly User[]): void {
+    for (const volume of this.all) this.#put(refreshed(this.#view, volume, users));
+  }
+
+  /**
+   * The copies that other tasks of the service have left have writes that its true copy lacks, so they are split. One
+   * that its constraints exclude may be the data of another service, unless this one has just had several tasks.
+   */
+  gather(service: Service, hasReturned: boolean, now: string): void {
+    for (const other of this.all) {
+      const own = this.#of(service.spec.name);
+      const { node_id, has_data, mark, in_use, operation, shared } = other;
+      if (!own || own.node_id === '' || own.node_id === node_id || own.shared || isJob(service.spec)) continue;
+      if (isFollowed(other) || in_use || operation || shared || !has_data || !this.#view.nodes.get(node_id)) continue;
+      if (!hasReturned && !this.#suits(other, service)) continue;
+      this.#put(withCopy(own, { node_id, mark, since: now, ...split('replica') }));
+      this.#put(withoutTrueCopy(other, now));
+    }
+  }
+
   #create(service: string, home: string | undefined): Volume {
-    const id = this.#isTaken(this.#name) ? this.#freeId(`${this.#name}@${service}`) : this.#name;
+    const id = this.#isTaken(this.#name) ? freeId(`${this.#name}@${service}`, this.#isTaken) : this.#name;
     const place = home === undefined ? {} : { node_id: home, generation: 1, has_data: true };
     return makeVolume({ id, name: this.#name, survey: 'due', ...place });
   }
-  #freeId(wish: string): string {
-    let id = wish;
-    for (let number = 2; this.#isTaken(id); number++) id = `${wish}-${number}`;
-    return id;
-  }
-  #isTaken(id: string): boolean {
-    return this.#view.volumes.get(id) !== undefined || this.all.some((volume) => volume.id === id);
-  }
+  readonly #isTaken = (id: string): boolean =>
+    this.#view.volumes.get(id) !== undefined || this.all.some((volume) => volume.id === id);
 
   #join(volume: Volume, { spec }: Service): void {
     const former = volume.services.filter((name) => !this.#view.services.byName(name));
@@ -161,7 +193,9 @@ class Records {
 
 function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User[] {
   const tasks = groupBy(view.tasks.byVolume(name), (task) => task.service_id);
-  const listed = stored.flatMap(({ services }) => services.flatMap((each) => view.services.byName(each)?.id ?? []));
+  const listed = stored
+    .flatMap(({ services, spread_services }) => [...services, ...spread_services])
+    .flatMap((each) => view.services.byName(each)?.id ?? []);
   return [...new Set([...tasks.keys(), ...listed])].flatMap((id) => {
     const service = view.services.get(id);
     if (!service) return [];
@@ -174,9 +208,7 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
   });
 }
 
-/** Whether the task's program may have written to its volumes. */
-export const hasStarted = ({ running_since, status: { state } }: Task): boolean =>
-  running_since !== '' || state === 'starting' || state === 'complete';
+const without = (names: readonly string[], name: string): string[] => names.filter((each) => each !== name);
 
 /**
  * Returns the node on which the tasks have their data: where one runs or is about to, or else where the last one of the
@@ -196,21 +228,32 @@ function homeOf(tasks: readonly Task[]): string | undefined {
 /** Returns the record with what its users and tasks show now. */
 function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volume {
   const isHere = ({ node_id }: Task): boolean => node_id !== '' && node_id === volume.node_id;
+  const spread_services = volume.node_id === '' ? [] : volume.spread_services;
+  const isSpread = ({ spec }: Service): boolean => spread_services.includes(spec.name);
   const users = all.filter(({ service, tasks, isBound }) =>
-    isBound ? volume.services.includes(service.spec.name) : tasks.some(isHere),
+    isBound ? volume.services.includes(service.spec.name) : isSpread(service) || tasks.some(isHere),
   );
   const in_use = users.length > 0;
   const isUp = view.nodes.get(volume.node_id)?.status.state === 'ready';
   const isWritten = isUp && tasksOn(view, volume).some((task) => isWanted(task) && hasStarted(task));
   const copies = volume.copies.filter(({ node_id }) => view.nodes.get(node_id));
+  const policy = in_use ? policyOf(users, volume.name) : volume.policy;
+  const isKept = volume.has_data && onLossOf({ policy }, view.cluster()) !== 'empty';
+  const goesWithout = ({ service, tasks }: User): boolean => {
+    const wanted = tasks.filter(isWanted);
+    const isRemote = (task: Task): boolean => task.node_id !== '' && !isHere(task);
+    return isSpread(service) && !isJob(service.spec) && wanted.length > 0 && wanted.every(isRemote);
+  };
   return {
     ...volume,
+    spread_services,
+    bypassed: isKept && users.some(goesWithout),
     in_use,
     // While nothing used it, somebody may have removed it in the engine.
     survey: in_use && !volume.in_use && volume.survey === 'done' ? 'due' : volume.survey,
-    has_data: volume.has_data || users.some(({ tasks }) => tasks.some((task) => isHere(task) && hasStarted(task))),
+    has_data: volume.has_data || users.some(({ tasks }) => tasks.some((task) => hasUsed(task, volume))),
     copies: isWritten ? copies.map(outdated) : copies,
-    policy: in_use ? policyOf(users, volume.name) : volume.policy,
+    policy,
   };
 }
 
@@ -236,12 +279,12 @@ function policyOf(users: readonly User[], name: string): VolumePolicy {
 
 /** A record goes when nothing uses it and no data is known, or when a bound service has taken over its copy. */
 function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
-  const { node_id, services, in_use, has_data, copies, operation, backup_status } = volume;
+  const { node_id, in_use, has_data, copies, operation, backup_status } = volume;
   if (operation) return true;
   // The command that has tried a backup of an unknown volume reads the result here. The next survey forgets it.
   if (volume.generation === 0 && volume.history.length > 0) return true;
-  const isTakenOver = all.some((other) => other.node_id === node_id && other.services.length > 0);
-  if (services.length === 0 && isTakenOver) return false;
+  const isTakenOver = node_id !== '' && all.some((other) => other.node_id === node_id && isFollowed(other));
+  if (!isFollowed(volume) && isTakenOver) return false;
   const hasNode = view.nodes.get(node_id) !== undefined;
   return in_use || (has_data && hasNode) || copies.length > 0 || backup_status.last_good_at !== '';
 }

@@ -18,7 +18,7 @@ import { waitsUntil } from '../orchestrator/wait.js';
 import { formatDuration } from '../scheduler/figures.js';
 import type { Store, StoreView } from '../store/types.js';
 import { tasksOn } from './find.js';
-import { ended, released, sharingOperation, updated } from './operation.js';
+import { ended, markOf, released, sharingOperation, updated } from './operation.js';
 
 export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
 
@@ -52,6 +52,8 @@ export class Run {
   readonly operation: VolumeOperation;
   /** That record, and those that share its operation. Each change and each hold applies to all of them. */
   readonly volumes: readonly Volume[];
+  /** For the copy that this attempt fills. */
+  readonly mark: string;
   readonly view: StoreView;
   readonly clock: Clock;
   readonly log: Log;
@@ -66,6 +68,7 @@ export class Run {
     this.operation = must(volume.operation, 'the operation of a run');
     this.#progress = must(this.operation.progress, 'the progress of an operation');
     this.volumes = sharingOperation(store.view, volume);
+    this.mark = markOf(this.operation);
     this.#store = store;
     this.view = store.view;
     this.clock = clock;

@@ -6,21 +6,24 @@ import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { doubtVolumes } from '../recovery/volumes.js';
 import { VolumeStore } from '../testing/volumes.js';
-import { VolumeSurveyor, type AskNode } from './surveyor.js';
+import { askNode } from './ask-node.js';
+import type { CallNode, CallOptions } from './node-calls.js';
+import { VolumeSurveyor } from './surveyor.js';
 
 type Disks = Record<string, Partial<VolumeFinding> | 'silent'>;
 
 /** `disks`: what each node has under the name "data". */
 async function surveying(disks: Disks, volume: VolumeInput, service: { on?: string } = {}): Promise<VolumeStore> {
   const world = await VolumeStore.open();
-  const ask: AskNode = (nodeId, _, signal) => {
+  const callNode = (nodeId: string, _: string, __: object, { signal }: CallOptions) => {
     const disk = disks[nodeId];
     if (disk === 'silent')
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
-    return Promise.resolve(new Map(disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : []));
+    return Promise.resolve({ found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [] });
   };
+  const ask = askNode({ ...world.options, callNode: callNode as CallNode, dial: () => assert.fail('no tunnel') });
   await world.putService('db', service);
-  new VolumeSurveyor({ ...world.options, ask }).start();
+  new VolumeSurveyor({ ...world.options, ask, onSkipped: () => undefined }).start();
   await world.putVolume({ services: ['db'], in_use: true, survey: 'due', ...volume });
   return world;
 }
@@ -45,7 +48,7 @@ test('survey: a silent node delays it only for a while, and keeps its volume', a
   const world = await surveying({ h1: 'silent', h2: { modified: 9 } }, ON_H1);
   assert.equal(world.volume().survey, 'due');
   await world.clock.advance(limits.volume_survey_ms);
-  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h1 for db']]);
+  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h1 for db; split on h2']]);
 });
 
 test('survey: a volume that was removed by hand is forgotten, and a stale copy does not take its place', async () => {

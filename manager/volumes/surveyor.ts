@@ -2,31 +2,37 @@
  * The volume surveyor: asks the nodes what they have under a volume's name, before tasks use it. So the store learns
  * volumes that are older than its record, or that somebody has created or removed by hand.
  *
- * - Owns: `survey` and `shared` of a volume.
- * - Watches: volumes.
- * - Writes: these fields; the true copy of a record that has none, or whose node no longer has it.
- * - Never: changes a node's volumes; lets a task wait for a node without a time limit.
+ * - Owns: `survey`, `awaited_nodes` and `shared` of a volume.
+ * - Watches: volumes; nodes that go, come or are removed.
+ * - Writes: these fields; what the answers show of its copies; the true copy of a record that has none, or after a
+ *   recovery.
+ * - Never: changes a node's volumes; lets a task wait for a node without saying so in the record.
  */
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
-import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreEvent } from '../store/types.js';
+import { isAsAsked, namesOn, type Answer } from './answer.js';
+import type { AskNode } from './ask-node.js';
 import { updated } from './operation.js';
-import { isComplete, nodesToAsk, surveyed, type Findings } from './survey.js';
-
-/** Returns those of the volumes that the node has, by name. */
-export type AskNode = (nodeId: string, names: string[], signal: AbortSignal) => Promise<Map<string, VolumeFinding>>;
+import { canBeAsked, nodesToAsk, surveyed } from './survey.js';
 
 /** Each key stands for all its volumes, so that a node is asked once for a whole stack. */
 const DUE = 'due';
 const UNUSED = 'unused';
 const ASK_AGAIN_MS = 2000;
 
-export class VolumeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode }> {
+export interface SurveyorOptions extends LoopOptions {
+  ask: AskNode;
+  /** Called with a node whose answer a survey has done without. */
+  onSkipped: (nodeId: string) => void;
+}
+
+export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   readonly name = 'volume-surveyor';
   #asking: AbortController | undefined;
   /** When this leader first found a recovery, by the monotonic clock. */
@@ -39,19 +45,29 @@ export class VolumeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode }> {
   }
 
   protected async reconcile(key: string): Promise<void> {
-    const { store, clock } = this.options;
+    const { store, clock, onSkipped } = this.options;
     const volumes = [...store.view.volumes.values()].filter((volume) => keyOf(volume) === key);
     if (volumes.length === 0) return;
-    const findingsOf = await this.#ask(volumes);
+    if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
+    const answersFor = await this.#ask(volumes);
     // Each has its own transaction, because what one record takes is no candidate for the next.
-    for (const { id, name, generation, survey } of volumes) {
-      if (survey === 'after_recovery' && this.#awaitsNodes(findingsOf(name))) continue;
+    for (const asked of volumes) {
+      const answers = answersFor(asked);
       await store.update((view) => {
-        const volume = view.volumes.get(id);
-        if (volume?.generation !== generation || volume.survey !== survey) return [];
-        const next = surveyed(view, volume, findingsOf(name), rfc3339(clock.now()));
+        const volume = view.volumes.get(asked.id);
+        if (!volume || !answers.every(({ nodeId }) => isAsAsked(volume, asked, nodeId))) return [];
+        if (volume.survey !== asked.survey) return [];
+        const next = surveyed(view, volume, { answers, now: rfc3339(clock.now()), isLate: this.#patience <= 0 });
         return sameMessage(volume, next) ? [] : [updated(next)];
       });
+      const volume = store.view.volumes.get(asked.id);
+      if (!volume) continue;
+      const silent = nodesToAsk(store.view, { ...volume, survey: asked.survey }).filter(
+        (id) => !answers.some(({ nodeId }) => nodeId === id),
+      );
+      if (volume.survey === 'done') silent.forEach(onSkipped);
+      else if (silent.length > 0) this.markAfter(DUE, ASK_AGAIN_MS);
+      else if (this.#patience > 0) this.markAfter(DUE, this.#patience);
     }
     if (key === UNUSED) this.markAfter(UNUSED, limits.volume_recheck_ms);
   }
@@ -60,6 +76,7 @@ export class VolumeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode }> {
   }
   protected take(event: StoreEvent): void {
     if (event.kind === 'volume' && event.action !== 'remove') this.#markOf(event.object);
+    else if (event.kind === 'cluster' || (event.kind === 'node' && hasComeOrGone(event))) this.mark(DUE);
   }
   #markOf(volume: Volume): void {
     const key = keyOf(volume);
@@ -67,48 +84,36 @@ export class VolumeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode }> {
     else if (key === UNUSED) this.markAfter(UNUSED, limits.volume_recheck_ms);
   }
 
-  /** After a recovery, nodes take a while to find the manager. Any of them may have the newest copy. */
-  #awaitsNodes(findings: Findings): boolean {
-    const { store, clock } = this.options;
-    this.#recoveredAt ??= clock.monotonic();
-    const isOver = clock.monotonic() - this.#recoveredAt >= limits.volume_recovery_ms;
-    if (isOver || isComplete(store.view, findings)) return false;
-    this.markAfter(DUE, ASK_AGAIN_MS);
-    return true;
+  /** For how much longer nodes may take to find the manager after a recovery. */
+  get #patience(): Millis {
+    return (this.#recoveredAt ?? -Infinity) + limits.volume_recovery_ms - this.options.clock.monotonic();
   }
 
-  async #ask(volumes: readonly Volume[]): Promise<(name: string) => Findings> {
-    const { store, clock, log, ask } = this.options;
-    const asked = new Map<string, Set<string>>();
-    for (const volume of volumes)
-      for (const nodeId of nodesToAsk(store.view, volume))
-        asked.set(nodeId, (asked.get(nodeId) ?? new Set<string>()).add(volume.name));
-    const asking = (this.#asking = new AbortController());
-    const late = new AbortController();
-    const cancel = clock.after(limits.volume_survey_ms, () =>
-      late.abort(swarmError('CANCELLED', { why: 'no answer in time' })),
-    );
-    const signal = AbortSignal.any([asking.signal, late.signal]);
-    const answers = new Map<string, Map<string, VolumeFinding>>();
+  /** Returns a function that gives the answers of the nodes which were asked for a volume. */
+  async #ask(volumes: readonly Volume[]): Promise<(volume: Volume) => Answer[]> {
+    const { store, log, ask } = this.options;
+    const nodes = new Map(volumes.map((volume) => [volume, nodesToAsk(store.view, volume)]));
+    const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
+    const { signal } = (this.#asking = new AbortController());
+    const answers = new Map<string, Answer>();
     await Promise.all(
-      [...asked].map(([nodeId, names]) =>
-        ask(nodeId, [...names], signal).then(
-          (found) => answers.set(nodeId, found),
+      [...groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, own]) =>
+        ask(nodeId, { names: [...new Set(own.flatMap(({ volume }) => namesOn(volume, nodeId)))] }, signal).then(
+          (answer) => answers.set(nodeId, answer),
           (error: unknown) =>
             log.info({ loop: this.name, node: nodeId, reason: messageOf(error) }, 'a node has not told its volumes'),
         ),
       ),
     );
-    cancel();
-    asking.signal.throwIfAborted();
-    return (name) =>
-      new Map(
-        [...asked].flatMap(([nodeId, names]) =>
-          names.has(name) && answers.has(nodeId) ? [[nodeId, answers.get(nodeId)?.get(name)]] : [],
-        ),
-      );
+    signal.throwIfAborted();
+    return (volume) => (nodes.get(volume) ?? []).flatMap((nodeId) => answers.get(nodeId) ?? []);
   }
 }
+
+const hasComeOrGone = (event: StoreEvent & { kind: 'node' }): boolean =>
+  event.action !== 'update' ||
+  event.old.status.state !== event.object.status.state ||
+  canBeAsked(event.old) !== canBeAsked(event.object);
 
 function keyOf({ survey, in_use, operation }: Volume): string | undefined {
   if (survey !== 'done') return DUE;

@@ -106,7 +106,7 @@ test('volume records: a job for the volume of replicas goes to one that runs', a
   assert.deepEqual(boundTo(world, task), ['data@h2']);
 });
 
-test('volume records: a service that is scaled up and down stays with the replica that is left', async () => {
+test('volume records: a service that is scaled up and down returns to its data, and the other copy is split', async () => {
   const world = await tracked();
   await world.putService('web');
   const first = await world.addTask('web', 'h1');
@@ -115,7 +115,7 @@ test('volume records: a service that is scaled up and down stays with the replic
   assert.deepEqual(world.records(), ['data on h1', 'data@h2 on h2']);
   await world.endTask(first);
   await world.putService('web', replicas(1));
-  assert.deepEqual(world.records(), ['data on h1', 'data@h2 on h2 for web']);
+  assert.deepEqual(world.records(), ['data on h1 for web; split on h2']);
 });
 
 test('volume records: a name with the slot has one for each slot; one with the node or the task has none', async () => {

@@ -1,11 +1,12 @@
 /**
  * The volume tracker: gives each local volume that a task mounts a record.
  *
- * - Owns: which records exist, and their `services`, `in_use`, `has_data` and `policy`.
+ * - Owns: which records exist, and their `services`, `spread_services`, `bypassed`, `in_use`, `has_data` and `policy`.
  * - Watches: tasks and services with local volumes; volumes; nodes that go, come or are removed; the feature level.
  * - Writes: volumes.
  * - Never: changes which copy of a record is the true one.
  */
+import { rfc3339 } from '../../lib/clock.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Service, Task } from '../../proto/types.js';
@@ -21,7 +22,7 @@ export class VolumeTracker extends KeyedLoop {
 
   protected async reconcile(name: string): Promise<void> {
     await this.options.store.update((view) =>
-      tracksVolumes(view.cluster()) ? fitTransaction(trackVolume(view, name)) : [],
+      tracksVolumes(view.cluster()) ? fitTransaction(trackVolume(view, name, rfc3339(this.options.clock.now()))) : [],
     );
   }
   protected markAll(): void {
@@ -55,6 +56,7 @@ export class VolumeTracker extends KeyedLoop {
     if (!hasMounts || old?.spec_version.index === spec_version.index) return;
     const { tasks, volumes } = this.options.store.view;
     for (const task of tasks.byService(id)) this.#markOf(task);
-    for (const { name, services } of volumes.values()) if (services.includes(spec.name)) this.mark(name);
+    for (const { name, services, spread_services } of volumes.values())
+      if (services.includes(spec.name) || spread_services.includes(spec.name)) this.mark(name);
   }
 }

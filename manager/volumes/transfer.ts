@@ -6,6 +6,7 @@ import { noteSpent } from '../../lib/spent-buffers.js';
 import type { CallName, RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { stagingName } from '../../model/volume/calls/staging.js';
 import type { Changes, Root, Transfer } from '../../model/volume/calls/transfer.js';
+import type { Succession } from '../../model/volume/copies.js';
 import type { Volume } from '../../proto/types.js';
 import { shownNode } from './find.js';
 import type { CallNode, CallOptions } from './node-calls.js';
@@ -15,6 +16,8 @@ const OWN_LABELS = 'com.docker.swarm.';
 
 /** A node may report anything, and these numbers go into the store and to the other node. */
 const counted = (number: number): number => (Number.isSafeInteger(number) && number > 0 ? number : 0);
+
+export type Adopted = Required<Pick<Succession, 'setAside' | 'mark'>>;
 
 export class VolumeTransfer {
   readonly volume: Volume;
@@ -41,7 +44,8 @@ export class VolumeTransfer {
   }
 
   async scan(last: boolean): Promise<Changes> {
-    const { bytes, files, others } = await this.#call(this.volume.node_id, 'transfer-scan', { ...this.#names, last });
+    const request = { ...this.#names, last, mark: this.volume.mark };
+    const { bytes, files, others } = await this.#call(this.volume.node_id, 'transfer-scan', request);
     return { bytes: counted(bytes), files: counted(files), others: counted(others) };
   }
 
@@ -80,9 +84,10 @@ export class VolumeTransfer {
     }
   }
 
-  /** Returns the name under which the new node has set aside what it had, or "". */
-  async adopt(): Promise<string> {
-    return String((await this.#call(this.#to, 'staging-adopt', { ...this.#names, labels: this.#labels })).setAside);
+  /** Returns the name under which the new node has set aside what it had, or "", and the mark that it has kept. */
+  async adopt(mark: string): Promise<Adopted> {
+    const result = await this.#call(this.#to, 'staging-adopt', { ...this.#names, labels: this.#labels, mark });
+    return { setAside: String(result.setAside), mark: result.mark === mark ? mark : '' };
   }
 
   /** Removes what the transfer has left on both nodes. */

@@ -2,9 +2,12 @@
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { TaskError } from '../../model/reasons.js';
+import { copyOn } from '../../model/volume/copies.js';
+import { doubtsOf, waysWithout } from '../../model/volume/doubts.js';
 import type { Node, Volume, VolumeOperation } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { refOf, shownNode } from './find.js';
+import { isRelocating } from './needs.js';
 
 const OPERATIONS: Record<VolumeOperation['kind'], string> = {
   move: 'a move',
@@ -65,18 +68,15 @@ function waysOut(view: StoreView, volume: Volume, node: Node | undefined): strin
   if (node?.status.state === 'ready')
     return [isClosed ? activate : 'remove that cause', `move the data with "swarm volume move ${ref} NODE"`];
   const back = isClosed ? `bring the node back and ${activate}` : 'bring the node back';
-  const copy = volume.copies.findLast(({ node_id, name }) => name === '' && isReady(view.nodes.get(node_id)));
-  return [
-    ...(node && !node.status.has_left ? [back] : []),
-    ...(volume.backup_status.last_good_at === '' ? [] : [`restore the last backup with "swarm volume restore ${ref}"`]),
-    ...(copy
-      ? [`go on with another copy by "swarm volume use ${ref} ${shellQuote(shownNode(view, copy.node_id))}"`]
-      : []),
-    `start without the data by "swarm volume use --empty ${ref}"`,
-  ];
+  return [...(node && !node.status.has_left ? [back] : []), ...waysWithout(volume, view)];
 }
 
-const isReady = (node: Node | undefined): boolean => node?.status.state === 'ready';
+/** Returns why no node may get the task, while it is not certain where its data is. */
+export function awaitsCertainty(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
+  const doubt = doubtsOf(volume, view).find(({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict));
+  if (!doubt || isRelocating(volume)) return undefined;
+  return { err: `${doubt.text}. ${doubt.advice}`, reason_code: 'awaits_volume' };
+}
 
 /** For a task that needs two volumes on different nodes. */
 export function awaitsReunion(view: StoreView, one: Volume, other: Volume): TaskError {
@@ -91,23 +91,12 @@ export function awaitsReunion(view: StoreView, one: Volume, other: Volume): Task
 export function awaitsFreeNode(view: StoreView, volume: Volume, nodeId: string): TaskError {
   const node = shownNode(view, nodeId);
   const use = `swarm volume use ${shellQuote(refOf(view, volume))} ${shellQuote(node)}`;
-  const remove = `swarm volume rm ${shellQuote(`${node}:${volume.name}`)}`;
+  const force = copyOn(volume, nodeId)?.state === 'stale' && volume.has_data ? '' : '--force ';
+  const remove = `swarm volume rm ${force}${shellQuote(`${node}:${volume.name}`)}`;
   return {
     err:
       `node ${node} could take the task, but has another copy of volume ${volume.name} than the true one. ` +
       `To end the wait, go on with that copy by "${use}", or remove it with "${remove}"`,
     reason_code: 'awaits_volume',
   };
-}
-
-/** Returns what a user must know about a volume that is split. "": it is not. */
-export function splitNote(view: StoreView, volume: Volume): string {
-  const nodes = volume.copies.filter(({ state }) => state === 'split').map(({ node_id }) => shownNode(view, node_id));
-  if (nodes.length === 0) return '';
-  const use = `swarm volume use ${shellQuote(refOf(view, volume))} NODE`;
-  const others = nodes.length === 1 ? `The copy on node ${nodes.join()}` : `The copies on nodes ${nodes.join(', ')}`;
-  return (
-    `Volume ${volume.name} is split. ${others} may have data that the true one on node ` +
-    `${shownNode(view, volume.node_id)} lacks. Use "${use}" to choose the copy that counts`
-  );
 }

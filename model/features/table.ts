@@ -43,6 +43,7 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'routes (x-route)', level: 7, marks: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
   { name: 'the settings of the proxy and of ACME', level: 7, marks: ['ClusterSpec.proxy', 'ClusterSpec.acme'] },
+  { name: 'the acceptance of a smaller backup', level: 8, marks: ['VolumeOperation.accept'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -57,3 +58,5 @@ export const EXTENSIONS_LEVEL = 5;
 export const ROLES_LEVEL = 6;
 /** From this level on, a node runs a proxy for the routes of services. */
 export const ROUTES_LEVEL = 7;
+/** From this level on, a node keeps the marks of volumes, and stores suspect backups apart from the good ones. */
+export const MARKS_LEVEL = 8;

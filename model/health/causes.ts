@@ -5,10 +5,11 @@ import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Incident, Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { isUnderWay } from '../revision/stack-history.js';
+import { volumeNamesOf } from '../volume/names.js';
 import { tasksLostWith } from './nodes.js';
 import { keyOf, type Facts, type Problem } from './problem.js';
 import type { Survey } from './rules.js';
-import { isOnLostNode } from './slots.js';
+import { isOnLostNode, type ServiceState } from './slots.js';
 
 /** Nodes that are lost within this time are lost together. */
 const TOGETHER: Millis = 30_000;
@@ -97,20 +98,23 @@ class Tracer {
       return first === own ? undefined : first;
     }
     // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
-    if (problem.rule.topic === 'proxy') return this.#firstProxyWith(problem);
+    if (problem.rule.topic === 'proxy') return this.#firstWith(problem);
     // An authority that is down hurts all sites in the same way.
     if (isOfCertificate(problem)) return this.#firstCertificateWith(problem);
-    if (kind === 'volume') return this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
+    // The same nodes are missing for all volumes. Any other doubt has its own remedy, which must not be hidden.
+    if (problem.rule.code === 'volume_unanswered') return this.#firstWith(problem);
+    if (isDoubt(problem)) return problem.rule.topic === 'split' ? this.#doubtAbout(id) : undefined;
+    if (kind === 'volume') return this.#doubtAbout(id) ?? this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
     if (kind === 'stack') return this.#lossDuringDeploy(problem);
     const state = kind === 'service' ? this.#found.services.get(id) : undefined;
     if (!state) return undefined;
     const lack = problem.rule.topic === 'requests' && state.up === 0 ? this.#lackOfTasks(id) : undefined;
     if (lack) return lack;
-    const direct = problem.rule.topic === 'tasks' ? this.#lossOfTasks(id) : undefined;
+    const direct = problem.rule.topic === 'tasks' ? (this.#doubtOfTasks(state) ?? this.#lossOfTasks(id)) : undefined;
     return direct ?? this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service);
   }
 
-  #firstProxyWith(problem: Problem): Problem | undefined {
+  #firstWith(problem: Problem): Problem | undefined {
     const first = this.#found.problems.find(({ rule }) => rule === problem.rule);
     return first === problem ? undefined : first;
   }
@@ -118,6 +122,18 @@ class Tracer {
   #firstCertificateWith(problem: Problem): Problem | undefined {
     const first = this.#found.problems.find(({ rule, detail }) => rule === problem.rule && detail === problem.detail);
     return first === problem ? undefined : first;
+  }
+
+  /** Returns why it is not certain where the volume's data is. */
+  #doubtAbout(id: string): Problem | undefined {
+    return this.#bySubject.get(keyOf({ kind: 'volume', id }))?.find(({ rule }) => rule.topic === 'data');
+  }
+
+  #doubtOfTasks({ service, slots }: ServiceState): Problem | undefined {
+    const names = slots.flatMap(({ state, task }) => (state === 'awaits_data' ? volumeNamesOf(task) : []));
+    return names
+      .flatMap((name) => [...this.#facts.view.volumes.byName(name)])
+      .flatMap(({ id, services }) => (services.includes(service.spec.name) && this.#doubtAbout(id)) || [])[0];
   }
 
   #lackOfTasks(serviceId: string): Problem | undefined {
@@ -202,6 +218,7 @@ class Tracer {
   }
 }
 
+const isDoubt = ({ rule }: Problem): boolean => rule.topic === 'data' || rule.topic === 'split';
 const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
 /** Such a problem may last for weeks, and says nothing about the tasks of its service. */
 const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';

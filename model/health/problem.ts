@@ -30,7 +30,7 @@ export interface HealthView extends CertificateView {
   services: All<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
   networks: All<Network>;
-  volumes: All<Volume>;
+  volumes: All<Volume> & { byName(name: string): Iterable<Volume> };
   backupTargets: All<BackupTarget>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };

@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../lib/group-by.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
-import type { Node } from '../../proto/types.js';
+import type { Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
@@ -18,6 +18,7 @@ import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
 import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
+import { doubtRule, preciousSplit } from './volumes.js';
 
 const NODE_RULES = [
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
@@ -52,6 +53,14 @@ const STACK_RULES = [
   { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: deployRolledBack },
 ] as const satisfies readonly Rule<StackState>[];
 
+const VOLUME_RULES = [
+  { code: 'volume_unanswered', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('unanswered') },
+  { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('missing') },
+  { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('bypassed') },
+  { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: preciousSplit },
+  { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: doubtRule('split') },
+] as const satisfies readonly Rule<Volume>[];
+
 const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: backupRule('not restored') },
   { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: backupRule('damaged') },
@@ -67,6 +76,7 @@ export const RULES = {
   nodes: NODE_RULES,
   services: SERVICE_RULES,
   stacks: STACK_RULES,
+  volumes: VOLUME_RULES,
   backups: BACKUP_RULES,
   networks: NETWORK_RULES,
 };
@@ -129,6 +139,7 @@ export function* survey(facts: Facts): Steps<Survey> {
   yield* apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) }));
   yield* apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
   yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
+  yield* apply(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
   yield* apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject);
   const networks = yield* networkUses(view);
   yield* apply(NETWORK_RULES, networks, ({ network: { id, spec } }) => ({ kind: 'network', id, name: spec.name }));

@@ -1,4 +1,6 @@
 /** The copies of a volume: how the true one changes, and what becomes of the others. */
+import { makeVolumeCopy } from '../../proto/blank.js';
+import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
 
 /** Returns the other copy that has the volume's own name on the node. A task there would use it. */
@@ -8,11 +10,43 @@ export const copyOn = ({ copies }: Volume, nodeId: string): VolumeCopy | undefin
 /** Whether another copy may have data that the true one lacks. */
 export const isSplit = ({ copies }: Volume): boolean => copies.some(({ state }) => state === 'split');
 
+/** Whether tasks of some service go to the true copy, or will when it has only one again. */
+export const isFollowed = ({ services, spread_services }: Volume): boolean =>
+  services.length + spread_services.length > 0;
+
+/** Whether a task that uses the copy may continue there. Only `empty` makes such a copy. */
+export const isFork = (copy: VolumeCopy | undefined): boolean => copy?.state === 'split' && copy.cause === 'forked';
+
+/** Whether the node has a copy on which no task may run. */
+export function isReplacedOn(volume: Volume, nodeId: string): boolean {
+  const copy = copyOn(volume, nodeId);
+  return copy !== undefined && copy.state !== 'copied' && !isFork(copy);
+}
+
+/** Whether it is the true copy under another node's id, as after its host has left and joined again. */
+export const isReturned = (volume: Volume, { mark }: VolumeCopy): boolean => mark !== '' && mark === volume.mark;
+
+/** What becomes of a copy that is not the true one. */
+export type Fate = { state: 'stale'; settled_at: string } | { state: 'split'; cause: VolumeCopy['cause'] };
+
+/** `until` (RFC 3339): its writes up to this time are in the true copy, or a user has given them up. */
+export const stale = (until: string): Fate => ({ state: 'stale', settled_at: until });
+export const split = (cause: VolumeCopy['cause']): Fate => ({ state: 'split', cause });
+
+/** Returns the volume with this copy in the place of the one that its node had under that name. */
+export function withCopy(volume: Volume, input: VolumeCopyInput): Volume {
+  const copy = makeVolumeCopy(input);
+  const others = volume.copies.filter(({ node_id, name }) => node_id !== copy.node_id || name !== copy.name);
+  return { ...volume, copies: [...others, copy] };
+}
+
 export interface Succession {
   /** The node of the next true copy. "": the next task chooses one, and starts with an empty volume. */
   nodeId: string;
+  /** Of the next true copy. Default: the one that it has. */
+  mark?: string;
   /** What becomes of the present true copy, if it has data and is on another node. */
-  leaves: 'stale' | 'split';
+  leaves: Fate;
   /** The name under which the node has set aside what it had before. "": it had nothing, or that is the new copy. */
   setAside?: string;
   /** RFC 3339. */
@@ -20,28 +54,40 @@ export interface Succession {
 }
 
 /** Returns the volume after another copy has become the true one. No other function changes `node_id`. */
-export function withTrueCopy(volume: Volume, { nodeId, leaves, setAside = '', now }: Succession): Volume {
+export function withTrueCopy(volume: Volume, { nodeId, mark, leaves, setAside = '', now }: Succession): Volume {
   const replaced = copyOn(volume, nodeId);
   const copies = volume.copies.filter((copy) => copy !== replaced).map(outdated);
-  if (volume.has_data && volume.node_id !== '' && volume.node_id !== nodeId)
-    copies.push({ node_id: volume.node_id, state: leaves, since: now, name: '' });
+  const isLeft = volume.has_data && volume.missing !== 'gone' && volume.node_id !== '' && volume.node_id !== nodeId;
+  if (isLeft) copies.push(makeVolumeCopy({ node_id: volume.node_id, mark: volume.mark, since: now, ...leaves }));
   if (setAside !== '') {
-    copies.push({
-      node_id: nodeId,
-      state: replaced?.state === 'split' ? 'split' : 'stale',
-      since: now,
-      name: setAside,
-    });
+    const before = replaced ? outdated(replaced) : nodeId === volume.node_id ? stale(now) : split('found');
+    copies.push(makeVolumeCopy({ since: now, ...before, node_id: nodeId, name: setAside, mark: '' }));
   }
-  // A task that goes to a node without a copy has yet to start there.
-  return { ...volume, node_id: nodeId, generation: volume.generation + 1, has_data: replaced !== undefined, copies };
+  return {
+    ...volume,
+    node_id: nodeId,
+    generation: volume.generation + 1,
+    // A task that goes to a node without a copy has yet to start there.
+    has_data: replaced !== undefined,
+    mark: mark ?? replaced?.mark ?? '',
+    missing: 'present',
+    copies,
+  };
 }
 
 /** Returns the volume after data was put into its new true copy, by a move or a restore. */
-export const withFilledCopy = (volume: Volume, succession: Omit<Succession, 'leaves'>): Volume => ({
-  ...withTrueCopy(volume, { ...succession, leaves: 'stale' }),
-  has_data: true,
-});
+export const withFilledCopy = (volume: Volume, succession: Succession): Volume =>
+  decided({ ...withTrueCopy(volume, succession), has_data: true });
+
+/** Returns the volume after its data was given up. The next task starts with an empty one. */
+export const withoutTrueCopy = (volume: Volume, now: string): Volume =>
+  withTrueCopy({ ...volume, has_data: false }, { nodeId: '', leaves: stale(now), now });
+
+/** Ends a survey that waits for nodes, so that it cannot overrule a user. What they have is split when they answer. */
+export const decided = (volume: Volume): Volume =>
+  volume.survey === 'after_recovery' || volume.awaited_nodes.length > 0
+    ? { ...volume, survey: 'done', awaited_nodes: [] }
+    : volume;
 
 /** A user's copy is equal to the true one only until that is used or replaced. */
 export const outdated = (copy: VolumeCopy): VolumeCopy =>

@@ -1,8 +1,17 @@
 /** How people and commands name a volume and its copies. */
-import type { Volume, VolumeCopy } from '../../proto/types.js';
+import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
+import { isFollowed } from './copies.js';
 
 /** Names of nodes, by id. */
-export type Names = ReadonlyMap<string, string>;
+export type Names = Pick<ReadonlyMap<string, string>, 'get'>;
+
+export const namesIn = ({ nodes }: { nodes: Pick<ReadonlyMap<string, Node>, 'get'> }): Names => ({
+  get: (id) => {
+    const node = nodes.get(id);
+    return node && (nodeName(node) || id);
+  },
+});
 
 /** A volume of an engine that a record knows. */
 export interface KnownCopy {
@@ -28,26 +37,19 @@ export function copiesOf(volume: Volume): KnownCopy[] {
 /** Returns NODE:VOLUME, as commands take it. */
 export const copyRef = ({ nodeId, name }: KnownCopy, names: Names): string => `${names.get(nodeId) ?? nodeId}:${name}`;
 
-/** Returns how a command names the volume. `all`: the records of the cluster. */
-export function volumeRef(volume: Volume, all: readonly Volume[], names: Names): string {
-  const isAlone = !all.some(
-    ({ id, name, services }) => id !== volume.id && name === volume.name && services.length > 0,
-  );
-  const node = names.get(volume.node_id);
-  if (isAlone) return volume.name;
-  return node === undefined ? volume.id : `${node}:${volume.name}`;
+/**
+ * Returns those of the records of one name that a user means by it. The tasks of a global service may mount the volume
+ * of a database too, and further replicas have their own. The user means the database's.
+ */
+export function meantOf(named: readonly Volume[]): readonly Volume[] {
+  return named.some(isFollowed) ? named.filter(isFollowed) : named;
 }
 
-/** Returns a line for each volume that is split. */
-export function splitLines(volumes: readonly Volume[], all: readonly Volume[], names: Names): string[] {
-  return volumes.flatMap((volume) => {
-    const split = copiesOf(volume).filter(({ state }) => state === 'split');
-    if (split.length === 0) return [];
-    const refs = split.map((copy) => copyRef(copy, names)).join(' and ');
-    const home = names.get(volume.node_id);
-    const lacking = home === undefined ? 'its tasks lack' : `the copy in use on ${home} lacks`;
-    return [
-      `The volume ${volume.name} is split: ${refs} may have data that ${lacking}. Choose the copy to go on with: "swarm volume use ${volumeRef(volume, all, names)} NODE"`,
-    ];
-  });
+/** Returns how a command names the volume. `all`: the records of the cluster, or those of its name. */
+export function volumeRef(volume: Volume, all: readonly Volume[], names: Names): string {
+  const others = all.filter(({ id, name }) => id !== volume.id && name === volume.name);
+  const [meant, ...more] = meantOf([volume, ...others]);
+  if (meant === volume && more.length === 0) return volume.name;
+  const node = names.get(volume.node_id);
+  return node === undefined ? volume.id : `${node}:${volume.name}`;
 }

@@ -19,6 +19,7 @@ import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, List
 import type { ListBackupsResponseInput as _swarm_v1_ListBackupsResponseInput, ListBackupsResponse as _swarm_v1_ListBackupsResponse } from './swarm/v1/ListBackupsResponse.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from './swarm/v1/RemoveBackupTargetResponse.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from './swarm/v1/RestoreVolumeRequest.js';
+import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from './swarm/v1/UpdateBackupTargetRequest.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from './swarm/v1/Volume.js';
@@ -53,6 +54,7 @@ export interface ProtoGrpcType {
       ListBackupsResponse: MessageTypeDefinition<_swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsResponse>
       RemoveBackupTargetResponse: MessageTypeDefinition<_swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_RemoveBackupTargetResponse>
       RestoreVolumeRequest: MessageTypeDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestoreVolumeRequest>
+      SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       UpdateBackupTargetRequest: MessageTypeDefinition<_swarm_v1_UpdateBackupTargetRequestInput, _swarm_v1_UpdateBackupTargetRequest>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
       Volume: MessageTypeDefinition<_swarm_v1_VolumeInput, _swarm_v1_Volume>

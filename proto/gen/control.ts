@@ -271,6 +271,7 @@ import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
 import type { StoredUsageBlockInput as _swarm_v1_StoredUsageBlockInput, StoredUsageBlock as _swarm_v1_StoredUsageBlock } from './swarm/v1/StoredUsageBlock.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
+import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { SyncedInput as _swarm_v1_SyncedInput, Synced as _swarm_v1_Synced } from './swarm/v1/Synced.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
 import type { TaskMoveInput as _swarm_v1_TaskMoveInput, TaskMove as _swarm_v1_TaskMove } from './swarm/v1/TaskMove.js';
@@ -606,6 +607,7 @@ export interface ProtoGrpcType {
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
       StoredUsageBlock: MessageTypeDefinition<_swarm_v1_StoredUsageBlockInput, _swarm_v1_StoredUsageBlock>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
+      SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       Synced: MessageTypeDefinition<_swarm_v1_SyncedInput, _swarm_v1_Synced>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
       TaskMove: MessageTypeDefinition<_swarm_v1_TaskMoveInput, _swarm_v1_TaskMove>

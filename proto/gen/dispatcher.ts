@@ -144,6 +144,7 @@ import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
+import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
 import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm_v1_TaskSample } from './swarm/v1/TaskSample.js';
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
@@ -321,6 +322,7 @@ export interface ProtoGrpcType {
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
+      SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
       TaskSample: MessageTypeDefinition<_swarm_v1_TaskSampleInput, _swarm_v1_TaskSample>
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>

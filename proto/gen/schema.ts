@@ -678,6 +678,11 @@ export const schema: object = {
          "type": "string",
          "id": 27
         },
+        "volume_marks": {
+         "keyType": "string",
+         "type": "string",
+         "id": 33
+        },
         "excused": {
          "type": "bool",
          "id": 28
@@ -1373,6 +1378,11 @@ export const schema: object = {
         "recovered_at": {
          "type": "string",
          "id": 14
+        },
+        "unsurveyed_nodes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 15
         }
        }
       },
@@ -3263,6 +3273,28 @@ export const schema: object = {
         "backup_status": {
          "type": "BackupStatus",
          "id": 18
+        },
+        "mark": {
+         "type": "string",
+         "id": 19
+        },
+        "missing": {
+         "type": "Missing",
+         "id": 20
+        },
+        "awaited_nodes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 21
+        },
+        "spread_services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 22
+        },
+        "bypassed": {
+         "type": "bool",
+         "id": 23
         }
        },
        "nested": {
@@ -3271,6 +3303,13 @@ export const schema: object = {
           "done": 0,
           "due": 1,
           "after_recovery": 2
+         }
+        },
+        "Missing": {
+         "values": {
+          "present": 0,
+          "gone": 1,
+          "replaced": 2
          }
         }
        }
@@ -3413,6 +3452,18 @@ export const schema: object = {
         "name": {
          "type": "string",
          "id": 4
+        },
+        "cause": {
+         "type": "Cause",
+         "id": 5
+        },
+        "mark": {
+         "type": "string",
+         "id": 6
+        },
+        "settled_at": {
+         "type": "string",
+         "id": 7
         }
        },
        "nested": {
@@ -3421,6 +3472,16 @@ export const schema: object = {
           "stale": 0,
           "split": 1,
           "copied": 2
+         }
+        },
+        "Cause": {
+         "values": {
+          "forked": 0,
+          "guessed": 1,
+          "lost": 2,
+          "written": 3,
+          "replica": 4,
+          "found": 5
          }
         }
        }
@@ -3495,6 +3556,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 14
+        },
+        "accept": {
+         "type": "bool",
+         "id": 15
         }
        },
        "nested": {
@@ -3601,6 +3666,26 @@ export const schema: object = {
         "restore_failure": {
          "type": "string",
          "id": 11
+        },
+        "suspect": {
+         "type": "SuspectBackup",
+         "id": 12
+        }
+       }
+      },
+      "SuspectBackup": {
+       "fields": {
+        "snapshot": {
+         "type": "string",
+         "id": 1
+        },
+        "began_at": {
+         "type": "string",
+         "id": 2
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 3
         }
        }
       },

@@ -8,6 +8,7 @@ import type { BackupRetentionInput as _swarm_v1_BackupRetentionInput, BackupRete
 import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as _swarm_v1_BackupStatus } from './swarm/v1/BackupStatus.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from './swarm/v1/BackupTarget.js';
 import type { BackupTargetSpecInput as _swarm_v1_BackupTargetSpecInput, BackupTargetSpec as _swarm_v1_BackupTargetSpec } from './swarm/v1/BackupTargetSpec.js';
+import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from './swarm/v1/Volume.js';
 import type { VolumeCopyInput as _swarm_v1_VolumeCopyInput, VolumeCopy as _swarm_v1_VolumeCopy } from './swarm/v1/VolumeCopy.js';
@@ -30,6 +31,7 @@ export interface ProtoGrpcType {
       BackupStatus: MessageTypeDefinition<_swarm_v1_BackupStatusInput, _swarm_v1_BackupStatus>
       BackupTarget: MessageTypeDefinition<_swarm_v1_BackupTargetInput, _swarm_v1_BackupTarget>
       BackupTargetSpec: MessageTypeDefinition<_swarm_v1_BackupTargetSpecInput, _swarm_v1_BackupTargetSpec>
+      SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
       Volume: MessageTypeDefinition<_swarm_v1_VolumeInput, _swarm_v1_Volume>
       VolumeCopy: MessageTypeDefinition<_swarm_v1_VolumeCopyInput, _swarm_v1_VolumeCopy>

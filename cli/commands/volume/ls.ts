@@ -1,7 +1,6 @@
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { nodeName } from '../../../model/node/name.js';
 import { storedNode } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
@@ -12,7 +11,7 @@ import { collect } from '../../flags/define.js';
 import { renderList } from '../../render/list.js';
 import { asLines, exact } from '../../render/visible.js';
 import { volumeColumns, volumeRows, type Listing, type NodeVolumes } from '../../render/volume-list.js';
-import { splitLines } from '../../../model/volume/refs.js';
+import { doubtLines, doubtView } from '../../../model/volume/doubts.js';
 import { backupLines } from '../../render/volume-records.js';
 import { findNode } from '../node/self.js';
 import { listTasks, type AddCommand } from '../shared.js';
@@ -59,8 +58,8 @@ async function list(app: App, { node: refs = [], all, format = '' }: Options): P
   app.io.out(exact(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
   if (!isTable || stored.records.length === 0) return code;
   const shown = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];
-  const names = new Map([...stored.nodes].map(([id, node]) => [id, nodeName(node)]));
-  app.io.err(asLines([...splitLines(shown, stored.records, names), ...backupLines(shown, app.io.clock.now())]));
+  const doubts = doubtLines(chosen.size > 0 ? shown : stored.records, doubtView(stored.records, stored.nodes.values()));
+  app.io.err(asLines([...doubts, ...backupLines(shown, app.io.clock.now())]));
   await warnOfUnchosen(app);
   return code;
 }

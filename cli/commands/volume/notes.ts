@@ -3,7 +3,7 @@ import { taskReason } from '../../../model/reasons.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { taskName } from '../../../model/task/name.js';
-import { isSplit } from '../../../model/volume/copies.js';
+import { doubtLine } from '../../../model/volume/doubts.js';
 import { volumeFacts } from '../../../model/warnings/volume-facts.js';
 import { unchosenWarnings } from '../../../model/warnings/volumes.js';
 import { storedService } from '../../../proto/objects.js';
@@ -13,21 +13,25 @@ import { contextOf } from '../../cluster-client.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceRow } from '../../render/service.js';
 import { asLines } from '../../render/visible.js';
-import { splitLines } from '../../../model/volume/refs.js';
 import { backupLines } from '../../render/volume-records.js';
-import { listRequest, listTasks, nodeNames, type ListOptions } from '../shared.js';
-import { listVolumes } from './records.js';
+import { listRequest, listTasks, type ListOptions } from '../shared.js';
+import { doubtsAbout, listVolumes } from './records.js';
 
-/** Reports tasks that wait for their data, split volumes and failed backups. Scripts request a format or only ids. */
+/** Reports tasks that wait for their data, doubts about it, and failed backups. Scripts request a format or only ids. */
 export async function noteVolumes(app: App, all: readonly ServiceRow[], { format, quiet }: ListOptions): Promise<void> {
   const rows = all.filter(({ service }) => localVolumes(service.spec.task_template).length > 0);
   if (format !== undefined || quiet || rows.length === 0) return;
   const names = new Set(rows.map(({ service }) => service.spec.name));
   const volumes = await listVolumes(app);
   if (volumes.length === 0) return;
-  const own = volumes.filter(({ services }) => services.some((name) => names.has(name)));
-  const split = splitLines(own, volumes, await nodeNames(app, own.some(isSplit)));
-  app.io.err(asLines([...(await waitingLines(app, rows)), ...split, ...backupLines(own, app.io.clock.now())]));
+  const own = volumes.filter((volume) =>
+    [...volume.services, ...volume.spread_services].some((name) => names.has(name)),
+  );
+  const waiting = await waitingLines(app, rows);
+  const doubts = (await doubtsAbout(app, own, volumes)).filter(
+    ({ text }) => !waiting.some((line) => line.includes(text)),
+  );
+  app.io.err(asLines([...waiting, ...doubts.map(doubtLine), ...backupLines(own, app.io.clock.now())]));
 }
 
 /** The error of such a task names the commands that end the wait. */

@@ -47,7 +47,7 @@ test('volume ls: shows size, state, users and the last backup, and the copies of
     'host-2|data|local|split (no answer)',
     '',
   ]);
-  assert.match(err, /^The volume data is split: host-2:data may have data .*"swarm volume use data NODE"$/m);
+  assert.match(err, /^The volume data is split: host-2:data .* may have data .*"swarm volume use data host-1"/m);
   assert.match(err, /^Volume data: the last backup has failed: the target is full$/m);
   assert.equal(code, 0);
 });

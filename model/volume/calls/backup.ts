@@ -17,8 +17,8 @@ export interface ContainerCommand {
 }
 
 export type BackupSource =
-  /** The files of a volume, which must exist. `atRest`: fails if a container with the volume runs. */
-  | { kind: 'files'; volume: string; atRest: boolean }
+  /** The files of a volume, which must be the copy with `mark`. `atRest`: fails if a container with the volume runs. */
+  | { kind: 'files'; volume: string; atRest: boolean; mark?: string }
   /** The output of a command, which must print something and end with 0. */
   | ({ kind: 'dump' } & ContainerCommand)
   /** A backup of the managers, which follows as the upload of the call. */

@@ -10,11 +10,12 @@ export const stagingName = (volume: string, { id, attempts }: { id: string; atte
 export interface StagingCalls {
   /**
    * Makes the staging volume's data that of the volume, whole or not at all. Data that the volume had is set aside as
-   * another volume, whose name is `setAside`; "" if it had none. Throws IN_USE while a container with the volume runs.
+   * another volume, whose name is `setAside`; "" if it had none. Then the volume gets `mark`, which the result repeats
+   * if the node can keep it. Throws IN_USE while a container with the volume runs.
    */
   'staging-adopt': {
-    request: { volume: string; staging: string; labels: Record<string, string> };
-    result: { setAside: string };
+    request: { volume: string; staging: string; labels: Record<string, string>; mark?: string };
+    result: { setAside: string; mark?: string };
   };
   /** Removes all staging volumes of the volume that no call uses. */
   'staging-discard': { request: { volume: string }; result: object };

@@ -27,8 +27,11 @@ export interface Changes {
 export interface TransferCalls {
   /** On the new node: creates the staging volume. Throws if the data could not take the volume's place in the end. */
   'transfer-open': { request: Transfer; result: { root: Root; freeBytes: number } };
-  /** On the old node: finds what the next pass must carry. For the `last` one, no container with the volume may run. */
-  'transfer-scan': { request: Transfer & { last: boolean }; result: Changes };
+  /**
+   * On the old node: finds what the next pass must carry. For the `last` one, no container with the volume may run.
+   * Throws VOLUME_MISSING unless the volume is the copy with `mark`.
+   */
+  'transfer-scan': { request: Transfer & { last: boolean; mark?: string }; result: Changes };
   /**
    * On the old node: sends what the scan has found as the download of the call, with the owners for the host of `root`.
    * The download has the paths to remove, each with a zero byte at its end, then another zero byte, then a tar file.

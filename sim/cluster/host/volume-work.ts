@@ -6,8 +6,9 @@ import type { LeaderLoop, Store } from '../../../manager/store/types.js';
 import { updated, withOperation } from '../../../manager/volumes/operation.js';
 import { VolumeOperations } from '../../../manager/volumes/operations.js';
 import type { Outcome, Run } from '../../../manager/volumes/run.js';
-import { VolumeSurveyor, type AskNode } from '../../../manager/volumes/surveyor.js';
-import { withFilledCopy } from '../../../model/volume/copies.js';
+import type { AskNode } from '../../../manager/volumes/ask-node.js';
+import { VolumeSurveyor } from '../../../manager/volumes/surveyor.js';
+import { stale, withFilledCopy } from '../../../model/volume/copies.js';
 import type { Cluster } from '../cluster.js';
 import type { Disks } from '../rules/volumes.js';
 import type { Surroundings } from '../surroundings.js';
@@ -37,7 +38,10 @@ export class VolumeWork {
       backup: { run: (run: Run) => this.#backUp(run) },
       restore: { run: (run: Run) => this.#restore(run) },
     };
-    return [new VolumeSurveyor({ ...options, ask: this.#ask }), new VolumeOperations({ ...options, procedures })];
+    return [
+      new VolumeSurveyor({ ...options, ask: this.#ask, onSkipped: () => undefined }),
+      new VolumeOperations({ ...options, procedures }),
+    ];
   }
 
   /** Stores an operation through the leader. The real API would ask nodes and backup targets first. */
@@ -51,14 +55,15 @@ export class VolumeWork {
     });
   }
 
-  readonly #ask: AskNode = async (nodeId, names, signal) => {
+  readonly #ask: AskNode = async (nodeId, { names }, signal) => {
     await this.#call(nodeId, signal);
-    return new Map(
+    const found = new Map(
       names.flatMap((name) => {
         const finding = this.#disks.finding(nodeId, name);
-        return finding ? [[name, finding]] : [];
+        return finding ? [[name, finding] as const] : [];
       }),
     );
+    return { nodeId, found };
   };
 
   async #move(run: Run): Promise<Outcome> {
@@ -89,7 +94,8 @@ export class VolumeWork {
     const { node_id: nodeId } = run.operation;
     await this.#call(nodeId, run.signal);
     this.#disks.stage(run.operation, content);
-    return { message: 'filled', change: (volume) => withFilledCopy(volume, { nodeId, now: rfc3339(run.clock.now()) }) };
+    const now = rfc3339(run.clock.now());
+    return { message: 'filled', change: (volume) => withFilledCopy(volume, { nodeId, leaves: stale(now), now }) };
   }
 
   async #call(nodeId: string, signal: AbortSignal): Promise<void> {

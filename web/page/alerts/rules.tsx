@@ -9,6 +9,7 @@ const GROUPS: Record<DescribedRule['group'], string> = {
   nodes: 'Nodes',
   services: 'Services and jobs',
   stacks: 'Stacks',
+  volumes: 'Volumes',
   backups: 'Backups',
   networks: 'Networks',
 };

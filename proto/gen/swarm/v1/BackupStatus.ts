@@ -1,6 +1,7 @@
 // Original file: proto/volume.proto
 
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from '../../swarm/v1/BackupChoice.js';
+import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from '../../swarm/v1/SuspectBackup.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface BackupStatusInput {
@@ -15,6 +16,7 @@ export interface BackupStatusInput {
   'repository'?: (string);
   'restored'?: (_swarm_v1_BackupChoiceInput | null);
   'restore_failure'?: (string);
+  'suspect'?: (_swarm_v1_SuspectBackupInput | null);
 }
 
 export interface BackupStatus {
@@ -29,4 +31,5 @@ export interface BackupStatus {
   'repository': (string);
   'restored': (_swarm_v1_BackupChoice | null);
   'restore_failure': (string);
+  'suspect': (_swarm_v1_SuspectBackup | null);
 }

@@ -20,6 +20,7 @@ export interface ClusterInput {
   'api_ca'?: (_swarm_v1_ApiCaInput | null);
   'feature_level'?: (number);
   'recovered_at'?: (string);
+  'unsurveyed_nodes'?: (string)[];
 }
 
 export interface Cluster {
@@ -37,4 +38,5 @@ export interface Cluster {
   'api_ca': (_swarm_v1_ApiCa | null);
   'feature_level': (number);
   'recovered_at': (string);
+  'unsurveyed_nodes': (string)[];
 }

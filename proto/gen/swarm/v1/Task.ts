@@ -92,6 +92,7 @@ export interface TaskInput {
   'canary'?: (boolean);
   'not_ready_since'?: (string);
   'route_ports'?: (number)[];
+  'volume_marks'?: ({[key: string]: string});
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -127,4 +128,5 @@ export interface Task {
   'canary': (boolean);
   'not_ready_since': (string);
   'route_ports': (number)[];
+  'volume_marks': ({[key: string]: string});
 }

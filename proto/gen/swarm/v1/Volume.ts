@@ -10,6 +10,24 @@ import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
 
+export const _swarm_v1_Volume_Missing = {
+  present: 'present',
+  gone: 'gone',
+  replaced: 'replaced',
+} as const;
+
+export type _swarm_v1_Volume_MissingInput =
+  | 'present'
+  | 0
+  | 'gone'
+  | 1
+  | 'replaced'
+  | 2
+
+export type _swarm_v1_Volume_Missing = typeof _swarm_v1_Volume_Missing[keyof typeof _swarm_v1_Volume_Missing]
+
+// Original file: proto/volume.proto
+
 export const _swarm_v1_Volume_Survey = {
   done: 'done',
   due: 'due',
@@ -45,6 +63,11 @@ export interface VolumeInput {
   'operation'?: (_swarm_v1_VolumeOperationInput | null);
   'history'?: (_swarm_v1_VolumeOperationInput)[];
   'backup_status'?: (_swarm_v1_BackupStatusInput | null);
+  'mark'?: (string);
+  'missing'?: (_swarm_v1_Volume_MissingInput);
+  'awaited_nodes'?: (string)[];
+  'spread_services'?: (string)[];
+  'bypassed'?: (boolean);
 }
 
 export interface Volume {
@@ -66,4 +89,9 @@ export interface Volume {
   'operation': (_swarm_v1_VolumeOperation | null);
   'history': (_swarm_v1_VolumeOperation)[];
   'backup_status': (_swarm_v1_BackupStatus | null);
+  'mark': (string);
+  'missing': (_swarm_v1_Volume_Missing);
+  'awaited_nodes': (string)[];
+  'spread_services': (string)[];
+  'bypassed': (boolean);
 }

@@ -3,6 +3,33 @@
 
 // Original file: proto/volume.proto
 
+export const _swarm_v1_VolumeCopy_Cause = {
+  forked: 'forked',
+  guessed: 'guessed',
+  lost: 'lost',
+  written: 'written',
+  replica: 'replica',
+  found: 'found',
+} as const;
+
+export type _swarm_v1_VolumeCopy_CauseInput =
+  | 'forked'
+  | 0
+  | 'guessed'
+  | 1
+  | 'lost'
+  | 2
+  | 'written'
+  | 3
+  | 'replica'
+  | 4
+  | 'found'
+  | 5
+
+export type _swarm_v1_VolumeCopy_Cause = typeof _swarm_v1_VolumeCopy_Cause[keyof typeof _swarm_v1_VolumeCopy_Cause]
+
+// Original file: proto/volume.proto
+
 export const _swarm_v1_VolumeCopy_State = {
   stale: 'stale',
   split: 'split',
@@ -24,6 +51,9 @@ export interface VolumeCopyInput {
   'state'?: (_swarm_v1_VolumeCopy_StateInput);
   'since'?: (string);
   'name'?: (string);
+  'cause'?: (_swarm_v1_VolumeCopy_CauseInput);
+  'mark'?: (string);
+  'settled_at'?: (string);
 }
 
 export interface VolumeCopy {
@@ -31,4 +61,7 @@ export interface VolumeCopy {
   'state': (_swarm_v1_VolumeCopy_State);
   'since': (string);
   'name': (string);
+  'cause': (_swarm_v1_VolumeCopy_Cause);
+  'mark': (string);
+  'settled_at': (string);
 }

@@ -61,6 +61,7 @@ export interface VolumeOperationInput {
   'paused'?: (number | string | Long);
   'max_pause'?: (number | string | Long);
   'volumes'?: (string)[];
+  'accept'?: (boolean);
 }
 
 export interface VolumeOperation {
@@ -78,4 +79,5 @@ export interface VolumeOperation {
   'paused': (number);
   'max_pause': (number);
   'volumes': (string)[];
+  'accept': (boolean);
 }

@@ -1,0 +1,58 @@
+/**
+ * Keeps the mark of a volume (model/volume/marks.ts) in a file beside its folder, where no container sees it. The
+ * engine deletes that file with the volume, and it moves along with the engine's folder.
+ *
+ * The engine itself offers nothing as good: a volume cannot get a label later, and `CreatedAt` is the time at which its
+ * folder last changed.
+ */
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { open, rename, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { fileError } from '../../lib/files.js';
+import { trySystemCall } from '../../lib/system-errors.js';
+import type { VolumeFinding } from '../../model/volume/calls/survey.js';
+
+const FILE = 'swarm-mark';
+
+export type Marked = Pick<VolumeFinding, 'mark'>;
+
+/** Undefined: only the engine can reach the volume, as when swarmd runs in a container. */
+function pathOf(volume: EngineVolume): string | undefined {
+  if (isShared(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
+  const folder = dirname(volume.Mountpoint);
+  const ifWritable = (): string => {
+    accessSync(folder, constants.W_OK);
+    return join(folder, FILE);
+  };
+  return trySystemCall(ifWritable, () => undefined);
+}
+
+/** Throws FILE_UNREADABLE. */
+export function readMark(volume: EngineVolume): Marked {
+  const path = pathOf(volume);
+  if (path === undefined) return {};
+  try {
+    return { mark: existsSync(path) ? readFileSync(path, 'utf8').trim() : '' };
+  } catch (error) {
+    throw fileError('FILE_UNREADABLE', path, error);
+  }
+}
+
+/** Resolves when the disk has the mark. `replaces`: it writes only if that is the present one. Throws FILE_UNWRITABLE. */
+export async function writeMark(volume: EngineVolume, mark: string, replaces?: string): Promise<Marked> {
+  const [path, present] = [pathOf(volume), readMark(volume)];
+  if (path === undefined || present.mark === mark || present.mark !== (replaces ?? present.mark)) return present;
+  try {
+    if (mark === '') await rm(path);
+    else {
+      await writeFile(`${path}.new`, `${mark}\n`, { flush: true });
+      await rename(`${path}.new`, path);
+    }
+    const folder = await open(dirname(path));
+    await folder.sync().finally(() => folder.close());
+  } catch (error) {
+    throw fileError('FILE_UNWRITABLE', path, error);
+  }
+  return { mark };
+}

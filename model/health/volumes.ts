@@ -1,0 +1,28 @@
+/** The rules about the data of volumes. */
+import { parseTime } from '../../lib/clock.js';
+import type { Volume } from '../../proto/types.js';
+import { onLossOf } from '../volume/binding.js';
+import { doubtsOf, type DoubtKind } from '../volume/doubts.js';
+import type { Facts, Finding } from './problem.js';
+
+const TITLES: Record<DoubtKind, string> = {
+  unanswered: 'waits for nodes that may have its data',
+  missing: 'has lost its data',
+  bypassed: 'is used by no task of its service',
+  split: 'is split',
+};
+
+export const doubtRule =
+  (kind: DoubtKind) =>
+  (volume: Volume, { view, now }: Facts): Finding | undefined => {
+    const doubt = doubtsOf(volume, view).find((one) => one.kind === kind);
+    if (!doubt) return undefined;
+    const splits = volume.copies.flatMap(({ state, since }) => (kind === 'split' && state === 'split' && since) || []);
+    const since = splits.sort()[0] ?? volume.updated_at;
+    const { text, advice } = doubt;
+    return { title: `volume ${volume.id} ${TITLES[kind]}`, text, advice, since: since ? parseTime(since) : now };
+  };
+
+/** A volume that may do without its data, or that no service uses, need not wake anybody. */
+export const preciousSplit = (volume: Volume, facts: Facts): Finding | undefined =>
+  volume.in_use && onLossOf(volume, facts.view.cluster()) !== 'empty' ? doubtRule('split')(volume, facts) : undefined;

@@ -1,0 +1,165 @@
+/**
+ * What is uncertain about the data of a volume, and what a user can do about it. `swarm status`, the alerts, the lists,
+ * the page and waiting tasks all get their words here. Pure.
+ */
+import { groupBy } from '../../lib/group-by.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { someOf } from '../../lib/some-of.js';
+import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import { isReturned } from './copies.js';
+import { namesIn, volumeRef } from './refs.js';
+
+/** The parts of the store that the words depend on. */
+export interface DoubtView {
+  nodes: Pick<ReadonlyMap<string, Node>, 'get'>;
+  volumes: { byName(name: string): Iterable<Volume> };
+}
+
+export function doubtView(volumes: readonly Volume[], nodes: Iterable<Node>): DoubtView {
+  const named = groupBy(volumes, ({ name }) => name);
+  return {
+    nodes: new Map([...nodes].map((node) => [node.id, node])),
+    volumes: { byName: (name) => named.get(name) ?? [] },
+  };
+}
+
+export type DoubtKind = 'unanswered' | 'missing' | 'bypassed' | 'split';
+
+export interface Doubt {
+  kind: DoubtKind;
+  /** A clause that begins with "volume NAME". */
+  text: string;
+  /** Sentences with the commands that end it. */
+  advice: string;
+}
+
+const HOLDS: Record<DoubtKind, (volume: Volume) => boolean> = {
+  unanswered: ({ in_use, awaited_nodes }) => in_use && awaited_nodes.length > 0,
+  missing: ({ in_use, missing }) => in_use && missing !== 'present',
+  bypassed: ({ bypassed }) => bypassed,
+  split: ({ copies }) => copies.some(({ state }) => state === 'split'),
+};
+
+/** Returns the kinds of its doubts, the most urgent first. */
+export const doubtKinds = (volume: Volume): DoubtKind[] =>
+  (Object.keys(HOLDS) as DoubtKind[]).filter((kind) => HOLDS[kind](volume));
+
+export const doubtsOf = (volume: Volume, view: DoubtView): Doubt[] =>
+  doubtKinds(volume).map((kind) => ({ kind, ...WORDS[kind](volume, new Phrases(volume, view)) }));
+
+export const doubtLine = ({ text, advice }: Doubt): string => `The ${text}. ${advice}`;
+
+/** Returns a line for each doubt about the volumes. */
+export const doubtLines = (volumes: readonly Volume[], view: DoubtView): string[] =>
+  volumes.flatMap((volume) => doubtsOf(volume, view)).map(doubtLine);
+
+/** Returns how tasks can go on without the true copy. The ways that lose the least come first. */
+export const waysWithout = (volume: Volume, view: DoubtView): string[] => new Phrases(volume, view).waysWithout();
+
+const CAUSES: Record<VolumeCopy['cause'], string> = {
+  forked: 'tasks went on without it',
+  guessed: 'the other copy had changed later',
+  lost: 'a backup was restored while its node was away',
+  written: 'it was written after it had been replaced',
+  replica: 'another replica has used it',
+  found: 'the managers did not know it',
+};
+
+const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'kind'>> = {
+  unanswered: ({ name, awaited_nodes: ids }, say) => {
+    const nodes = ids.map((id) => say.node(id)).sort();
+    const [them, they] = nodes.length === 1 ? ['it', 'it is'] : ['them', 'they are'];
+    return {
+      text: `volume ${name} may have newer data on ${someOf(nodes)}, from which there is no answer since the managers were recovered`,
+      advice:
+        `Bring ${them} back. If ${they} gone for good, use "swarm node rm --force ${nodes.map(shellQuote).join(' ')}". ` +
+        `To wait no longer, ${say.waysWithout().join(', or ')}`,
+    };
+  },
+  missing: ({ name, node_id, missing }, say) => {
+    const node = say.node(node_id);
+    const accept = say.use(node_id);
+    const ways = say.waysWithout().join(', or ');
+    return missing === 'gone'
+      ? {
+          text: `volume ${name} had data on node ${node}, but that is gone`,
+          advice: `If you put it back by hand, accept it with ${accept}. Otherwise ${ways}`,
+        }
+      : {
+          text: `volume ${name} on node ${node} is not the copy that its tasks have used last`,
+          advice: `If it has the right data, as after you have filled it by hand, accept it with ${accept}. Otherwise ${ways}`,
+        };
+  },
+  bypassed: ({ name, node_id, spread_services: services }, say) => ({
+    text: `volume ${name} has its data on node ${say.node(node_id)}, but all tasks of ${someOf(services)} use other copies`,
+    advice: `With one replica, the task returns to that data. To go on with another copy, use ${say.use()}`,
+  }),
+  split: (volume, say) => {
+    const copies = volume.copies.filter(({ state }) => state === 'split');
+    const returned = copies.find((copy) => isReturned(volume, copy));
+    const told = copies.map(
+      (copy) => `${say.copy(copy)} (${copy === returned ? 'it has the same mark' : CAUSES[copy.cause]})`,
+    );
+    const hasHome = say.has(volume.node_id);
+    const lacking = hasHome ? `the copy in use on ${say.node(volume.node_id)} lacks` : 'its tasks lack';
+    const keep = hasHome && volume.missing === 'present' ? ` with ${say.use(volume.node_id)}` : '';
+    return {
+      text: `volume ${volume.name} is split: ${told.join(' and ')} may have data that ${lacking}`,
+      advice: returned
+        ? `${say.node(returned.node_id)} has joined with the data: go on with ${say.use(returned.node_id)}`
+        : keep
+          ? `Compare the copies. Then keep the one in use${keep}, or name another node there. Nothing is deleted`
+          : `Choose the copy to go on with: ${say.use()}`,
+    };
+  },
+};
+
+/** Names and commands for one volume. */
+class Phrases {
+  readonly #volume: Volume;
+  readonly #view: DoubtView;
+  readonly #ref: string;
+
+  constructor(volume: Volume, view: DoubtView) {
+    this.#volume = volume;
+    this.#view = view;
+    this.#ref = shellQuote(volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)));
+  }
+
+  has(nodeId: string): boolean {
+    return this.#view.nodes.get(nodeId) !== undefined;
+  }
+  node(id: string): string {
+    return namesIn(this.#view).get(id) ?? id;
+  }
+  copy({ node_id, name }: VolumeCopy): string {
+    return `${this.node(node_id)}:${name || this.#volume.name}`;
+  }
+  /** A host that has joined again may have the name of the node that it was. */
+  use(nodeId?: string): string {
+    const { node_id: home } = this.#volume;
+    const isAmbiguous =
+      nodeId !== undefined && nodeId !== home && this.has(home) && this.node(home) === this.node(nodeId);
+    const node = nodeId === undefined ? 'NODE' : isAmbiguous ? nodeId : shellQuote(this.node(nodeId));
+    return `"swarm volume use ${this.#ref} ${node}"`;
+  }
+
+  waysWithout(): string[] {
+    const volume = this.#volume;
+    const { node_id, has_data, missing, awaited_nodes, backup_status } = volume;
+    const isReady = (id: string): boolean => this.#view.nodes.get(id)?.status.state === 'ready';
+    const rank = (copy: VolumeCopy): number => (isReturned(volume, copy) ? 2 : Number(copy.state !== 'stale'));
+    const copy = volume.copies
+      .filter((each) => each.name === '' && isReady(each.node_id))
+      .sort((a, b) => rank(a) - rank(b))
+      .at(-1);
+    const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && isReady(node_id);
+    const what = (each: VolumeCopy): string => ['the older copy', 'the copy', 'the same data'][rank(each)] ?? '';
+    return [
+      ...(isUsable ? [`go on with the copy on ${this.node(node_id)} by ${this.use(node_id)}`] : []),
+      ...(copy ? [`go on with ${what(copy)} on ${this.node(copy.node_id)} by ${this.use(copy.node_id)}`] : []),
+      ...(backup_status.last_good_at ? [`restore the last backup with "swarm volume restore ${this.#ref}"`] : []),
+      `start without the data by "swarm volume use --empty ${this.#ref}"`,
+    ];
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * A mark is a random id that tells one copy of a volume from any other volume of its name. The leader chooses it, and
+ * the node keeps it beside the files. Whoever removes the volume removes the mark too.
+ */
+import type { VolumeFinding } from './calls/survey.js';
+
+/** What the managers expect a node to have under a volume's name. */
+export interface Expected {
+  /** The volume has data on this node. */
+  mustExist?: boolean;
+  /** "": they know none. */
+  mark?: string | undefined;
+}
+
+/** Whether the node's volume is the copy with this mark. Without a mark to compare, any volume of the name is. */
+export const isSameCopy = (found: Pick<VolumeFinding, 'mark'> | undefined, mark = ''): boolean =>
+  found !== undefined && (mark === '' || found.mark === undefined || found.mark === mark);
