@@ -20,7 +20,7 @@ const SEPARATOR = Buffer.from('/');
 export function surveyCalls(work: VolumeWork, clock: Clock): CallHandlers<keyof SurveyCalls> {
   const { engine } = work;
   return {
-    'volume-survey': async ({ names, unread = [], marked = false }) => {
+    'volume-survey': async ({ names, unread = [], marked = false, whole = false }, { signal }) => {
       const now = clock.now();
       const asked = new Set(names);
       const isWanted = (volume: EngineVolume): boolean =>
@@ -29,10 +29,10 @@ export function surveyCalls(work: VolumeWork, clock: Clock): CallHandlers<keyof 
         names && !marked
           ? await Promise.all(names.map((name) => engine.named(name)))
           : (await engine.local()).filter(isWanted);
-      const until = clock.monotonic() + limits.volume_scan_ms;
+      const until = whole ? Infinity : clock.monotonic() + limits.volume_scan_ms;
       const find = async (volume: EngineVolume): Promise<[string, VolumeFinding]> => {
         const isRead = !names || (asked.has(volume.Name) && !unread.includes(volume.Name));
-        return [volume.Name, await findingOf(volume, () => !isRead || clock.monotonic() > until)];
+        return [volume.Name, await findingOf(volume, () => !isRead || signal.aborted || clock.monotonic() > until)];
       };
       return { found: await Promise.all(volumes.filter((volume) => volume !== undefined).map(find)), now };
     },

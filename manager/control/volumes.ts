@@ -156,7 +156,8 @@ export class VolumeApi {
   async #whyNeededStill(owner: Owner | undefined, signal: AbortSignal): Promise<string | undefined> {
     if (!owner?.copy) return undefined;
     const { volume, copy } = owner;
-    const ask = (id: string): Promise<Answer> => surveyNode(this.#options, id, { names: namesOn(volume, id) }, signal);
+    const ask = (id: string): Promise<Answer> =>
+      surveyNode(this.#options, id, { names: namesOn(volume, id), whole: id === copy.node_id }, signal);
     const [home, other] = await Promise.all([ask(volume.node_id), ask(copy.node_id)]);
     await this.#store.update((view) => {
       const stored = this.#stored(volume.id);

@@ -233,3 +233,45 @@ test('volumes: a rebalance leaves tasks with their data', async () => {
     ['web', 'web'],
   );
 });
+
+test('scaling: back at one replica, the task waits for its data, and the copy of the second one is split', async () => {
+  const c = await VolumeCluster.start();
+  await c.deploy('db');
+  await c.setDown('h1');
+  await c.deploy('db', replicas(2));
+  await c.deploy('db', replicas(1));
+  assert.equal(c.shown('db'), 'running on h1: awaits_volume');
+  await c.setUp('h1');
+  assert.deepEqual([c.shown('db'), c.records()], ['running on h1', ['data on h1 for db; split on h2']]);
+});
+
+test('scaling: when all replicas have left the data, that shows, and one replica returns to it', async () => {
+  const c = await VolumeCluster.start();
+  await c.deploy('db');
+  await c.deploy('db', replicas(2));
+  assert.equal(c.volume().bypassed, false);
+  await c.setDown('h1');
+  await c.settle(120_000);
+  await c.setUp('h1');
+  assert.equal(c.volume().bypassed, true);
+  await c.deploy('db', replicas(1));
+  assert.deepEqual([c.shown('db'), c.volume().bypassed], ['running on h1', false]);
+});
+
+test('scaling: another mode does not change which copy is true', async () => {
+  const c = await VolumeCluster.start();
+  await c.setDown('h1');
+  await c.deploy('db');
+  await c.setUp('h1');
+  for (const wish of [{ mode: { global: {} } }, {}]) await c.remove('db').then(() => c.deploy('db', wish));
+  assert.deepEqual([c.shown('db'), c.records()], ['running on h2', ['data on h2 for db; split on h1; split on h3']]);
+});
+
+test('scaling: of slots with volumes of their own, the first stays, also while its node is down', async () => {
+  const c = await VolumeCluster.start();
+  const mounts = ['part-{{.Task.Slot}}'];
+  await c.deploy('db', { mounts });
+  await c.setDown('h1');
+  for (const count of [2, 1]) await c.deploy('db', { ...replicas(count), mounts });
+  assert.deepEqual([c.task('db').slot, c.shown('db')], [1, 'running on h1: awaits_volume']);
+});

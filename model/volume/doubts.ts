@@ -6,12 +6,13 @@ import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
 import { isReturned } from './copies.js';
 import { namesIn, volumeRef } from './refs.js';
 
 /** The parts of the store that the words depend on. */
 export interface DoubtView {
-  nodes: Pick<ReadonlyMap<string, Node>, 'get'>;
+  nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   volumes: { byName(name: string): Iterable<Volume> };
 }
 
@@ -72,8 +73,10 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
     return {
       text: `volume ${name} may have newer data on ${someOf(nodes)}, from which there is no answer since the managers were recovered`,
       advice:
-        `Bring ${them} back. If ${they} gone for good, use "swarm node rm --force ${nodes.map(shellQuote).join(' ')}". ` +
-        `To wait no longer, ${say.waysWithout().join(', or ')}`,
+        `Bring ${them} back. If ${they} gone for good, use "swarm node rm --force ${ids
+          .map((id) => say.argument(id))
+          .sort()
+          .join(' ')}". ` + `To wait no longer, ${say.waysWithout().join(', or ')}`,
     };
   },
   missing: ({ name, node_id, missing }, say) => {
@@ -98,7 +101,7 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
     const copies = volume.copies.filter(({ state }) => state === 'split');
     const returned = copies.find((copy) => isReturned(volume, copy));
     const told = copies.map(
-      (copy) => `${say.copy(copy)} (${copy === returned ? 'it has the same mark' : CAUSES[copy.cause]})`,
+      (copy) => `${say.copy(copy)} (${copy === returned ? 'its host has joined again' : CAUSES[copy.cause]})`,
     );
     const hasHome = say.has(volume.node_id);
     const lacking = hasHome ? `the copy in use on ${say.node(volume.node_id)} lacks` : 'its tasks lack';
@@ -135,13 +138,14 @@ class Phrases {
   copy({ node_id, name }: VolumeCopy): string {
     return `${this.node(node_id)}:${name || this.#volume.name}`;
   }
-  /** A host that has joined again may have the name of the node that it was. */
+  /** A host that was restored, or has joined again, has the name of the node that it was. */
+  argument(nodeId: string): string {
+    const name = this.node(nodeId);
+    const isAmbiguous = [...this.#view.nodes.values()].some((node) => node.id !== nodeId && nodeName(node) === name);
+    return isAmbiguous ? nodeId : shellQuote(name);
+  }
   use(nodeId?: string): string {
-    const { node_id: home } = this.#volume;
-    const isAmbiguous =
-      nodeId !== undefined && nodeId !== home && this.has(home) && this.node(home) === this.node(nodeId);
-    const node = nodeId === undefined ? 'NODE' : isAmbiguous ? nodeId : shellQuote(this.node(nodeId));
-    return `"swarm volume use ${this.#ref} ${node}"`;
+    return `"swarm volume use ${this.#ref} ${nodeId === undefined ? 'NODE' : this.argument(nodeId)}"`;
   }
 
   waysWithout(): string[] {

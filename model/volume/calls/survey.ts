@@ -14,10 +14,11 @@ export interface VolumeFinding {
 export interface SurveyCalls {
   /**
    * Returns those of the volumes that exist, by name. Without `names`: all. `marked`: also those that have a mark. The
-   * files of these and of `unread` are not read. `now`: the node's clock when it began.
+   * files of these and of `unread` are not read. Others are read for a short time, or with `whole` to the end.
+   * `now`: the node's clock when it began.
    */
   'volume-survey': {
-    request: { names?: string[]; unread?: string[]; marked?: boolean };
+    request: { names?: string[]; unread?: string[]; marked?: boolean; whole?: boolean };
     result: { found: [string, VolumeFinding][]; now?: number };
   };
   /**

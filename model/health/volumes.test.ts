@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { AlertWorld } from '../../manager/testing/alerts.js';
+import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
+import { makeVolume } from '../../proto/objects.js';
+import type { Call } from '../cluster-api.js';
+
+const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal };
+const SPLIT: VolumeInput = { copies: [{ node_id: 'n2', state: 'split', cause: 'lost' }] };
+
+/** Returns a world whose volumes have their true copies on n1. */
+async function withVolumes(volumes: Record<string, VolumeInput>): Promise<AlertWorld> {
+  const world = await AlertWorld.start();
+  for (const [id, more] of Object.entries(volumes)) {
+    const usual = { node_id: 'n1', has_data: true, in_use: true, policy: { on_loss: 'wait' } } as const;
+    const object = makeVolume({ id, name: id, ...usual, services: [id], ...more });
+    await world.write({ action: 'create', kind: 'volume', object });
+  }
+  return world;
+}
+const troublesIn = async (world: AlertWorld) => (await world.api().getHealth({}, call)).troubles;
+
+test('volume health: each doubt is in the status at once, and has an alert that ends with it', async () => {
+  const cases: [VolumeInput, string, string, RegExp][] = [
+    [SPLIT, 'critical', 'volume db is split', /"swarm volume use db n1"/],
+    [{ ...SPLIT, policy: { on_loss: 'empty' } }, 'warning', 'volume db is split', /"swarm volume use db n1"/],
+    [{ missing: 'gone' }, 'critical', 'volume db has lost its data', /"swarm volume use --empty db"/],
+    [{ awaited_nodes: ['n3'] }, 'critical', 'volume db waits for nodes that may have its data', /node rm --force n3/],
+    [
+      { bypassed: true, spread_services: ['db'] },
+      'critical',
+      'volume db is used by no task of its service',
+      /one replica/,
+    ],
+  ];
+  for (const [doubt, severity, title, advice] of cases) {
+    const world = await withVolumes({ db: doubt });
+    const [trouble, ...more] = await troublesIn(world);
+    assert.deepEqual([trouble?.severity, trouble?.title, more], [severity, title, []]);
+    assert.match(trouble!.advice, advice);
+    await world.clock.advance(120_000);
+    await world.write({ action: 'remove', kind: 'volume', object: world.store.view.volumes.get('db')! });
+    await world.clock.advance(600_000);
+    assert.deepEqual(
+      world.notices.map(({ kind }) => kind),
+      ['firing', 'resolved'],
+    );
+  }
+});
+
+test('volume health: volumes that await the same nodes are one trouble, and a lost node hides no split', async () => {
+  const world = await withVolumes({ a: { awaited_nodes: ['n1'] }, b: { awaited_nodes: ['n1'] }, c: SPLIT });
+  await world.lose('n1');
+  const rules = (await troublesIn(world)).map(({ problems }) => problems.map(({ rule }) => rule).join());
+  assert.deepEqual(rules.sort(), ['node_down', 'volume_split', 'volume_unanswered,volume_unanswered']);
+});
