@@ -90,8 +90,11 @@ export const volumeColumns = (now: Millis): Column<VolumeRow>[] => [
 const recordOf = ({ copy }: VolumeRow): Volume | undefined => (copy?.state === 'true' ? copy.volume : undefined);
 
 function stateCell(row: VolumeRow): string {
-  const { operation } = recordOf(row) ?? {};
-  const remarks = [row.absence, operation ? `${operation.kind} under way` : ''].filter((remark) => remark !== '');
+  const { operation, missing = 'present' } = recordOf(row) ?? {};
+  const remarks = [
+    row.absence || (missing === 'present' ? '' : 'missing'),
+    operation ? `${operation.kind} under way` : '',
+  ].filter((remark) => remark !== '');
   return `${row.copy?.state ?? ''}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`;
 }
 

@@ -1,9 +1,10 @@
+import { doubtLine } from '../../../model/volume/doubts.js';
 import type { Volume } from '../../../proto/types.js';
 import { renderInspect } from '../../render/inspect.js';
-import { asAsked } from '../../render/visible.js';
+import { asAsked, asLines } from '../../render/visible.js';
 import { renderVolumePretty } from '../../render/volume-records.js';
 import { addInspectOptions, forEach, nodeNames, type AddCommand } from '../shared.js';
-import { getVolume, VOLUME_REF } from './records.js';
+import { doubtsAbout, getVolume, VOLUME_REF } from './records.js';
 
 export const addVolumeInspect: AddCommand = (command, app) => {
   addInspectOptions(command.argument('<volume...>', VOLUME_REF), true, '{{.NodeID}}')
@@ -15,6 +16,7 @@ export const addVolumeInspect: AddCommand = (command, app) => {
         const names = await nodeNames(app, pretty);
         if (pretty) for (const volume of found) app.io.out(renderVolumePretty(volume, names, app.io.clock.now()));
         else app.io.out(asAsked(renderInspect(found, format), format));
+        if (pretty) app.io.err(asLines((await doubtsAbout(app, found)).map(doubtLine)));
         return code;
       }),
     );

@@ -36,8 +36,8 @@ export const addVolumeLs: AddCommand = (command, app) => {
       'after',
       `
 States of a local volume that services use:
-  true    Tasks use this copy
-  stale   Another copy has replaced it. "swarm volume rm --stale" removes it
+  true    Tasks use this copy. "(missing)": it was removed, or another volume has taken its place
+  stale   Another copy has replaced it, and nothing has written to it since. "swarm volume rm --stale" removes it
   split   It may have data that the true copy lacks. "swarm volume use" decides
   copied  "swarm volume cp" has put it there, and no task has run since
 

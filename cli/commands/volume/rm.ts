@@ -8,7 +8,7 @@ import { asLines } from '../../render/visible.js';
 import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { forEach, nodeNames, type AddCommand } from '../shared.js';
-import { getVolume, listVolumes } from './records.js';
+import { doubtsAbout, getVolume, listVolumes } from './records.js';
 
 interface Options {
   stale?: boolean;
@@ -30,7 +30,8 @@ export const addVolumeRm: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-The data is deleted. Backups stay. A copy that a running container uses is never removed.
+The data is deleted. Backups stay. A copy that a running container uses is never removed. A stale
+copy is looked at first: if something has written to it, it is split, and needs --force and its name.
 
 Examples:
   swarm volume rm host-1:shop_db
@@ -60,6 +61,8 @@ async function staleCopies(app: App, refs: readonly string[]): Promise<Target[]>
   const volumes = refs.length > 0 ? await Promise.all(refs.map((ref) => getVolume(app, ref))) : await listVolumes(app);
   const stale = volumes.flatMap(copiesOf).filter(({ state }) => state === 'stale');
   if (stale.length === 0) app.io.err('There is no stale copy.\n');
+  const split = (await doubtsAbout(app, volumes)).filter(({ kind }) => kind === 'split');
+  app.io.err(asLines(split.map(({ text }) => `Kept: ${text}. "swarm status" says what to do.`)));
   const names = await nodeNames(app, stale.length > 0);
   return stale.map((copy) => ({ node: copy.nodeId, name: copy.name, shown: copyRef(copy, names) }));
 }

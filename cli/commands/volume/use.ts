@@ -1,4 +1,5 @@
 import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
@@ -24,7 +25,8 @@ export const addVolumeUse: AddCommand = (command, app) => {
       'after',
       `
 All other copies become stale, and tasks that run on them stop. No data is copied or deleted, so the command can be
-run again for another node.
+run again for another node. It also accepts a volume that you have filled by hand, and ends the wait for nodes after a
+restore of the managers.
 
 Examples:
   swarm volume use shop_db host-2
@@ -47,12 +49,13 @@ async function use(app: App, ref: string, node: string | undefined, { empty, for
   );
   const names = await nodeNames(app, true);
   const stale = copiesOf(volume).flatMap((copy) => (copy.state === 'stale' ? [copyRef(copy, names)] : []));
+  const remove = `swarm volume rm --stale ${shellQuote(ref)}`;
   app.io.out(
     asLines([
       empty
         ? `The next task gets an empty volume ${name}, on a node that has no copy of it.`
         : `The true copy of ${name} is on ${names.get(nodeId) ?? nodeId}.`,
-      ...(stale.length > 0 ? [`Stale: ${stale.join(', ')}. Their data stays until "swarm volume rm --stale".`] : []),
+      ...(stale.length > 0 ? [`Stale: ${stale.join(', ')}. Their data stays until "${remove}".`] : []),
     ]),
   );
   return exitCodes.done;
