@@ -102,7 +102,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
     await takesOrders();
     assert.deepEqual(nodesOf('shop_cache'), [other]);
     const told = (await cluster.swarm('task', 'why', 'shop_cache.1')).replace(/\s+/g, ' ');
-    assert.match(told, /Volume shop_cache is split\. The copy on node h2 may have data that the true one on node h3/);
+    assert.match(told, /volume shop_cache is split: h2:shop_cache .* may have data that the copy in use on h3 lacks/);
   });
 
   await chapter('a job finds the data', async () => {
@@ -163,7 +163,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
       return (await lab.exec('h3', ['sh', '-c', prune])).code === 0;
     });
     await cluster.swarm('node', 'update', '--availability', 'active', 'h3');
-    await until('it is rejected', async () => /had data on this node, but is gone/.test(await errors('shop_db')));
+    await until('it waits', async () => /had data on node h3, but that is gone/.test(await errors('shop_db')));
     assert.doesNotMatch(await lab.must('h3', ['docker', 'volume', 'ls']), /shop_data/);
     await cluster.swarm('volume', 'rm', '--force', 'h3:shop_data');
     await cluster.until('it runs', () => nodesOf('shop_db').join() === other);
