@@ -12,7 +12,8 @@ export function localStore(clock: Clock): MemoryStore {
   store.attach({
     propose: async (data) => {
       await Promise.resolve();
-      return store.apply(++index, data);
+      index = Math.max(index, store.view.index) + 1; // a test may have restored a snapshot
+      return store.apply(index, data);
     },
   });
   return store;
