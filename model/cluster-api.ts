@@ -11,6 +11,7 @@ import type { AddAlertChannelRequest } from '../proto/gen/swarm/v1/AddAlertChann
 import type { AddAlertChannelResponse } from '../proto/gen/swarm/v1/AddAlertChannelResponse.js';
 import type { ListAlertChannelsResponse } from '../proto/gen/swarm/v1/ListAlertChannelsResponse.js';
 import type { CreateBackupTargetRequest } from '../proto/gen/swarm/v1/CreateBackupTargetRequest.js';
+import type { BackupVolumeRequest } from '../proto/gen/swarm/v1/BackupVolumeRequest.js';
 import type { ListBackupsRequest } from '../proto/gen/swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponse } from '../proto/gen/swarm/v1/ListBackupsResponse.js';
 import type { RestoreVolumeRequest } from '../proto/gen/swarm/v1/RestoreVolumeRequest.js';
@@ -270,7 +271,7 @@ export interface ClusterApi {
   updateBackupTarget: Method<UpdateBackupTargetRequest, BackupTargetResponse>;
   checkBackupTarget: Method<CheckBackupTargetRequest, BackupTargetResponse>;
   removeBackupTarget: Method<GetRequest, object>;
-  backupVolume: Method<GetRequest, Volume>;
+  backupVolume: Method<BackupVolumeRequest, Volume>;
   restoreVolume: Method<RestoreVolumeRequest, Volume>;
   listBackups: Method<ListBackupsRequest, ListBackupsResponse>;
 

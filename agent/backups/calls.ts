@@ -29,8 +29,8 @@ export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls> {
     'backup-store': (request, context) => storeBackup(deps, request, context),
     'backup-confirm': (request, { signal }) =>
       inRepository(request.repository, signal, (restic) => confirmBackup(restic, request)),
-    'backup-list': async ({ repository }, { signal }) => ({
-      backups: backupsIn(await inRepository(repository, signal, (restic) => restic.snapshots())),
+    'backup-list': async ({ repository, withSuspect = false }, { signal }) => ({
+      backups: backupsIn(await inRepository(repository, signal, (restic) => restic.snapshots()), { withSuspect }),
     }),
     'backup-check': ({ repository, whole = false }, { signal }) =>
       inRepository(repository, signal, (restic) => checkRepository(restic, whole)),

@@ -51,7 +51,8 @@ export function restoreBackup(
 }
 
 async function confirmed(restic: Restic, { snapshot, kind }: StoredBackup): Promise<StoredBackup> {
-  const backup = backupsIn(await restic.snapshots()).find((each) => each.snapshot === snapshot && each.kind === kind);
+  const backups = backupsIn(await restic.snapshots(), { withSuspect: true });
+  const backup = backups.find((each) => each.snapshot === snapshot && each.kind === kind);
   if (backup && kind !== 'upload') return backup;
   const detail = `it has no confirmed backup ${snapshot} of a volume`;
   throw swarmError('RESTIC_FAILED', { command: 'restore', address: restic.address, detail });

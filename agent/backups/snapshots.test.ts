@@ -22,6 +22,20 @@ test('only confirmed snapshots of ours are backups, and they are sorted by their
   assert.deepEqual(tagOptions({ node: 'a,b' }), ['--tag', 'node=a%2Cb']);
 });
 
+test('suspect snapshots are listed only on request, and are marked', () => {
+  const snapshots = [
+    snapshot('empty', 'suspect', '2026-01-02T00:00:00Z', { kind: 'files' }),
+    snapshot('full', 'confirmed', '2026-01-01T00:00:00Z', { kind: 'files' }),
+  ];
+  const listed = (withSuspect: boolean) =>
+    backupsIn(snapshots, { withSuspect }).map((each) => [each.snapshot, each.suspect]);
+  assert.deepEqual(listed(false), [['full', undefined]]);
+  assert.deepEqual(listed(true), [
+    ['full', undefined],
+    ['empty', true],
+  ]);
+});
+
 test('the index names each repository once', () => {
   const entry = (volume: string): Snapshot => snapshot('', 'index', '', { cluster: 'c1', volume });
   assert.deepEqual(repositoriesIn([entry('db@h1'), entry('db@h1'), entry('web'), { id: '', time: '' }]), [
@@ -32,9 +46,9 @@ test('the index names each repository once', () => {
 
 test('"keep" counts confirmed snapshots in one group, and removes nothing without a number', () => {
   const none = { last: 0, hourly: 0, daily: 0, weekly: 0, monthly: 0, yearly: 0 };
-  assert.deepEqual(keepOptions(none), []);
+  assert.deepEqual(keepOptions(none, 'confirmed'), []);
   assert.equal(
-    keepOptions({ ...none, daily: 7, yearly: 1 }).join(' '),
+    keepOptions({ ...none, daily: 7, yearly: 1 }, 'confirmed').join(' '),
     '--host confirmed --group-by host --keep-daily 7 --keep-yearly 1',
   );
 });

@@ -21,6 +21,8 @@ export interface Snapshot {
  */
 export const CONFIRMED = 'confirmed';
 export const UNCONFIRMED = 'unconfirmed';
+/** Complete, but too small to count. */
+export const SUSPECT = 'suspect';
 
 /** The path in a snapshot, by its kind. */
 export const PATHS = { files: '/data', dump: '/dump', upload: '/managers.backup' } as const;
@@ -39,15 +41,26 @@ function tagOf({ tags = [] }: Snapshot, name: string): string {
   return value.replace(/(%[\dA-F]{2})+/g, (code) => Buffer.from(code.replaceAll('%', ''), 'hex').toString());
 }
 
-/** Returns the snapshots that count, oldest first. */
-export function backupsIn(snapshots: readonly Snapshot[]): StoredBackup[] {
+/** Returns the snapshots that count, oldest first. `withSuspect`: and the suspect ones among them. */
+export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false } = {}): StoredBackup[] {
   const backups = snapshots.flatMap((snapshot): StoredBackup[] => {
     const kind = tagOf(snapshot, 'kind');
-    if (snapshot.hostname !== CONFIRMED || !isKind(kind)) return [];
+    const suspect = withSuspect && snapshot.hostname === SUSPECT;
+    if ((snapshot.hostname !== CONFIRMED && !suspect) || !isKind(kind)) return [];
     const time = rfc3339(parseTime(snapshot.time));
     const bytes = snapshot.summary?.total_bytes_processed ?? 0;
     const generation = Number(tagOf(snapshot, 'generation'));
-    return [{ snapshot: snapshot.id, time, kind, bytes, node: tagOf(snapshot, 'node'), generation }];
+    return [
+      {
+        snapshot: snapshot.id,
+        time,
+        kind,
+        bytes,
+        node: tagOf(snapshot, 'node'),
+        generation,
+        ...(suspect && { suspect }),
+      },
+    ];
   });
   return backups.sort((a, b) => parseTime(a.time) - parseTime(b.time));
 }
@@ -62,8 +75,8 @@ export function repositoriesIn(snapshots: readonly Snapshot[]): RepositoryName[]
 
 const PERIODS = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
-/** Returns the options of `restic forget` that apply `keep` to all backups together. Empty: all of them stay. */
-export function keepOptions(keep: BackupRetention): string[] {
+/** Returns the options of `restic forget` that apply `keep` to all backups of a host name. Empty: all stay. */
+export function keepOptions(keep: BackupRetention, host: string): string[] {
   const counts = PERIODS.flatMap((period) => (keep[period] > 0 ? [`--keep-${period}`, String(keep[period])] : []));
-  return counts.length === 0 ? [] : ['--host', CONFIRMED, '--group-by', 'host', ...counts];
+  return counts.length === 0 ? [] : ['--host', host, '--group-by', 'host', ...counts];
 }

@@ -2,9 +2,8 @@
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
-import type { BackupRetention } from '../../proto/types.js';
 import type { Restic } from './restic.js';
-import { backupsIn, CONFIRMED, keepOptions, UNCONFIRMED, type Snapshot } from './snapshots.js';
+import { backupsIn, CONFIRMED, keepOptions, SUSPECT, UNCONFIRMED, type Snapshot } from './snapshots.js';
 import { pastLocks } from './unlock.js';
 
 const ALONE = { exclusive: true };
@@ -13,28 +12,26 @@ const REMOVALS_MAX = 1000;
 
 export async function confirmBackup(
   restic: Restic,
-  { snapshot, keep }: RequestOf<'backup-confirm'>,
+  { snapshot, keep, suspect }: RequestOf<'backup-confirm'>,
 ): Promise<ResultOf<'backup-confirm'>> {
-  const rewrite = () => restic.run(['rewrite', '--new-host', CONFIRMED, '--', snapshot]);
+  const host = suspect ? SUSPECT : CONFIRMED;
+  const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
   const { detail } = await pastLocks(restic, { exclusive: false }, rewrite);
   const snapshots = await restic.snapshots();
-  const [backup] = backupsIn(snapshots.filter(({ original }) => original === snapshot));
+  const [backup] = backupsIn(
+    snapshots.filter(({ original }) => original === snapshot),
+    { withSuspect: true },
+  );
   if (!backup) {
     const why = detail || `it has no snapshot ${snapshot}`;
     throw swarmError('RESTIC_FAILED', { command: 'rewrite', address: restic.address, detail: why });
   }
-  const failure = await removeOld(restic, snapshots, keep, backup.snapshot).catch(messageOf);
+  const failure = await removeOld(restic, snapshots, keepOptions(keep, host), backup.snapshot).catch(messageOf);
   return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
 }
 
 /** Returns what restic has complained about, or "". */
-async function removeOld(
-  restic: Restic,
-  snapshots: Snapshot[],
-  keep: BackupRetention,
-  newest: string,
-): Promise<string> {
-  const policy = keepOptions(keep);
+async function removeOld(restic: Restic, snapshots: Snapshot[], policy: string[], newest: string): Promise<string> {
   const groups =
     policy.length === 0
       ? []

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
-import { makeCluster, makeNode, makeServiceSpec, makeTask } from '../../proto/objects.js';
+import { makeCluster, makeNode, makeServiceSpec, makeTask, makeVolume } from '../../proto/objects.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import { TestRoot } from '../../proto/testing/rpc.js';
@@ -348,6 +348,23 @@ test('check: a node without overlay networks passes, even if there are services'
   const closed = await check();
   assert.match(closed.out, /to h2 +WARNING +\d+\/udp fails: .*Open UDP port \d+ to all nodes/);
   assert.equal(closed.code, 1);
+});
+
+test('check: doubts about volumes are warnings, also without backups, and so is a suspect backup', async (t) => {
+  const used = { node_id: 'n1', in_use: true, has_data: true };
+  const backedUp = { ...used, id: 'db', name: 'db', policy: { backup: { target: 'vault' } } };
+  let volumes = [makeVolume(backedUp), makeVolume({ ...used, id: 'files', name: 'files', missing: 'gone' })];
+  const fake = await FakeSwarm.start({
+    ListVolumes: () => ({ volumes }),
+    ListBackupTargets: () => ({ targets: [] }),
+  });
+  t.after(() => fake.stop());
+  const check = () => fake.swarm(['check'], { clock: new SystemClock() });
+  const { code, out } = await check();
+  assert.match(out, /^volumes +WARNING +The volume files had data on node \S+, but that is gone/m);
+  assert.deepEqual([code, /^backups/m.test(out)], [1, false]);
+  volumes = [makeVolume({ ...backedUp, backup_status: { suspect: { bytes: 20 } } })];
+  assert.match((await check()).out, /^backups +WARNING +db: the last backup is suspect: .*backup --accept db"/m);
 });
 
 test('check: the port of encrypted networks is tried on nodes that run tasks in one', async (t) => {

@@ -1,6 +1,8 @@
 /** The lists of `swarm volume backups`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { managersBackupProblems, volumeBackupProblems, type BackupProblem } from '../../model/volume/backup-health.js';
+import { doubtKinds, type DoubtKind } from '../../model/volume/doubts.js';
+import { volumeRef, type Names } from '../../model/volume/refs.js';
 import { MANAGERS } from '../../model/volume/repository.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
 import type { BackupSnapshot } from '../../proto/gen/swarm/v1/BackupSnapshot.js';
@@ -15,24 +17,34 @@ export interface BackupState {
   schedule: string;
   status: BackupStatus;
   problems: BackupProblem[];
-  /** What to say if there is no problem. */
+  /** What is uncertain about the data itself. A backup of it may be of the wrong data. */
+  doubts: DoubtKind[];
+  /** What to say if there is no problem and no doubt. */
   note: string;
 }
 
-export function backupStates(volumes: readonly Volume[], targets: readonly BackupTarget[], now: Millis): BackupState[] {
+/** Returns the problem as sentences, with its advice. */
+export const problemLine = ({ text, advice }: BackupProblem): string => (advice ? `${text}. ${advice}` : text);
+
+export function backupStates(
+  volumes: readonly Volume[],
+  targets: readonly BackupTarget[],
+  names: Names,
+  now: Millis,
+): BackupState[] {
   const ofVolumes = volumes.flatMap((volume): BackupState[] => {
     const { id: name, policy, backup_status: status } = volume;
-    const problems = volumeBackupProblems(volume, now);
+    const problems = volumeBackupProblems(volume, now, status.suspect ? volumeRef(volume, volumes, names) : name);
     if (!policy.backup && status.last_good_at === '' && problems.length === 0) return [];
     const { target = '', schedule = '' } = policy.backup ?? {};
-    return [{ name, target, schedule, status, problems, note: noteOn(volume) }];
+    return [{ name, target, schedule, status, problems, doubts: doubtKinds(volume), note: noteOn(volume) }];
   });
   const ofManagers = targets.flatMap((target): BackupState[] => {
     const { name, managers_schedule: schedule } = target.spec;
     const { managers_status: status } = target;
     const problems = managersBackupProblems(target, now);
     const note = status.last_good_at === '' ? 'none yet' : 'ok';
-    return schedule === '' ? [] : [{ name: MANAGERS, target: name, schedule, status, problems, note }];
+    return schedule === '' ? [] : [{ name: MANAGERS, target: name, schedule, status, problems, doubts: [], note }];
   });
   return [...ofVolumes.sort((a, b) => naturalOrder(a.name, b.name)), ...ofManagers];
 }
@@ -64,7 +76,7 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
     {
       key: 'State',
       header: 'STATE',
-      value: ({ problems, note }) => problems.map(({ kind }) => kind).join(', ') || note,
+      value: ({ problems, doubts, note }) => [...doubts, ...problems.map(({ kind }) => kind)].join(', ') || note,
     },
     {
       key: 'Error',
@@ -85,6 +97,7 @@ export function renderSnapshots(
   { format, withOrigin }: { format: string; withOrigin: boolean },
   now: Millis,
 ): string {
+  const hasSuspect = repositories.some(({ backups }) => backups.some(({ suspect }) => suspect));
   const columns: Column<SnapshotRow>[] = [
     { key: 'Cluster', header: 'CLUSTER', value: ({ of }) => of.cluster_id, extra: !withOrigin },
     { key: 'Volume', header: 'VOLUME', value: ({ of }) => of.volume_id, extra: !withOrigin },
@@ -94,6 +107,7 @@ export function renderSnapshots(
     { key: 'Kind', header: 'KIND', value: ({ kind }) => (kind === 'upload' ? 'managers' : kind) },
     { key: 'Size', header: 'SIZE', value: ({ bytes }) => bytesSize(bytes) },
     { key: 'Node', header: 'NODE', value: ({ node }) => node },
+    { key: 'State', header: 'STATE', value: ({ suspect }) => (suspect ? 'suspect' : 'good'), extra: !hasSuspect },
     { key: 'Repository', header: 'REPOSITORY', value: ({ of }) => of.address, extra: true },
   ];
   const rows = repositories

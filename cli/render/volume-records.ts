@@ -31,6 +31,9 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
     ...section('Policy', settingLines(volume.policy)),
     ...section('Backups', [
       ...(backup.last_good_at ? [` Last Good:	${ago(backup.last_good_at, now)}, ${bytesSize(backup.last_bytes)}`] : []),
+      ...(backup.suspect
+        ? [` Suspect:	${ago(backup.suspect.began_at, now)}, only ${bytesSize(backup.suspect.bytes)}`]
+        : []),
       ...(backup.failure ? [` Failure:	${backup.failure}`] : []),
       ...(backup.checked_at ? [` Checked:	${ago(backup.checked_at, now)}: ${backup.damage || 'no damage'}`] : []),
       ...(backup.tested_at ? [` Tested:	${ago(backup.tested_at, now)}`] : []),

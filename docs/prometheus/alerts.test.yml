@@ -420,6 +420,29 @@ tests:
 
   - interval: 1m
     input_series:
+      - { series: 'swarm_backup_suspect{job="swarm",instance="a",volume="db",target="vault"}', values: 1x60 }
+      - { series: 'swarm_backup_suspect{job="swarm",instance="b",volume="db",target="vault"}', values: 1x60 }
+      - { series: 'swarm_manager_quorum{job="swarm",instance="a"}', values: 1x60 }
+      - { series: 'swarm_manager_quorum{job="swarm",instance="b"}', values: 1x60 }
+    alert_rule_test:
+      - alertname: SwarmBackupSuspect
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: swarm, volume: db, target: vault }
+            exp_annotations:
+              summary: 'The last backup of db is empty, or much smaller than the last good one'
+              description: 'Run "swarm volume backups" for what to do.'
+  - interval: 1m
+    input_series:
+      - { series: 'swarm_backup_suspect{job="swarm",instance="a",volume="db",target="vault"}', values: 0x60 }
+      - { series: 'swarm_backup_suspect{job="swarm",instance="b",volume="db",target="vault"}', values: 1x60 }
+      - { series: 'swarm_manager_quorum{job="swarm",instance="a"}', values: 1x60 }
+      - { series: 'swarm_manager_quorum{job="swarm",instance="b"}', values: 0x60 }
+    alert_rule_test:
+      - { alertname: SwarmBackupSuspect, eval_time: 30m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
       - { series: 'swarm_backup_damaged{job="swarm",instance="a",volume="db",target="vault"}', values: 1x60 }
       - { series: 'swarm_backup_damaged{job="swarm",instance="b",volume="db",target="vault"}', values: 1x60 }
       - { series: 'swarm_manager_quorum{job="swarm",instance="a"}', values: 1x60 }

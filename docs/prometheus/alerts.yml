@@ -179,6 +179,12 @@ groups:
         annotations:
           summary: 'The backup of {{ $labels.volume }} has failed'
           description: 'Run "swarm volume backups" for the reason.'
+      - alert: SwarmBackupSuspect
+        expr: max without (instance) (swarm_backup_suspect and on (job, instance) swarm_manager_quorum == 1) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last backup of {{ $labels.volume }} is empty, or much smaller than the last good one'
+          description: 'Run "swarm volume backups" for what to do.'
       - alert: SwarmBackupOld
         expr: |
           time() - max without (instance) (

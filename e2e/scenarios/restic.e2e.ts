@@ -5,6 +5,7 @@ import { EngineClient } from '../../engine/client.js';
 import { SystemClock } from '../../lib/clock.js';
 import type { BackupSource, Loader, Repository } from '../../model/volume/calls/backup.js';
 import { MANAGERS, repositoryAddress, repositoryFolder } from '../../model/volume/repository.js';
+import { isEmpty } from '../../model/volume/suspect.js';
 import { makeSecret, makeTask } from '../../proto/objects.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 import { BackupNode, KEEP_ALL } from '../backups/node.js';
@@ -107,6 +108,26 @@ test('restic on a node', async (t) => {
       assert.equal((JSON.parse(await plain(repository, 'snapshots', '--json')) as unknown[]).length, 2);
     },
   );
+
+  await t.test('suspect snapshots remove only each other, and are restored only by their ids', async () => {
+    const repository = repositoryIn(folder.target(), 'suspect');
+    const keep = { ...KEEP_ALL, last: 1 };
+    const suspect = async (source: BackupSource) => {
+      const { snapshot, bytes } = await node.store(repository, source);
+      assert.ok(isEmpty({ kind: source.kind, bytes }));
+      return (await node.call('backup-confirm', { repository, snapshot, keep, suspect: true })).backup;
+    };
+    const listed = async () => (await node.call('backup-list', { repository, withSuspect: true })).backups;
+    const { backup: full } = await node.backUp(repository, files('small'), CREATE, keep);
+    await suspect(dump('cat /nosuch | gzip'));
+    await inVolume('emptied', 'mkdir /v/folder');
+    const empty = await suspect(files('emptied'));
+    assert.deepEqual([await node.list(repository), await listed(), empty.suspect], [[full], [full, empty], true]);
+    assert.equal(await plain(repository, 'dump', '--host', 'confirmed', 'latest', '/data/file'), 'data\n');
+    assert.equal(await inVolume(await node.restore(repository, empty), 'ls /v'), 'folder');
+    const { backup: next } = await node.backUp(repository, files('small'), {}, keep);
+    assert.deepEqual(await listed(), [empty, next]);
+  });
 
   await t.test('failed runs do not count, remove no good backup, and are followed by "after"', async () => {
     const repository = repositoryIn(folder.target(), 'failing');

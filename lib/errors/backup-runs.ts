@@ -10,6 +10,11 @@ export const backupRuns = {
   ),
   RESTORE_UNCLEAR: row('{why}. The restore was in its last step: {left}', 'UNAVAILABLE'),
   BACKUP_NONE: row('the target {target} has no {what}', 'NOT_FOUND'),
+  BACKUP_SUSPECT: row('the last backup of {name} is suspect: it has only {size}. {choices}', 'FAILED_PRECONDITION'),
+  BACKUP_NOT_ACCEPTED: row(
+    'a manager runs an older version of swarm-ts, and has begun the backup of {name} without --accept. Upgrade all managers',
+    'FAILED_PRECONDITION',
+  ),
   BACKUP_OVERTIME: row('the {work} has not ended within {limit}', 'DEADLINE_EXCEEDED'),
   TARGET_NO_NODE: row(
     'no node can reach the backup target: none is ready and runs this version of swarm-ts',

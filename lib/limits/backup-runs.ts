@@ -10,6 +10,13 @@ export const backupRuns = {
   backup_check_ms: 7 * 24 * 3600_000,
   /** A scheduled backup that has not begun this long after its time is overdue. */
   backup_overdue_ms: 3600_000,
+  /**
+   * A backup below this share of the last good one is suspect. Cleaning up or compacting a database often halves it,
+   * but seldom leaves less than a quarter.
+   */
+  backup_suspect_share: 0.25,
+  /** A dump up to this size is empty. Without any input, gzip prints 20 bytes, xz 32, and `openssl enc` 32. */
+  backup_empty_dump_bytes: 64,
   /** Repositories that one request reads at a time. Each needs a container with restic. */
   backup_lists_max: 4,
   /** Commands wait this long for a node to read a target. The node may have to pull restic's image first. */

@@ -20,6 +20,7 @@ test('backup: with "stop", only the second pass runs without the task, and only 
   assert.equal(await world.backUp(), 'succeeded: stored the backup aaaaaaa2 in vault');
   assert.deepEqual(steps, [
     'backup-store while db runs',
+    'backup-list while db runs',
     'backup-store while db is held',
     'backup-confirm while db runs',
     'backup-check while db runs',
@@ -72,7 +73,7 @@ test('backup: a task that could not start again is not stopped, also if that beg
 test('backup: a new leader frees the task, and begins again', async () => {
   const world = await BackupWorld.withDatabase();
   await world.backups.backUp('data');
-  await world.pass(1500);
+  await world.pass(2500);
   assert.equal(world.runsOn, '');
   await world.changeLeader();
   assert.equal(world.runsOn, 'h1');

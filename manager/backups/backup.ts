@@ -1,7 +1,10 @@
 /** The steps of a volume's backup. */
+import { MARKS_LEVEL } from '../../model/features/table.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { CallProgress, ResultOf } from '../../model/volume/calls/calls.js';
+import { isEmpty, isSuspect, shortSnapshot, suspectSizes } from '../../model/volume/suspect.js';
 import type { BackupStatus, Volume } from '../../proto/types.js';
+import { nodeLevel } from '../features/levels.js';
 import { shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
@@ -12,9 +15,9 @@ import {
   isCheckDue,
   isNew,
   keepOf,
-  shortSnapshot,
   withGoodBackup,
   withRepository,
+  withSuspectBackup,
 } from './repository.js';
 
 export const backupProcedure = (callNode: CallNode): Procedure => ({
@@ -41,8 +44,12 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
   const { backup, warnings } = await inTime(run, { work: 'backup', ms: timeoutOf(policy) }, (signal) =>
     storeAndConfirm(run, plan, callNode, signal),
   );
-  // The backup counts from here on, whatever becomes of the check.
-  await run.update((stored) => withStatus(stored, withGoodBackup(stored.backup_status, backup, began)));
+  const statusAfter = ({ backup_status: status }: Volume): BackupStatus =>
+    backup.suspect
+      ? withSuspectBackup(status, backup, began)
+      : { ...withGoodBackup(status, backup, began), empty_accepted: isEmpty(backup) };
+  // The result stands from here on, whatever becomes of the check.
+  await run.update((stored) => withStatus(stored, statusAfter(stored)));
   let found: Partial<BackupStatus> = {};
   if (isCheckDue(withRepository(volume.backup_status, repository), clock.now())) {
     run.report({ step: 'checking the repository' });
@@ -55,8 +62,9 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
     warnings.push(...check.warnings);
   }
   const done = `stored the backup ${shortSnapshot(backup.snapshot)} in ${policy.target}`;
+  const doubt = backup.suspect ? `, but it is suspect: ${suspectSizes(statusAfter(volume))}` : '';
   return {
-    message: [done, ...new Set(warnings)].join('. Warning: '),
+    message: [done + doubt, ...new Set(warnings)].join('. Warning: '),
     change: (stored) => withStatus(stored, found),
   };
 }
@@ -66,7 +74,7 @@ async function storeAndConfirm(
   { policy, repository, pass }: BackupPlan,
   callNode: CallNode,
   signal: AbortSignal,
-): Promise<{ backup: StoredBackup; warnings: string[] }> {
+): Promise<{ backup: Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect'>; warnings: string[] }> {
   const { name, node_id: nodeId, generation, mark, backup_status: status } = run.volume;
   const store = (step: string, what: BackupPlan['pass'], create: boolean): Promise<ResultOf<'backup-store'>> => {
     run.report({ step });
@@ -77,6 +85,8 @@ async function storeAndConfirm(
   // With `stop`, this pass also proves the image, the password and the target before any task is stopped.
   let stored = await store(policy.method === 'dump' ? 'storing the dump' : 'storing the files', pass, create);
   if (create) await run.update((volume) => withStatus(volume, withRepository(volume.backup_status, repository)));
+  // The repository is the measure. The record may be from a backup of the managers, or about another target or method.
+  const { backups: good } = await callNode(nodeId, 'backup-list', { repository }, { signal });
   if (policy.method === 'stop') {
     checkStoppable(run.view, run.volume);
     run.report({ step: 'stopping the tasks' });
@@ -90,7 +100,16 @@ async function storeAndConfirm(
   // This write fails if another copy has become the true one, or another manager leads. Then nothing is confirmed.
   run.report({ step: 'removing old backups' });
   await run.release();
-  const request = { repository, snapshot: stored.snapshot, keep: keepOf(policy.keep) };
+  const { snapshot, bytes } = stored;
+  const size = { kind: pass.source.kind, bytes };
+  const suspect = !run.operation.accept && isSuspect(size, good, status.empty_accepted);
+  const node = run.view.nodes.get(nodeId);
+  // Such a node would confirm it as a good one, and remove others for it.
+  if (suspect && (!node || nodeLevel(node) < MARKS_LEVEL)) {
+    const warning = `${shownNode(run.view, nodeId)} runs an older version of swarm-ts, so only restic itself can list and restore it`;
+    return { backup: { ...size, snapshot, suspect }, warnings: [...stored.warnings, warning] };
+  }
+  const request = { repository, snapshot, keep: keepOf(policy.keep), suspect };
   const { backup, warnings } = await callNode(nodeId, 'backup-confirm', request, { signal });
   return { backup, warnings: [...stored.warnings, ...warnings] };
 }

@@ -1,12 +1,16 @@
 /** Which backup a restore means. Pure. */
 import { swarmError } from '../../lib/errors.js';
+import { bytesSize } from '../../lib/human.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Repository, StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../model/volume/repository.js';
-import type { BackupChoice, BackupTarget, Volume } from '../../proto/types.js';
+import { shortSnapshot } from '../../model/volume/suspect.js';
+import type { BackupChoice, BackupTarget, Volume, VolumeOperation } from '../../proto/types.js';
 import { resolveBackupTarget } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
-import { clusterIdOf } from './repository.js';
+import { refOf, shownNode } from '../volumes/find.js';
+import { clusterIdOf, isNew } from './repository.js';
 
 /** Returns the named target, or else that of the volume's policy, or else the only one. */
 export function targetFor(view: StoreView, volume: Volume | undefined, ref: string): BackupTarget {
@@ -41,8 +45,58 @@ export function findRepository(target: string, all: readonly RepositoryName[], w
   throw swarmError('BACKUP_NONE', { target, what }, { suggestion });
 }
 
+/** What a restore or its test asks for. */
+export type Wish = Pick<VolumeOperation, 'kind' | 'automatic' | 'node_id'> & { backup: BackupChoice };
+
+export interface Chosen {
+  backup: StoredBackup;
+  /** A later backup, which an automatic restore leaves aside because it is suspect. */
+  passedOver?: Suspect;
+}
+type Suspect = Pick<StoredBackup, 'snapshot' | 'bytes'>;
+
+/**
+ * `backups`: oldest first, with the suspect ones. If the last is suspect, only a user can know whether it or the last
+ * good one has the right data. So that throws BACKUP_SUSPECT, unless the restore is automatic. Throws BACKUP_NONE.
+ */
+export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backups: readonly StoredBackup[]): Chosen {
+  const repository = repositoryOf(view, volume, wish.backup);
+  const { snapshot } = wish.backup;
+  if (snapshot !== '') return { backup: findBackup(repository, backups, snapshot) };
+  const good = backups.filter(({ suspect }) => !suspect);
+  const last = backups.at(-1);
+  // An older node lists no suspect backup, and the clocks of nodes may have put it before a good one.
+  const recorded = isNew(volume.backup_status, repository) ? null : volume.backup_status.suspect;
+  const suspect = recorded ?? (last?.suspect ? last : undefined);
+  if (!suspect || wish.automatic)
+    return { backup: findBackup(repository, good, ''), ...(suspect && { passedOver: suspect }) };
+  const [full, listed] = [good.at(-1), backups.find((each) => each.snapshot === suspect.snapshot)];
+  const command = (backup: StoredBackup): string => restoreCommand(view, volume, wish, backup);
+  const choices = [
+    full
+      ? `For the last good one, with ${bytesSize(full.bytes)} from ${full.time.replace(/\.\d+/, '')}, use ${command(full)}`
+      : 'There is no good one',
+    ...(listed ? [`For the suspect one, use ${command(listed)}`] : []),
+  ].join('. ');
+  throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: bytesSize(suspect.bytes), choices });
+}
+
+/** Returns the command that asks for the same as `wish`, with this backup. */
+function restoreCommand(view: StoreView, volume: Volume, wish: Wish, { snapshot }: StoredBackup): string {
+  const { target, clusterId, volumeId } = repositoryOf(view, volume, wish.backup);
+  const words = [
+    ...(wish.kind === 'test' ? ['--test'] : []),
+    ...(wish.node_id === volume.node_id ? [] : ['--node', shownNode(view, wish.node_id)]),
+    ...(target.name === volume.policy.backup?.target ? [] : ['--target', target.name]),
+    ...(clusterId === clusterIdOf(view) ? [] : ['--cluster', clusterId]),
+    ...(volumeId === volume.id ? [] : ['--from', volumeId]),
+    ...['--snapshot', shortSnapshot(snapshot), refOf(view, volume)],
+  ];
+  return `"swarm volume restore ${words.map(shellQuote).join(' ')}"`;
+}
+
 /** `backups`: oldest first. `snapshot`: the beginning of an id, or "" for the last one. Throws BACKUP_NONE. */
-export function findBackup(
+function findBackup(
   { target, volumeId }: Repository,
   backups: readonly StoredBackup[],
   snapshot: string,

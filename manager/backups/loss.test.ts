@@ -48,7 +48,10 @@ test('loss: the time begins again when the node returns, and with each leader, a
   await world.pass(9 * MINUTE);
   await world.changeLeader(5 * HOUR);
   await world.pass(9 * MINUTE);
-  assert.deepEqual(world.nodes.requests('backup-list'), []);
+  assert.deepEqual(
+    world.nodes.requests('backup-list').filter(({ withSuspect }) => withSuspect),
+    [],
+  );
   await world.pass(2 * MINUTE);
   assert.equal(world.runsOn, 'h2');
 });
@@ -95,7 +98,7 @@ test('loss: while the target is down, it is tried again with pauses', async () =
   const world = await lost();
   world.nodes.fail('backup-list');
   await world.pass(50 * MINUTE);
-  assert.equal(world.nodes.requests('backup-list').length, 5);
+  assert.equal(world.nodes.requests('backup-list').filter(({ withSuspect }) => withSuspect).length, 5);
   assert.equal(failureOf(world), 'cannot reach vault: the target is down');
   world.nodes.heal();
   await world.pass(15 * MINUTE);

@@ -33,19 +33,28 @@ export const isNew = (status: BackupStatus, repository: Repository): boolean =>
 
 /** Returns the status after a run has stored something in the repository. */
 export const withRepository = (status: BackupStatus, repository: Repository): BackupStatus =>
-  isNew(status, repository) ? { ...status, repository: addressOf(repository), checked_at: '', damage: '' } : status;
+  isNew(status, repository)
+    ? { ...status, repository: addressOf(repository), last_snapshot: '', checked_at: '', damage: '' }
+    : status;
 
-export const withGoodBackup = (status: BackupStatus, backup: StoredBackup, began: Millis): BackupStatus => ({
+type Stored = Pick<StoredBackup, 'snapshot' | 'bytes'>;
+
+export const withGoodBackup = (status: BackupStatus, backup: Stored, began: Millis): BackupStatus => ({
   ...status,
   last_good_at: rfc3339(began),
   last_snapshot: backup.snapshot,
   last_bytes: backup.bytes,
   failure: '',
   restored: null,
+  suspect: null,
 });
 
-/** Returns the first digits of a snapshot's id, which restic shows and accepts. */
-export const shortSnapshot = (id: string): string => id.slice(0, 8);
+/** All that is known about the last good backup stays. */
+export const withSuspectBackup = (status: BackupStatus, { snapshot, bytes }: Stored, began: Millis): BackupStatus => ({
+  ...status,
+  suspect: { snapshot, bytes, began_at: rfc3339(began) },
+  failure: '',
+});
 
 export interface Caller {
   callNode: CallNode;

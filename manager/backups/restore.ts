@@ -2,6 +2,7 @@
 import { must } from '../../lib/assert.js';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { bytesSize } from '../../lib/human.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
@@ -10,6 +11,7 @@ import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import { stagingName } from '../../model/volume/calls/staging.js';
 import { copyOn, split, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
 import { lastingName } from '../../model/volume/names.js';
+import { shortSnapshot } from '../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { BackupChoice, Volume } from '../../proto/types.js';
 import { resolveNode } from '../resolve.js';
@@ -20,11 +22,11 @@ import { markOf } from '../volumes/operation.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import type { Adopted } from '../volumes/transfer.js';
 import { progressOf, withStatus } from './backup.js';
-import { findBackup, repositoryOf } from './choice.js';
+import { chooseBackup, repositoryOf, type Chosen } from './choice.js';
 import { loaderOf } from './loader.js';
 import { needsRestore } from './loss.js';
 import { companionsOf, futureNodeOf, isGone, whyUnfit } from './nodes.js';
-import { inTime, shortSnapshot } from './repository.js';
+import { inTime } from './repository.js';
 
 interface Options {
   callNode: CallNode;
@@ -51,7 +53,7 @@ async function test(run: Run, options: Options): Promise<Outcome> {
   const node = shownNode(run.view, run.operation.node_id);
   return {
     message: `${described(backup, now)} can be restored: it was tried on ${node}, and the volume is unchanged`,
-    change: (volume) => withStatus(volume, { tested_at: rfc3339(now) }),
+    change: (volume) => (backup.suspect ? volume : withStatus(volume, { tested_at: rfc3339(now) })),
   };
 }
 
@@ -61,7 +63,7 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
   // A stack that is deployed meanwhile must not start on an empty volume.
   if (!volume.has_data) await run.hold(limits.restore_timeout_ms);
   if (operation.attempts > 1) await discard(run, options, signal);
-  const { backup, choice, staging } = await stage(run, options);
+  const { backup, passedOver, choice, staging } = await stage(run, options);
   checkNeeded(view, volume);
   checkFit(view, volume, nodeId);
   run.report({ step: 'stopping the tasks' });
@@ -70,7 +72,17 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
   const { setAside, mark } = await adopt(run, staging, options);
   const done = `restored on ${shownNode(view, nodeId)} from ${described(backup, clock.now())}`;
   const earlier = volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${mayHaveReplaced(run)}`] : [];
-  const notes = [...oldData(view, volume, nodeId, setAside), ...earlier, ...stillMissing(view, volume, nodeId)];
+  const skipped = passedOver
+    ? [
+        `That is the last good one: the later backup ${shortSnapshot(passedOver.snapshot)} is suspect, with only ${bytesSize(passedOver.bytes)}`,
+      ]
+    : [];
+  const notes = [
+    ...skipped,
+    ...oldData(view, volume, nodeId, setAside),
+    ...earlier,
+    ...stillMissing(view, volume, nodeId),
+  ];
   return {
     message: [done, ...notes].join('. '),
     change: (stored, view) => {
@@ -85,18 +97,16 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
 }
 
 /** Fills a staging volume on the operation's node. The volume and its tasks notice nothing. */
-function stage(
-  run: Run,
-  { callNode, random }: Options,
-): Promise<{ backup: StoredBackup; choice: BackupChoice; staging: string }> {
+function stage(run: Run, { callNode, random }: Options): Promise<Chosen & { choice: BackupChoice; staging: string }> {
   const { volume, operation, view, clock } = run;
   const { node_id: nodeId } = operation;
   const wish = operation.backup ?? makeBackupChoice();
   const repository = repositoryOf(view, volume, wish);
   return inTime(run, { work: 'restore', ms: limits.restore_timeout_ms }, async (signal) => {
     run.report({ step: 'looking for the backup' });
-    const { backups } = await callNode(nodeId, 'backup-list', { repository }, { signal });
-    const backup = findBackup(repository, backups, wish.snapshot);
+    const { backups } = await callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
+    const chosen = chooseBackup(view, volume, { ...operation, backup: wish }, backups);
+    const { backup } = chosen;
     const context = { view, now: clock.now(), newId: () => newId(random) };
     const loader = backup.kind === 'dump' && { loader: loaderOf(context, volume, nodeId) };
     const staging = stagingName(volume.name, operation);
@@ -104,7 +114,7 @@ function stage(
     const request = { repository, backup, volume: volume.name, staging, ...loader };
     await callNode(nodeId, 'backup-restore', request, { signal, onProgress: progressOf(run) });
     const { target, clusterId: cluster_id, volumeId: volume_id } = repository;
-    return { backup, staging, choice: { target: target.name, cluster_id, volume_id, snapshot: backup.snapshot } };
+    return { ...chosen, staging, choice: { target: target.name, cluster_id, volume_id, snapshot: backup.snapshot } };
   });
 }
 
@@ -160,8 +170,8 @@ function labelsOf(view: StoreView, { name }: Volume): Record<string, string> {
   return mounts.at(-1)?.volume_options?.labels ?? {};
 }
 
-const described = ({ snapshot, time }: StoredBackup, now: Millis): string =>
-  `the backup ${shortSnapshot(snapshot)} of ${time.replace(/\.\d+/, '')} (${age(now - parseTime(time))} old)`;
+const described = ({ snapshot, time, suspect }: StoredBackup, now: Millis): string =>
+  `the ${suspect ? 'suspect ' : ''}backup ${shortSnapshot(snapshot)} of ${time.replace(/\.\d+/, '')} (${age(now - parseTime(time))} old)`;
 
 function age(ms: Millis): string {
   const minutes = Math.max(0, Math.round(ms / 60_000));

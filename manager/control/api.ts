@@ -244,7 +244,7 @@ function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
     updateBackupTarget: method('UpdateBackupTarget', (request, { signal }) => targets.update(request, signal)),
     checkBackupTarget: method('CheckBackupTarget', (request, { signal }) => targets.check(request, signal)),
     removeBackupTarget: method('RemoveBackupTarget', ({ ref }) => emptyAnswer(targets.remove(ref))),
-    backupVolume: method('BackupVolume', ({ ref }) => backups.backUp(ref)),
+    backupVolume: method('BackupVolume', ({ ref, accept }) => backups.backUp(ref, accept)),
     restoreVolume: method('RestoreVolume', (request, { signal }) => backups.restore(request, signal)),
     listBackups: method('ListBackups', (request, { signal }) => backups.list(request, signal)),
 

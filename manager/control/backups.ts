@@ -13,7 +13,7 @@ import type { RestoreVolumeRequest } from '../../proto/gen/swarm/v1/RestoreVolum
 import { makeVolume } from '../../proto/objects.js';
 import type { BackupChoice, BackupTarget, Node, Volume } from '../../proto/types.js';
 import { planBackup } from '../backups/backup-plan.js';
-import { findRepository, repositoryOf, targetFor } from '../backups/choice.js';
+import { chooseBackup, findRepository, repositoryOf, targetFor } from '../backups/choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from '../backups/nodes.js';
 import { addressOf, clusterIdOf, isNew } from '../backups/repository.js';
 import { resolveNode } from '../resolve.js';
@@ -40,33 +40,36 @@ export class BackupApi {
     this.#options = options;
   }
 
-  backUp(ref: string): Promise<Volume> {
+  backUp(ref: string, accept = false): Promise<Volume> {
     const { clock, random } = this.#options;
     return this.#write((view) => {
       const volume = resolveVolume(view, ref);
       checkIdle(volume);
       planBackup(view, volume);
-      return withOperation(volume, { id: newId(random), kind: 'backup' }, clock.now());
+      return withOperation(volume, { id: newId(random), kind: 'backup', accept }, clock.now());
     });
   }
 
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
-    const { store, clock, random } = this.#options;
+    const { store, clock, random, callNode } = this.#options;
     const { ref, test, replace } = request;
     const known = recordOf(store.view, ref);
     // Refusals come before the question whether to replace data, and before the slow look at the target.
     const node = placeOf(store.view, known, request);
     const backup = await this.#choice(known, request.backup ?? makeBackupChoice(), node.id, signal);
+    const kind = test ? 'test' : 'restore';
+    // The restore would fail in the same way, but only after the question.
+    if (known.backup_status.suspect && backup.snapshot === '') {
+      const repository = repositoryOf(store.view, known, backup);
+      const { backups } = await callNode(node.id, 'backup-list', { repository, withSuspect: true }, { signal });
+      chooseBackup(store.view, known, { kind, automatic: false, node_id: node.id, backup }, backups);
+    }
     return this.#write((view) => {
       const volume = recordOf(view, ref);
       const { id: node_id } = placeOf(view, volume, request);
       if (!test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
-      return withOperation(
-        volume,
-        { id: newId(random), kind: test ? 'test' : 'restore', node_id, backup },
-        clock.now(),
-      );
+      return withOperation(volume, { id: newId(random), kind, node_id, backup }, clock.now());
     });
   }
   /** Completes a user's choice. Asks the target unless this cluster has made the repository. */
@@ -110,13 +113,14 @@ export class BackupApi {
   async #read(repository: Repository, nodeId: string, signal: AbortSignal): Promise<BackupRepository> {
     const place = { cluster_id: repository.clusterId, volume_id: repository.volumeId, address: addressOf(repository) };
     try {
-      const found = await this.#options.callNode(nodeId, 'backup-list', { repository }, { signal });
-      const backups = found.backups.map(({ snapshot: id, time, kind, bytes, node }) => ({
+      const found = await this.#options.callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
+      const backups = found.backups.map(({ snapshot: id, time, kind, bytes, node, suspect = false }) => ({
         id,
         time,
         kind,
         bytes,
         node,
+        suspect,
       }));
       return { ...place, backups, err: '' };
     } catch (error) {

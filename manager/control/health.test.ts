@@ -6,7 +6,7 @@ import type { Call } from '../../model/cluster-api.js';
 import { NOTHING_MEASURED } from '../../model/health/problem.js';
 import { healthOf as healthSteps } from '../../model/health/report.js';
 import { timesOf } from '../../model/health/times.js';
-import { makeBackupTarget, makeNode } from '../../proto/objects.js';
+import { makeBackupTarget, makeNode, makeVolume } from '../../proto/objects.js';
 import { createCluster } from '../ca/cluster.js';
 import { issueForSelf } from '../ca/sign.js';
 import { AlertWorld } from '../testing/alerts.js';
@@ -120,6 +120,17 @@ test('health: tasks without a place or their data, full nodes, managers and back
     'memory_full: the memory of node n1 is nearly full: 91% are used',
     'task_pending: big has no place for 1 task: no suitable node',
   ]);
+});
+
+test('health: a suspect backup is a problem, and its advice has the commands', async () => {
+  const world = await AlertWorld.start();
+  const now = rfc3339(world.clock.now());
+  const backup_status = { last_good_at: now, last_snapshot: '4f2a91c0ff', last_bytes: 9, suspect: { began_at: now } };
+  const policy = { backup: { target: 'vault' } };
+  const object = makeVolume({ id: 'db@n1', name: 'db', node_id: 'n1', in_use: true, policy, backup_status });
+  await world.write({ action: 'create', kind: 'volume', object });
+  assert.deepEqual(await wrongIn(world), ['backup_suspect: the last backup of volume db@n1 is suspect']);
+  assert.match(JSON.stringify(await healthOf(world)), /backup --accept db.*restore --snapshot 4f2a91c0 db/);
 });
 
 test('health: a certificate is overdue in the last tenth of its life', async () => {

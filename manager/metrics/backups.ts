@@ -31,6 +31,11 @@ export const BACKUP_METRICS: Reading<StoreView>[] = [
   ),
   ofBackups('swarm_backup_failed', 'Whether the last backup of a volume has failed', ({ failure }) => failure !== ''),
   ofBackups(
+    'swarm_backup_suspect',
+    'Whether its last backup is empty, or much smaller than the last good one',
+    ({ suspect }) => suspect !== null,
+  ),
+  ofBackups(
     'swarm_backup_damaged',
     'Whether the last check of its repository has found damage',
     ({ damage }) => damage !== '',

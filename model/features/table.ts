@@ -43,7 +43,11 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'routes (x-route)', level: 7, marks: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
   { name: 'the settings of the proxy and of ACME', level: 7, marks: ['ClusterSpec.proxy', 'ClusterSpec.acme'] },
-  { name: 'the acceptance of a smaller backup', level: 8, marks: ['VolumeOperation.accept'] },
+  {
+    name: 'the acceptance of a smaller backup',
+    level: 8,
+    marks: ['VolumeOperation.accept', 'BackupVolumeRequest.accept'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

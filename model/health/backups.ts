@@ -14,6 +14,7 @@ export interface BackupState {
 const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
   failed: (of) => `the backup of ${of} has failed`,
   overdue: (of) => `the backup of ${of} is overdue`,
+  suspect: (of) => `the last backup of ${of} is suspect`,
   damaged: (of) => `the backups of ${of} are damaged`,
   'not restored': (of) => `${of} was not restored after the loss of its node`,
 };
@@ -26,5 +27,6 @@ export const backupRule =
     if (!problem) return undefined;
     const title = TITLES[kind](of);
     const since = changedAt === '' ? now : parseTime(changedAt);
-    return { title, text: title, detail: problem.text, since, advice: 'Use "swarm volume backups" to see why' };
+    const { text: detail, advice = 'Use "swarm volume backups" to see why' } = problem;
+    return { title, text: title, detail, since, advice };
   };

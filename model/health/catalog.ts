@@ -41,6 +41,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   volume_copy_left: 'the same, for a volume that no service uses, or whose tasks may start without their data',
   restore_failed: 'a volume could not be restored',
   backup_damaged: 'a check has found a backup damaged',
+  backup_suspect: 'the last backup of a volume is empty, or much smaller than the last good one',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
   network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,

@@ -8,6 +8,7 @@ import type { Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
+import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown, nodeNotice } from './nodes.js';
@@ -64,6 +65,7 @@ const VOLUME_RULES = [
 const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: backupRule('not restored') },
   { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: backupRule('damaged') },
+  { code: 'backup_suspect', topic: 'size', severity: 'warning', waits: 1, find: backupRule('suspect') },
   { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('failed') },
   { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
 ] as const satisfies readonly Rule<BackupState>[];
@@ -106,7 +108,11 @@ export function* survey(facts: Facts): Steps<Survey> {
   const volumes = yield* mapInSteps(view.volumes.values(), (volume) => ({
     subject: { kind: 'volume', id: volume.id, name: volume.id } as const,
     of: `volume ${volume.id}`,
-    problems: volumeBackupProblems(volume, now),
+    problems: volumeBackupProblems(
+      volume,
+      now,
+      volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)),
+    ),
     changedAt: volume.updated_at,
   }));
   const targets = [...view.backupTargets.values()].map((target) => ({

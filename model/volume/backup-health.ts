@@ -3,19 +3,26 @@ import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { nextTime } from '../service/schedule.js';
+import { suspectAdvice, suspectSizes } from './suspect.js';
 
 export interface BackupProblem {
-  kind: 'failed' | 'overdue' | 'damaged' | 'not restored';
+  kind: 'failed' | 'overdue' | 'suspect' | 'damaged' | 'not restored';
   /** For users. */
   text: string;
+  /** Sentences with the commands that end it, if the text does not tell. */
+  advice?: string;
 }
 
-/** A volume that no service uses does not change, so it misses no backup. */
-export function volumeBackupProblems(volume: Volume, now: Millis): BackupProblem[] {
+/** A volume that no service uses does not change, so it misses no backup. `ref`: how commands name it. */
+export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
   const { policy, in_use, has_data, operation, backup_status: status } = volume;
   if (!in_use) return [];
   const isDue = has_data && operation?.kind !== 'backup';
   const problems = policy.backup ? problemsOf(status, isDue ? policy.backup.schedule : '', now) : [];
+  if (policy.backup && status.suspect) {
+    const text = `the last backup is suspect: ${suspectSizes(status)}`;
+    problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
+  }
   if (status.restore_failure === '') return problems;
   return [
     { kind: 'not restored', text: `its node is lost, and it was not restored: ${status.restore_failure}` },
@@ -28,7 +35,7 @@ export const managersBackupProblems = ({ spec, managers_status }: BackupTarget, 
 
 function problemsOf(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
   const problems: BackupProblem[] = [];
-  const since = status.last_good_at || status.last_turn;
+  const since = status.suspect?.began_at ?? (status.last_good_at || status.last_turn);
   const due = schedule === '' || since === '' ? Infinity : nextTime(schedule, parseTime(since));
   if (status.failure !== '') problems.push({ kind: 'failed', text: `the last backup has failed: ${status.failure}` });
   else if (now > due + limits.backup_overdue_ms)

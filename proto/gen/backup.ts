@@ -11,6 +11,7 @@ import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as 
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from './swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from './swarm/v1/BackupTargetResponse.js';
 import type { BackupTargetSpecInput as _swarm_v1_BackupTargetSpecInput, BackupTargetSpec as _swarm_v1_BackupTargetSpec } from './swarm/v1/BackupTargetSpec.js';
+import type { BackupVolumeRequestInput as _swarm_v1_BackupVolumeRequestInput, BackupVolumeRequest as _swarm_v1_BackupVolumeRequest } from './swarm/v1/BackupVolumeRequest.js';
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from './swarm/v1/CheckBackupTargetRequest.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from './swarm/v1/CreateBackupTargetRequest.js';
 import type { ListBackupTargetsRequestInput as _swarm_v1_ListBackupTargetsRequestInput, ListBackupTargetsRequest as _swarm_v1_ListBackupTargetsRequest } from './swarm/v1/ListBackupTargetsRequest.js';
@@ -46,6 +47,7 @@ export interface ProtoGrpcType {
       BackupTarget: MessageTypeDefinition<_swarm_v1_BackupTargetInput, _swarm_v1_BackupTarget>
       BackupTargetResponse: MessageTypeDefinition<_swarm_v1_BackupTargetResponseInput, _swarm_v1_BackupTargetResponse>
       BackupTargetSpec: MessageTypeDefinition<_swarm_v1_BackupTargetSpecInput, _swarm_v1_BackupTargetSpec>
+      BackupVolumeRequest: MessageTypeDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_BackupVolumeRequest>
       CheckBackupTargetRequest: MessageTypeDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_CheckBackupTargetRequest>
       CreateBackupTargetRequest: MessageTypeDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_CreateBackupTargetRequest>
       ListBackupTargetsRequest: MessageTypeDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsRequest>

@@ -32,6 +32,7 @@ import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as 
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from './swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from './swarm/v1/BackupTargetResponse.js';
 import type { BackupTargetSpecInput as _swarm_v1_BackupTargetSpecInput, BackupTargetSpec as _swarm_v1_BackupTargetSpec } from './swarm/v1/BackupTargetSpec.js';
+import type { BackupVolumeRequestInput as _swarm_v1_BackupVolumeRequestInput, BackupVolumeRequest as _swarm_v1_BackupVolumeRequest } from './swarm/v1/BackupVolumeRequest.js';
 import type { BindOptionsInput as _swarm_v1_BindOptionsInput, BindOptions as _swarm_v1_BindOptions } from './swarm/v1/BindOptions.js';
 import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from './swarm/v1/Canary.js';
 import type { CanaryStatusInput as _swarm_v1_CanaryStatusInput, CanaryStatus as _swarm_v1_CanaryStatus } from './swarm/v1/CanaryStatus.js';
@@ -366,6 +367,7 @@ export interface ProtoGrpcType {
       BackupTarget: MessageTypeDefinition<_swarm_v1_BackupTargetInput, _swarm_v1_BackupTarget>
       BackupTargetResponse: MessageTypeDefinition<_swarm_v1_BackupTargetResponseInput, _swarm_v1_BackupTargetResponse>
       BackupTargetSpec: MessageTypeDefinition<_swarm_v1_BackupTargetSpecInput, _swarm_v1_BackupTargetSpec>
+      BackupVolumeRequest: MessageTypeDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_BackupVolumeRequest>
       BindOptions: MessageTypeDefinition<_swarm_v1_BindOptionsInput, _swarm_v1_BindOptions>
       Canary: MessageTypeDefinition<_swarm_v1_CanaryInput, _swarm_v1_Canary>
       CanaryStatus: MessageTypeDefinition<_swarm_v1_CanaryStatusInput, _swarm_v1_CanaryStatus>

@@ -3670,6 +3670,10 @@ export const schema: object = {
         "suspect": {
          "type": "SuspectBackup",
          "id": 12
+        },
+        "empty_accepted": {
+         "type": "bool",
+         "id": 13
         }
        }
       },
@@ -5558,6 +5562,18 @@ export const schema: object = {
       "RemoveBackupTargetResponse": {
        "fields": {}
       },
+      "BackupVolumeRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "accept": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
       "RestoreVolumeRequest": {
        "fields": {
         "ref": {
@@ -5653,6 +5669,10 @@ export const schema: object = {
         "node": {
          "type": "string",
          "id": 5
+        },
+        "suspect": {
+         "type": "bool",
+         "id": 6
         }
        }
       },
@@ -5915,7 +5935,7 @@ export const schema: object = {
          "responseType": "RemoveBackupTargetResponse"
         },
         "BackupVolume": {
-         "requestType": "GetRequest",
+         "requestType": "BackupVolumeRequest",
          "responseType": "Volume"
         },
         "RestoreVolume": {

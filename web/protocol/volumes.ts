@@ -44,6 +44,8 @@ export interface VolumeDetail extends VolumeSummary {
   /** Without its commands, which may hold a password. */
   policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
   lastBackupBytes: number;
+  /** The last backup, if it is too small to count. */
+  suspectBackup: { at: string; bytes: number } | null;
   checkedAt: string;
   testedAt: string;
   /** The operations that have ended, the newest first. */
@@ -56,6 +58,8 @@ export interface Backup {
   kind: string;
   bytes: number;
   node: string;
+  /** It was empty or had shrunk, so it does not count. */
+  suspect: boolean;
 }
 
 export interface VolumeCalls {

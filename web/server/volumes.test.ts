@@ -37,7 +37,7 @@ test('volume: its copies and tasks follow a move, and no command of its backups 
 
 test('volume: its backups come newest first, without the address of their target', async (t) => {
   const world = await VolumeCluster.start();
-  const snapshot = (id: string) => ({ id, time: '', kind: 'files', bytes: 1, node: 'h1' });
+  const snapshot = (id: string) => ({ id, time: '', kind: 'files', bytes: 1, node: 'h1', suspect: id === 'b' });
   const repository = { cluster_id: '', volume_id: 'data', address: 'sftp:ana@far:/x', err: '' };
   const listBackups = ({ ref }: { ref: string }) =>
     Promise.resolve({ repositories: ref === ':data' ? [{ ...repository, backups: ['a', 'b'].map(snapshot) }] : [] });

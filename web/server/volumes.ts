@@ -37,7 +37,9 @@ export const volumeRows: Rows<VolumeCalls> = {
     const { repositories } = await cluster.listBackups({ ref: exactRef(volume), target: '', cluster_id: '' }, call);
     return {
       backups: repositories
-        .flatMap(({ backups }) => backups.map(({ id, time, kind, bytes, node }) => ({ id, time, kind, bytes, node })))
+        .flatMap(({ backups }) =>
+          backups.map(({ id, time, kind, bytes, node, suspect }) => ({ id, time, kind, bytes, node, suspect })),
+        )
         .reverse(),
       errors: repositories.flatMap(({ err }) => err || []),
     };
@@ -121,6 +123,7 @@ async function detailOf(ref: string, { cluster, call, clock, mirror }: Context):
       nextAt: Number.isFinite(next) ? rfc3339(next) : '',
     },
     lastBackupBytes: status.last_bytes,
+    suspectBackup: status.suspect && { at: status.suspect.began_at, bytes: status.suspect.bytes },
     checkedAt: status.checked_at,
     testedAt: status.tested_at,
     history: volume.history.map(operationOf).reverse(),

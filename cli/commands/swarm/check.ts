@@ -2,6 +2,7 @@ import { DEFAULT_ENGINE, engineOf } from '../../../engine/address.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { isEncrypted, wireguardPortOf } from '../../../model/network/encryption.js';
+import { doubtLine } from '../../../model/volume/doubts.js';
 import { storedNode, storedTask } from '../../../proto/objects.js';
 import { unary } from '../../call.js';
 import type { App } from '../../app.js';
@@ -12,6 +13,7 @@ import { canRestartDaemon, DEFAULT_STATE_DIR } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';
 import { swarmThere } from '../../remote/swarm-there.js';
 import { renderFindings } from '../../render/findings.js';
+import { problemLine } from '../../render/volume-backups.js';
 import { VERIFY_TIMEOUT_MS } from '../network/verify.js';
 import type { AddCommand } from '../shared.js';
 import { readBackupStates } from '../volume/backups.js';
@@ -32,7 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       '\nChecks this host. On a node of a swarm, also checks whether the other nodes answer. Changes nothing.' +
-        '\nOn a manager, also reports backups of volumes that have failed or are overdue.' +
+        '\nOn a manager, also reports doubts about the data of volumes, and backups that have failed, are overdue or are suspect.' +
         '\nThe exit code is 1 if any check warns or fails.',
     )
     .action(
@@ -84,14 +86,17 @@ function checkMember({ error, manager }: LocalStatus): Finding[] {
   return [{ subject, level: 'poor', found: 'the managers have no leader: "swarm node ls" says what to do' }];
 }
 
-/** Returns nothing for a swarm without backups. */
+/** Returns nothing for a swarm without backups and without doubts about its volumes. */
 async function checkBackups(app: App): Promise<Finding[]> {
   const subject = 'backups';
   try {
-    const states = await readBackupStates(app);
-    const findings = states.flatMap(({ name, problems }) =>
-      problems.map(({ text }): Finding => ({ subject, level: 'poor', found: `${name}: ${text}` })),
-    );
+    const { states, doubts } = await readBackupStates(app);
+    const findings = [
+      ...doubts.map((doubt): Finding => ({ subject: 'volumes', level: 'poor', found: doubtLine(doubt) })),
+      ...states.flatMap(({ name, problems }) =>
+        problems.map((each): Finding => ({ subject, level: 'poor', found: `${name}: ${problemLine(each)}` })),
+      ),
+    ];
     if (findings.length > 0 || states.length === 0) return findings;
     return [{ subject, level: 'good', found: 'none has failed or is overdue' }];
   } catch (error) {

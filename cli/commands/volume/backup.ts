@@ -1,3 +1,4 @@
+import { swarmError } from '../../../lib/errors.js';
 import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, follow, type FollowFlags } from './follow.js';
@@ -5,10 +6,19 @@ import { addFollowOptions, follow, type FollowFlags } from './follow.js';
 export const addCommand: AddCommand = (command, app) => {
   addFollowOptions(command)
     .argument('<volume>', 'its name, or NODE:NAME if several nodes have separate data')
-    .addHelpText('after', '\nThe target and the method are those of x-backup in the stack file.')
+    .option('--accept', 'Let this backup count, even if it is empty or much smaller than the last good one')
+    .addHelpText(
+      'after',
+      `
+The target and the method are those of x-backup in the stack file.
+A backup that is empty, or below a quarter of the last good one, is stored as suspect. The exit code is then 1.`,
+    )
     .action(
-      app.action<FollowFlags>(async ([ref = ''], flags) => {
-        const volume = await unary(app.control, 'BackupVolume', { ref }, { shownBy: 'swarm volume backups' });
+      app.action<FollowFlags & { accept?: boolean }>(async ([ref = ''], flags) => {
+        const { accept = false } = flags;
+        const volume = await unary(app.control, 'BackupVolume', { ref, accept }, { shownBy: 'swarm volume backups' });
+        if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
+          throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });
         return follow(app, [{ volume, ref }], flags);
       }),
     );

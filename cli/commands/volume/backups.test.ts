@@ -6,6 +6,7 @@ import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { BackupWorld, HOUR, NEVER } from '../../../manager/backups/testing/backup-world.js';
 import { resolveVolume } from '../../../manager/volumes/find.js';
+import type { BackupVolumeRequest } from '../../../proto/gen/swarm/v1/BackupVolumeRequest.js';
 import type { GetRequest } from '../../../proto/gen/swarm/v1/GetRequest.js';
 import { Control } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/handlers.js';
@@ -15,7 +16,7 @@ import { FakeSwarm, type Result } from '../../testing/fake-swarm.js';
 
 type Swarm = (line: string, io?: Partial<Io>) => Promise<Result>;
 
-async function commandsFor(t: TestContext, world: BackupWorld): Promise<Swarm> {
+async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = true } = {}): Promise<Swarm> {
   const { targets, backups, cluster } = world;
   const fake = await FakeSwarm.start();
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
@@ -27,7 +28,8 @@ async function commandsFor(t: TestContext, world: BackupWorld): Promise<Swarm> {
     UpdateBackupTarget: slow(targets.update.bind(targets)),
     GetBackupTarget: unary(({ ref }: GetRequest) => targets.get(ref)),
     ListBackupTargets: unary(() => ({ targets: targets.list() })),
-    BackupVolume: slow(({ ref }: GetRequest) => backups.backUp(ref)),
+    BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept && knowsAccept)),
+    ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
     RestoreVolume: slow(backups.restore.bind(backups)),
     ListBackups: slow(backups.list.bind(backups)),
     ListVolumes: unary(() => ({ volumes: [...cluster.view.volumes.values()] })),
@@ -108,4 +110,45 @@ test('volume restore: it replaces the data of a node that is up only after a yes
   const agreed = await swarm('volume restore data', { readLine: () => Promise.resolve('y') });
   assert.match(agreed.out, /^data: restored on h1 from the backup aaaaaaa2 .*\(60 minutes old\)/);
   assert.equal((await swarm('volume restore --replace data')).code, 0);
+});
+
+test('volume backup: a suspect one ends with 1, and shows in both lists until it is accepted', async (t) => {
+  const world = await BackupWorld.withDatabase({ method: 'live' });
+  const swarm = await commandsFor(t, world);
+  await world.backUp();
+  assert.doesNotMatch((await swarm('volume backups data')).out, /STATE/);
+  world.nodes.data.set('h1:data', '');
+  const why = 'suspect: it has only 0B, and the last good one has 4B';
+  const advice =
+    'If that is right, accept it with "swarm volume backup --accept data". ' +
+    'Otherwise repair the data or its dump, and use "swarm volume backup data". ' +
+    'The last good backup is kept: "swarm volume restore --snapshot aaaaaaa1 data" brings it back';
+  const made = await swarm('volume backup --quiet data');
+  assert.deepEqual(
+    [made.code, made.err],
+    [1, `Error: data: stored the backup aaaaaaa2 in vault, but it is ${why}\n${advice}.\n`],
+  );
+  const { out, err } = await swarm('volume backups');
+  assert.match(out, /^data +vault +12 hours ago +4B +never +suspect$/m);
+  assert.equal(err, `Warning: data: the last backup is ${why}. ${advice}\n`);
+  assert.match((await swarm('volume backups data')).out, /^aaaaaaa1 .* good\naaaaaaa2 .* suspect$/m);
+  assert.equal((await swarm('volume backup --accept data')).code, 0);
+  assert.match((await swarm('volume backups')).out, /^data .* 0B +never +ok$/m);
+});
+
+test('volume backup: it says if a manager has dropped --accept', async (t) => {
+  const swarm = await commandsFor(t, await BackupWorld.withDatabase(), { knowsAccept: false });
+  const { code, err } = await swarm('volume backup --accept data');
+  assert.equal(code, 1);
+  assert.match(err, /has begun the backup of data without --accept/);
+});
+
+test('volume backups: the state is not "ok" while the data is in doubt', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const swarm = await commandsFor(t, world);
+  await world.backUp();
+  await world.cluster.putVolume({ copies: [{ node_id: 'h2', state: 'split', cause: 'lost' }] });
+  const { out, err } = await swarm('volume backups');
+  assert.match(out, /^data .* never +split$/m);
+  assert.match(err, /^Warning: The volume data is split: h2:data .*"swarm volume use data h1"/);
 });

@@ -1,12 +1,21 @@
-import { storedVolume } from '../../../proto/objects.js';
+import { nodeName } from '../../../model/node/name.js';
+import { doubtLine, type Doubt } from '../../../model/volume/doubts.js';
+import { storedNode, storedVolume } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { backupStates, renderBackupStates, renderSnapshots, type BackupState } from '../../render/volume-backups.js';
+import {
+  backupStates,
+  problemLine,
+  renderBackupStates,
+  renderSnapshots,
+  type BackupState,
+} from '../../render/volume-backups.js';
 import { asLines, exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 import { listTargets } from '../backup-target/ls.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
+import { doubtsAbout } from './records.js';
 
 interface Options {
   target?: string;
@@ -28,16 +37,23 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-export async function readBackupStates(app: App): Promise<BackupState[]> {
+/** `doubts`: about the data of all volumes, also of those without backups. */
+export async function readBackupStates(app: App): Promise<{ states: BackupState[]; doubts: Doubt[] }> {
   const [{ volumes }, targets] = await Promise.all([unary(app.control, 'ListVolumes', {}), listTargets(app)]);
-  return backupStates(volumes.map(storedVolume), targets, app.io.clock.now());
+  const all = volumes.map(storedVolume);
+  // Only the advice for a suspect backup names nodes.
+  const needsNames = all.some(({ backup_status }) => backup_status.suspect);
+  const nodes = needsNames ? (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode) : [];
+  const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));
+  return { states: backupStates(all, targets, names, app.io.clock.now()), doubts: await doubtsAbout(app, all, all) };
 }
 
 async function showStates(app: App, format: string): Promise<void> {
-  const states = await readBackupStates(app);
+  const { states, doubts } = await readBackupStates(app);
   app.io.out(exact(renderBackupStates(states, format, app.io.clock.now())));
   if (format !== '') return;
-  app.io.err(asLines(states.flatMap(({ name, problems }) => problems.map(({ text }) => `Warning: ${name}: ${text}`))));
+  const problems = states.flatMap(({ name, problems }) => problems.map((each) => `${name}: ${problemLine(each)}`));
+  app.io.err(asLines([...doubts.map(doubtLine), ...problems].map((line) => `Warning: ${line}`)));
 }
 
 async function showStored(app: App, wish: Required<Options> & { ref: string }): Promise<ExitCode> {

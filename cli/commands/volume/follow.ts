@@ -4,9 +4,10 @@ import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { exactRef } from '../../../model/volume/names.js';
+import { suspectAdvice } from '../../../model/volume/suspect.js';
 import type { Volume as VolumeAnswer } from '../../../proto/gen/swarm/v1/Volume.js';
 import { storedVolume } from '../../../proto/objects.js';
-import type { Volume, VolumeOperation } from '../../../proto/types.js';
+import type { BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -44,11 +45,14 @@ export async function follow(app: App, started: readonly Started[], flags: Follo
   };
   const end = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
   let code: ExitCode = exitCodes.done;
-  for (const { ref, operation, isRunning } of followed) {
+  for (const { ref, operation, backups, isRunning } of followed) {
     if (isRunning) {
       if (!flags.quiet || end === 'interrupted') io.err(continues(ref, operation));
     } else if (operation.state !== 'succeeded') {
       io.err(`Error: ${operationEnding(ref, operation)}\n`);
+      code = exitCodes.failed;
+    } else if (operation.kind === 'backup' && backups.suspect) {
+      io.err(`Error: ${operationEnding(ref, operation)}\n${suspectAdvice(backups, ref)}.\n`);
       code = exitCodes.failed;
     } else if (!flags.quiet) io.out(`${operationEnding(ref, operation)}\n`);
   }
@@ -58,11 +62,13 @@ export async function follow(app: App, started: readonly Started[], flags: Follo
 class Followed {
   readonly ref: string;
   operation: VolumeOperation;
+  backups: BackupStatus;
   readonly #volume: Volume;
 
   constructor(volume: Volume, ref: string) {
     this.ref = ref;
     this.#volume = volume;
+    this.backups = volume.backup_status;
     // A short operation may have ended before the answer.
     this.operation = must(volume.operation ?? volume.history.at(-1), 'the operation that was requested');
   }
@@ -73,10 +79,13 @@ class Followed {
 
   async refresh(app: App): Promise<void> {
     if (!this.isRunning) return;
-    const { operation, history } = storedVolume(await unary(app.control, 'GetVolume', { ref: exactRef(this.#volume) }));
+    const { operation, history, backup_status } = storedVolume(
+      await unary(app.control, 'GetVolume', { ref: exactRef(this.#volume) }),
+    );
     const found = [operation, ...history].find((each) => each?.id === this.operation.id);
     if (!found) throw swarmError('VOLUME_RESULT_GONE', { kind: this.operation.kind, name: this.ref });
     this.operation = found;
+    this.backups = backup_status;
   }
 }
 

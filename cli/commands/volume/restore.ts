@@ -30,6 +30,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 The volume changes only when the restored data is complete. Its old data is set aside, and never deleted.
+If the last backup is suspect, you must choose one with --snapshot.
 
 Examples:
   swarm volume restore --test shop_db

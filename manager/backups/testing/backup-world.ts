@@ -1,5 +1,5 @@
 import type { Millis } from '../../../lib/clock.js';
-import { VOLUMES_LEVEL } from '../../../model/features/table.js';
+import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { isWanted } from '../../../model/task/state.js';
 import { bindingsOf } from '../../../model/volume/binding.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -52,9 +52,9 @@ export class BackupWorld {
   }
 
   static async open(): Promise<BackupWorld> {
-    const cluster = await VolumeStore.open();
+    const cluster = await VolumeStore.open(MARKS_LEVEL);
     for (const node of [...cluster.view.nodes.values()]) {
-      const object = makeNode({ ...node, description: { ...node.description, feature_level: VOLUMES_LEVEL } });
+      const object = makeNode({ ...node, description: { ...node.description, feature_level: MARKS_LEVEL } });
       await cluster.write({ action: 'update', kind: 'node', object });
     }
     await cluster.write({
@@ -99,8 +99,8 @@ export class BackupWorld {
     await this.pass(1);
   }
 
-  async backUp(ref = 'data'): Promise<string> {
-    await this.backups.backUp(ref);
+  async backUp(ref = 'data', { accept = false } = {}): Promise<string> {
+    await this.backups.backUp(ref, accept);
     await this.pass(10_000);
     return this.result(ref);
   }

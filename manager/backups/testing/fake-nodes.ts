@@ -16,7 +16,11 @@ export class FakeNodes {
   readonly calls: { name: CallName; node: string; request: object }[] = [];
   /** Runs at the beginning of each call. It may throw, or return the time that the call takes. */
   before: (name: CallName, request: object) => number | undefined = () => undefined;
+  /** The nodes that do not know suspect backups. */
+  readonly older = new Set<string>();
   damage = '';
+  /** What a dump prints. */
+  dump = 'rows '.repeat(100);
   readonly #clock: Clock;
   #snapshots = 0;
 
@@ -37,7 +41,9 @@ export class FakeNodes {
   }
   /** Returns the data of the backups that count. */
   good(repository = 'c/data'): string[] {
-    return (this.repositories.get(repository) ?? []).filter(({ counts }) => counts).map(({ data }) => data);
+    return (this.repositories.get(repository) ?? [])
+      .filter(({ counts, suspect }) => counts && !suspect)
+      .map(({ data }) => data);
   }
   /** Makes all calls of this name fail from now on. */
   fail(failing: CallName, detail = 'the target is down'): void {
@@ -71,18 +77,33 @@ export class FakeNodes {
       }),
     }),
     'backup-store': ({ repository, create, source, generation }, node) => {
-      const data = source.kind === 'files' ? this.data.get(`${node}:${source.volume}`)! : source.kind;
+      const data =
+        source.kind === 'files'
+          ? this.data.get(`${node}:${source.volume}`)!
+          : source.kind === 'dump'
+            ? this.dump
+            : source.kind;
       const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
       const facts = { time: rfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
       this.#open(repository, create).push({ snapshot, ...facts, data, counts: false });
       return { snapshot, bytes: data.length, addedBytes: 0, warnings: [] };
     },
-    'backup-confirm': ({ repository, snapshot }) => {
-      const backup = this.#open(repository).find((each) => each.snapshot === snapshot)!;
+    'backup-confirm': ({ repository, snapshot, keep, suspect }, node) => {
+      const snapshots = this.#open(repository);
+      const backup = snapshots.find((each) => each.snapshot === snapshot)!;
       backup.counts = true;
+      if (suspect && !this.older.has(node)) backup.suspect = true;
+      // Of all retentions, it knows only one that has nothing but `last`.
+      const alike = snapshots.filter((each) => each.counts && each.suspect === backup.suspect);
+      if (Object.values(keep).filter((count) => count > 0).length === 1)
+        for (const old of alike.slice(0, -keep.last)) snapshots.splice(snapshots.indexOf(old), 1);
       return { backup, warnings: [] };
     },
-    'backup-list': ({ repository }) => ({ backups: this.#open(repository).filter(({ counts }) => counts) }),
+    'backup-list': ({ repository, withSuspect }, node) => ({
+      backups: this.#open(repository).filter(
+        ({ counts, suspect }) => counts && (!suspect || (withSuspect && !this.older.has(node))),
+      ),
+    }),
     'backup-check': () => ({ damage: this.damage }),
     'backup-restore': ({ repository, backup, staging }, node) => {
       const { data } = this.#open(repository).find(({ snapshot }) => snapshot === backup.snapshot)!;

@@ -24,7 +24,7 @@ export type BackupSource =
   /** A backup of the managers, which follows as the upload of the call. */
   | { kind: 'upload' };
 
-/** A backup that counts: its run has ended with 0, and the leader has confirmed it. */
+/** A complete backup: its run has ended with 0, and the leader has confirmed it. */
 export interface StoredBackup {
   snapshot: string;
   /** RFC 3339. */
@@ -34,6 +34,8 @@ export interface StoredBackup {
   /** Name of the node on which it was made. */
   node: string;
   generation: number;
+  /** It was empty or had shrunk. So it does not count as a good one. */
+  suspect?: true;
 }
 
 /** How to turn a dump into the files of a volume. */
@@ -72,14 +74,15 @@ export interface BackupCalls {
   };
   /**
    * Lets a snapshot count, which gives it another id. Then drops those that do not count, and applies `keep`. A failure
-   * of these two is only a warning.
+   * of these two is only a warning. `suspect`: it joins the suspect ones instead, and `keep` applies only to those. A
+   * node below MARKS_LEVEL ignores that.
    */
   'backup-confirm': {
-    request: { repository: Repository; snapshot: string; keep: BackupRetention };
+    request: { repository: Repository; snapshot: string; keep: BackupRetention; suspect?: boolean };
     result: { backup: StoredBackup; warnings: string[] };
   };
-  /** Oldest first. */
-  'backup-list': { request: { repository: Repository }; result: { backups: StoredBackup[] } };
+  /** Oldest first. Suspect ones only on request, since an older leader would take them for good ones. */
+  'backup-list': { request: { repository: Repository; withSuspect?: boolean }; result: { backups: StoredBackup[] } };
   /** Frees unused space, and reads a part of the data, or with `whole` all. `damage` is "" if all is well. */
   'backup-check': { request: { repository: Repository; whole?: boolean }; result: { damage: string } };
   /**

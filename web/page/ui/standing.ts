@@ -38,6 +38,7 @@ const WORDS_OF_RULES: Record<string, string> = {
   deploy_rolled_back: 'Rolled back',
   restore_failed: 'Restore failed',
   backup_damaged: 'Backup damaged',
+  backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',
   backup_overdue: 'Backup overdue',
 };

@@ -6,7 +6,7 @@ import { useAnswer } from '../link/calls.js';
 import { Button } from '../ui/button.js';
 import { Card, Facts } from '../ui/layout.js';
 import { Answered, Empty } from '../ui/states.js';
-import { Notice } from '../ui/status.js';
+import { Notice, Status } from '../ui/status.js';
 import { Table, type Column } from '../ui/table.js';
 import { Ago, Command, Sentence } from '../ui/text.js';
 import { bytesText } from '../ui/words.js';
@@ -19,12 +19,17 @@ const METHODS = {
 };
 
 export function Backups({ volume }: { volume: VolumeDetail }) {
-  const { id, policy, lastBackupAt, lastBackupBytes, checkedAt, testedAt } = volume;
+  const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, testedAt } = volume;
   const [isListed, setListed] = useState(false);
   if (!policy && lastBackupAt === '') return <Unprotected />;
   const last = (
     <>
       <Ago time={lastBackupAt} />, {bytesText(lastBackupBytes)}
+    </>
+  );
+  const suspect = suspectBackup && (
+    <>
+      <Ago time={suspectBackup.at} />, only {bytesText(suspectBackup.bytes)}
     </>
   );
   const lister = policy && !isListed && (
@@ -38,6 +43,7 @@ export function Backups({ volume }: { volume: VolumeDetail }) {
         <Facts
           facts={[
             ['Last good', lastBackupAt ? last : 'None yet'],
+            ['Suspect', suspect],
             ['Next', policy?.nextAt && <Ago time={policy.nextAt} />],
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
             ['Target', policy?.target],
@@ -48,13 +54,21 @@ export function Backups({ volume }: { volume: VolumeDetail }) {
           ]}
         />
       </Card>
-      {isListed && <Stored key={lastBackupAt} id={id} />}
+      {isListed && <Stored key={suspectBackup?.at ?? lastBackupAt} id={id} />}
     </div>
   );
 }
 
 const COLUMNS: Column<Backup>[] = [
-  { header: 'Snapshot', cell: ({ id }) => <code>{id.slice(0, 8)}</code> },
+  {
+    header: 'Snapshot',
+    cell: ({ id, suspect }) => (
+      <span class="row">
+        <code>{id.slice(0, 8)}</code>
+        {suspect && <Status tone="warn" word="Suspect" />}
+      </span>
+    ),
+  },
   { header: 'Made', cell: ({ time }) => <Ago time={time} /> },
   { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => kind },
   { header: 'Node', class: 'soft', cell: ({ node }) => node },

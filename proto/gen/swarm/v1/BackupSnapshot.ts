@@ -8,6 +8,7 @@ export interface BackupSnapshotInput {
   'kind'?: (string);
   'bytes'?: (number | string | Long);
   'node'?: (string);
+  'suspect'?: (boolean);
 }
 
 export interface BackupSnapshot {
@@ -16,4 +17,5 @@ export interface BackupSnapshot {
   'kind': (string);
   'bytes': (number);
   'node': (string);
+  'suspect': (boolean);
 }

@@ -17,6 +17,7 @@ export interface BackupStatusInput {
   'restored'?: (_swarm_v1_BackupChoiceInput | null);
   'restore_failure'?: (string);
   'suspect'?: (_swarm_v1_SuspectBackupInput | null);
+  'empty_accepted'?: (boolean);
 }
 
 export interface BackupStatus {
@@ -32,4 +33,5 @@ export interface BackupStatus {
   'restored': (_swarm_v1_BackupChoice | null);
   'restore_failure': (string);
   'suspect': (_swarm_v1_SuspectBackup | null);
+  'empty_accepted': (boolean);
 }

@@ -11,6 +11,7 @@ import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrant
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from '../../swarm/v1/BackupTargetResponse.js';
+import type { BackupVolumeRequestInput as _swarm_v1_BackupVolumeRequestInput, BackupVolumeRequest as _swarm_v1_BackupVolumeRequest } from '../../swarm/v1/BackupVolumeRequest.js';
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from '../../swarm/v1/CheckBackupTargetRequest.js';
 import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Cluster } from '../../swarm/v1/Cluster.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
@@ -149,14 +150,14 @@ export interface ControlClient extends grpc.Client {
   addGrant(argument: _swarm_v1_AddGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
   addGrant(argument: _swarm_v1_AddGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
   
-  BackupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  BackupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  BackupVolume(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  BackupVolume(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  backupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  backupVolume(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  backupVolume(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
-  backupVolume(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   
   CancelVolumeOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   CancelVolumeOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -860,7 +861,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   AddGrant: grpc.handleUnaryCall<_swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponseInput>;
   
-  BackupVolume: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
+  BackupVolume: grpc.handleUnaryCall<_swarm_v1_BackupVolumeRequest, _swarm_v1_VolumeInput>;
   
   CancelVolumeOperation: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
   
@@ -1030,7 +1031,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   AddAlertChannel: MethodDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponse>
   AddCertificate: MethodDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateRequest, _swarm_v1_AddCertificateResponse>
   AddGrant: MethodDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponse>
-  BackupVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
+  BackupVolume: MethodDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_BackupVolumeRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
