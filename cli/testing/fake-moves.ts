@@ -12,10 +12,17 @@ export class FakeMoves {
   readonly refusals = new Map<string, SwarmError>();
   /** What a move has reached at each look. The last one stays. */
   course: VolumeOperationInput[] = [{ state: 'succeeded', message: 'moved' }];
+  /** What the preview of each move says. */
+  warnings: string[] = [];
 
   handlers(): Record<string, (request: Ref) => object> {
     return {
       ListVolumes: () => ({ volumes: this.volumes }),
+      PreviewMove: ({ ref }) => {
+        const refusal = this.refusals.get(this.#find(ref).id);
+        if (refusal) throw refusal;
+        return { warnings: this.warnings };
+      },
       MoveVolume: ({ ref }) => {
         const volume = this.#find(ref);
         const refusal = this.refusals.get(volume.id);

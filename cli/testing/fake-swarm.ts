@@ -107,6 +107,8 @@ export class FakeSwarm {
   unlockKey = '';
   /** The notice that `swarm leave --force` shows. */
   leaveNotice = '';
+  /** Of `leave`, `restore` and `init`. */
+  dataWarnings: string[] = [];
   /** Whether this host is already in the cluster that it joins. */
   isMember = false;
   logs: ServiceLogsResponseInput[] = [];
@@ -400,6 +402,7 @@ export class FakeSwarm {
         manager_join_token: 'm',
         advertise_addr: '10.0.0.1:2377',
         former_managers: this.formerManagers,
+        warnings: this.dataWarnings,
         unlock_key: this.unlockKey,
       })),
       Unlock: noted('Unlock', () => ({})),
@@ -412,12 +415,17 @@ export class FakeSwarm {
         restore: async (options, file) => {
           this.requests.push({ method: 'Restore', request: { options, file } });
           const former = { former_managers: ['h1 (10.0.0.1:2377)'], known_addrs: this.knownAddrs };
-          return Promise.resolve({ node_id: 'n9', advertise_addr: '10.0.0.9:2377', ...former });
+          return Promise.resolve({
+            node_id: 'n9',
+            advertise_addr: '10.0.0.9:2377',
+            ...former,
+            warnings: this.dataWarnings,
+          });
         },
       }),
       Leave: noted('Leave', ({ force }: { force: boolean }) => {
         if (!force) throw swarmError('LAST_MANAGER', {});
-        return { notice: this.leaveNotice };
+        return { notice: this.leaveNotice, warnings: this.dataWarnings };
       }),
     });
   }

@@ -3,6 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
 import { taskName } from '../../model/task/name.js';
+import { moveWarnings } from '../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../proto/types.js';
@@ -34,17 +35,21 @@ export async function moveVolume(
   return answer;
 }
 
-/** Returns what `moveVolume` would move, and to where. */
+/** Returns what `moveVolume` would move, to where, and what would stay behind. */
 export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): MovePreview {
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
   if (!isUnderWay) checkIdle(volume);
   const { nodeId, volumes, followers } = planMove(view, volume, (isUnderWay && volume.operation?.node_id) || asked);
+  const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
+  const tasks = followers.map(({ task }) => task);
+  const move = { to: asked || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
   return {
-    to_node: shownNode(view, nodeId),
+    to_node: to,
     volumes: volumes.map(({ name }) => name),
     tasks: followers.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
+    warnings: from ? moveWarnings({ ...move, from }) : [],
   };
 }
 

@@ -1,4 +1,4 @@
-/** Warns people about local volumes before a task must leave its node, because their data stays behind. */
+/** Warns people about local volumes and folders before a task must leave its node, because their data stays behind. */
 import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ClusterAccess } from '../cluster-access.js';
@@ -8,6 +8,8 @@ import { volumesOn } from '../service/local-volumes.js';
 import { isTerminal } from '../task/state.js';
 import { onLossOf, tracksVolumes } from '../volume/binding.js';
 import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
+import { leftFolderWarnings, writtenFolders } from './host-folders.js';
+import { nodesFor } from './volume-facts.js';
 
 const COPY = '"swarm volume cp" copies volumes';
 const MOVE = '"swarm volume move VOLUME" moves a volume with its tasks';
@@ -24,7 +26,13 @@ export interface VolumeRecords {
   volumes: readonly Volume[];
 }
 
+interface Outlook extends VolumeRecords {
+  /** Names of volumes whose moves will be stored first. */
+  moving: readonly string[];
+}
+
 type RecordAccess = ClusterAccess<'getCluster' | 'listVolumes'>;
+type LeftAccess = RecordAccess & ClusterAccess<'listTasks' | 'listServices' | 'listNodes'>;
 
 export async function volumeRecords({ cluster: api, call }: RecordAccess): Promise<VolumeRecords> {
   const cluster = await api.getCluster({}, call);
@@ -36,30 +44,68 @@ export async function volumeRecords({ cluster: api, call }: RecordAccess): Promi
  * `moving`: names of volumes whose moves will be stored first.
  */
 export async function dataLeftBehind(
-  access: RecordAccess & ClusterAccess<'listTasks' | 'listServices'>,
+  access: LeftAccess,
   node: Node,
   spec: NodeSpec,
   moving: readonly string[] = [],
 ): Promise<string[]> {
   const { cluster, call } = access;
   const { tasks } = await cluster.listTasks({ filters: { node: { values: [node.id] } } }, call);
-  const withData = (await collect(tasks)).filter((task) =>
-    volumesOn(node, task).some((name) => !moving.includes(name)),
+  const withData = (await collect(tasks)).filter(
+    (task) => volumesOn(node, task).some((name) => !moving.includes(name)) || writtenFolders(task.spec).length > 0,
   );
-  if (withData.length === 0) return [];
-  const name = nodeName(node);
-  const records = await volumeRecords(access);
-  if (spec.availability === 'drain')
-    return node.spec.availability === 'drain' ? [] : drainWarnings({ name, node }, withData, records);
+  const isDrain = spec.availability === 'drain';
+  // A paused node keeps its tasks.
+  if (withData.length === 0 || spec.availability === 'pause' || (isDrain && node.spec.availability === 'drain'))
+    return [];
+  const named = { name: nodeName(node), node };
+  const records = { ...(await volumeRecords(access)), moving };
+  const leaving = isDrain ? withData : unfitTasks(node, { ...node, spec }, withData, await servicesOf(access));
+  return [
+    ...(isDrain ? drainWarnings : unfitWarnings)(named, leaving, records),
+    ...(await foldersLeft(access, node, leaving, records)),
+  ];
+}
+
+/** Returns the warnings about the folders of a node that is removed, if tasks still run there. */
+export async function foldersOfRemoved(access: LeftAccess, node: Node, records: VolumeRecords): Promise<string[]> {
+  const { tasks } = await access.cluster.listTasks({ filters: { node: { values: [node.id] } } }, access.call);
+  return foldersLeft(access, node, await collect(tasks), { ...records, moving: [] });
+}
+
+/** Warns about tasks that really start on another node. One that follows a volume gets the warnings of that move. */
+async function foldersLeft(
+  access: LeftAccess,
+  from: Node,
+  tasks: readonly Task[],
+  records: Outlook,
+): Promise<string[]> {
+  const isTied = (task: Task): boolean =>
+    recordsOf(from, task, records).some(
+      (volume) =>
+        isMoving(volume, records) || (!reachesOtherNodes(volume) && onLossOf(volume, records.cluster) !== 'empty'),
+    );
+  const writers = tasks.filter((task) => hasSuccessor(task) && writtenFolders(task.spec).length > 0 && !isTied(task));
+  if (writers.length === 0) return [];
+  const nodes = (await collect((await access.cluster.listNodes({ filters: {} }, access.call)).nodes)).filter(
+    ({ id, spec, status }) => id !== from.id && spec.availability === 'active' && status.state === 'ready',
+  );
+  return (await servicesOf(access)).flatMap(({ id, spec }) => {
+    const own = writers.filter(({ service_id }) => service_id === id);
+    const [only, more] = own.length > 0 ? nodesFor(spec, { nodes }) : [];
+    return only ? leftFolderWarnings({ tasks: own, from, to: more ? undefined : nodeName(only) }) : [];
+  });
+}
+
+async function servicesOf({ cluster, call }: LeftAccess): Promise<Service[]> {
   const listed = await collect((await cluster.listServices({ filters: {} }, call)).services);
-  const services = listed.map(({ service }) => service);
-  return unfitWarnings({ name, before: node, after: { ...node, spec } }, withData, services, records);
+  return listed.map(({ service }) => service);
 }
 
 /**
  * Returns the warnings for a node that is drained. `tasks`: those on the node. Tasks of global services do not move.
  */
-function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: VolumeRecords): string[] {
+function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: Outlook): string[] {
   const { waiting, empty, isMovable } = fatesOf(node, tasks, records);
   const along = `To take the data along, use "swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
   return [
@@ -70,14 +116,8 @@ function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], record
   ].filter((warning) => warning !== '');
 }
 
-/** Returns the warnings for a node whose labels or role change, about tasks that may not stay. */
-function unfitWarnings(
-  { name, before, after }: { name: string; before: Node; after: Node },
-  tasks: readonly Task[],
-  services: readonly Service[],
-  records: VolumeRecords,
-): string[] {
-  if (after.spec.availability !== 'active') return []; // a paused node keeps its tasks
+/** Returns the tasks that may not stay when the labels or the role of their node change. */
+function unfitTasks(before: Node, after: Node, tasks: readonly Task[], services: readonly Service[]): Task[] {
   const constraints = new Map(
     services.map(({ id, spec }) => [id, (spec.task_template.placement?.constraints ?? []).map(parseConstraint)]),
   );
@@ -85,7 +125,11 @@ function unfitWarnings(
     const asked = constraints.get(id) ?? [];
     return matches(asked, before) && !matches(asked, after);
   };
-  const { waiting, empty } = fatesOf(before, tasks.filter(mustLeave), records);
+  return tasks.filter(mustLeave);
+}
+
+function unfitWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: Outlook): string[] {
+  const { waiting, empty } = fatesOf(node, tasks, records);
   const unfit = `${name} does not meet the constraints of these tasks any more`;
   return [
     waiting && `${unfit}. They stop and wait, since their data stays there: ${waiting}. ${MOVE}`,
@@ -93,17 +137,7 @@ function unfitWarnings(
   ].filter((warning) => warning !== '');
 }
 
-/** Returns the warnings for a node that was removed, about the volumes whose true copies it had. */
-export function removalWarnings({ name, node }: NamedNode, { cluster, volumes }: VolumeRecords): string[] {
-  const lost = boundTo(node, volumes).filter((volume) => onLossOf(volume, cluster) === 'wait');
-  if (lost.length === 0) return [];
-  return [
-    `the data of these volumes was on ${name}, so their tasks wait: ${lost.map((volume) => volume.name).join(', ')}. ` +
-      '"swarm volume restore VOLUME" brings back a backup, and "swarm volume use --empty VOLUME" starts without the data',
-  ];
-}
-
-/** Returns the volumes on the node that tasks of present services follow. */
+/** Returns the volumes on the node that tasks of present services follow. Those of a service with several do not. */
 export const boundTo = (node: Node, volumes: readonly Volume[]): Volume[] =>
   volumes.filter(
     ({ node_id, services, in_use, has_data, shared }) =>
@@ -118,24 +152,38 @@ interface Fates {
   isMovable: boolean;
 }
 
-function fatesOf(node: Node, tasks: readonly Task[], { cluster, volumes }: VolumeRecords): Fates {
-  const here = volumes.filter(({ node_id }) => node_id === node.id);
+function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
   const found = { waiting: [] as string[], empty: [] as string[], isMovable: false };
-  for (const task of tasks) {
-    if (task.slot === 0 || isTerminal(task.desired_state) || isTerminal(task.status.state)) continue;
-    const recordOf = (name: string): Volume | undefined =>
-      here.find((volume) => volume.name === name && volume.services.includes(task.service_name));
-    const staying = volumesOn(node, task).filter((name) => !reachesOtherNodes(recordOf(name)));
-    const bound = staying.flatMap((name) => recordOf(name) ?? []);
+  for (const task of tasks.filter(hasSuccessor)) {
+    const own = recordsOf(node, task, records);
+    const isSafe = (name: string): boolean =>
+      own.some((volume) => volume.name === name && (isMoving(volume, records) || reachesOtherNodes(volume))) ||
+      records.volumes.some((volume) => volume.name === name && volume.node_id === node.id && volume.shared);
+    const staying = volumesOn(node, task).filter((name) => !isSafe(name));
+    const bound = own.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;
-    const waits = bound.some((volume) => onLossOf(volume, cluster) !== 'empty');
+    const waits = bound.some((volume) => onLossOf(volume, records.cluster) !== 'empty');
     found[waits ? 'waiting' : 'empty'].push(`${task.service_name}.${task.slot} (${staying.join(', ')})`);
     found.isMovable ||= !waits && bound.length > 0;
   }
   return { ...found, waiting: found.waiting.sort().join('; '), empty: found.empty.sort().join('; ') };
 }
 
-/** Whether the task will find the data on another node. */
-const reachesOtherNodes = (volume: Volume | undefined): boolean =>
-  volume !== undefined &&
-  (volume.shared || volume.operation?.kind === 'move' || volume.copies.some(({ state }) => state === 'copied'));
+const hasSuccessor = ({ slot, desired_state, status }: Task): boolean =>
+  slot !== 0 && !isTerminal(desired_state) && !isTerminal(status.state);
+
+/** Returns the records on the node to which the task is bound. While its service has several tasks, there are none. */
+function recordsOf(node: Node, task: Task, { volumes }: VolumeRecords): Volume[] {
+  const names = volumesOn(node, task);
+  return volumes.filter(
+    ({ name, node_id, services }) =>
+      node_id === node.id && names.includes(name) && services.includes(task.service_name),
+  );
+}
+
+const isMoving = ({ name, operation }: Volume, { moving }: Outlook): boolean =>
+  operation?.kind === 'move' || moving.includes(name);
+
+/** Whether the task will find the data on another node without a move. */
+const reachesOtherNodes = ({ shared, copies }: Volume): boolean =>
+  shared || copies.some(({ state }) => state === 'copied');

@@ -4,6 +4,7 @@
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { alertLabelWarnings } from '../health/labels.js';
+import { bindMountWarnings } from './bind-mounts.js';
 import { firstVersionWarnings } from './canary.js';
 import { dependencyWarnings } from './dependencies.js';
 import { encryptionWarnings } from './encryption.js';
@@ -45,6 +46,7 @@ const RULES = {
   scaling: eachUpdate(scaledVolumeWarnings),
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,
+  folders: bindMountWarnings,
 } satisfies Record<string, Rule>;
 
 export interface Warning {

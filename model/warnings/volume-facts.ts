@@ -25,6 +25,14 @@ export async function volumeFacts({ cluster: api, call }: FactsAccess): Promise<
   return { cluster, volumes, nodes: await collect(nodes) };
 }
 
+/** Whether the node of the true copy has data that no other node reaches. */
+export const hasLocalData = ({ has_data, shared, missing }: Volume): boolean =>
+  has_data && !shared && missing !== 'gone';
+
+/** Whether the service goes to the true copy, or will when it has one task again. */
+export const isUsedBy = ({ services, spread_services }: Volume, service: string): boolean =>
+  services.includes(service) || spread_services.includes(service);
+
 /** A volume whose true copy a task of the service needs. */
 export interface Need {
   source: string;
@@ -41,7 +49,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
   const first = firstTaskOf(spec);
   const slots = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => at + 1);
   const sources = localVolumes(spec.task_template).filter((source) => isSoleUser(spec, source, first));
-  const records = new Map(volumes.filter(({ services }) => services.includes(spec.name)).map((one) => [one.name, one]));
+  const records = new Map(volumes.filter((one) => isUsedBy(one, spec.name)).map((one) => [one.name, one]));
   return sources.flatMap((source) => {
     const names = new Set(slots.flatMap((slot) => lastingName(source, { ...first, slot }) ?? []));
     return [...names].flatMap((name): Need[] => {
@@ -57,7 +65,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
 }
 
 /** Returns the nodes that meet the service's constraints. */
-export function nodesFor({ task_template: { placement } }: ServiceSpec, { nodes }: VolumeFacts): Node[] {
+export function nodesFor({ task_template: { placement } }: ServiceSpec, { nodes }: Pick<VolumeFacts, 'nodes'>): Node[] {
   try {
     const constraints = (placement?.constraints ?? []).map(parseConstraint);
     return nodes.filter((node) => matches(constraints, node));

@@ -54,7 +54,7 @@ export function scaledVolumeWarnings(spec: ServiceSpec, before: ServiceSpec): st
     .filter((source) => whyUntracked(spec, source) === undefined)
     .map(
       (source) =>
-        `${spec.name}: replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data`,
+        `${spec.name}: replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split`,
     );
 }
 

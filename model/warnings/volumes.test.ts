@@ -93,7 +93,17 @@ test('constraints that give a service other data under the same name are named o
 
 test('only the step from one replica to several gets a warning about empty volumes', async () => {
   assert.match(await warnings(db(replicas(3)), { before: db() }), /^db: replicas on other nodes get an empty volume/);
+  assert.match(
+    await warnings(db(replicas(3)), { before: db() }),
+    /returns to the first copy, and the others are split$/,
+  );
   for (const count of [0, 2]) assert.equal(await warnings(db(replicas(3)), { before: db(replicas(count)) }), '');
+});
+
+test('a service that returns to one replica needs its first copy, also where its constraints forbid that', async () => {
+  const setting = { before: db(replicas(2)), record: { services: [], spread_services: ['db'] } };
+  assert.match(await warnings(db({ on: 'h2' }), setting), /^db: its constraints exclude h1/);
+  assert.equal(await warnings(db(), setting), '');
 });
 
 test('new constraints move a task away from its data only under "empty". Otherwise the volume must be moved', async () => {

@@ -8,6 +8,7 @@ import { isJob } from '../service/mode.js';
 import { runsCommands } from '../volume/policy.js';
 import { movedVolumeWarnings, strandedWarnings } from './moved-volumes.js';
 import type { Proposal, RuleAccess } from './proposal.js';
+import { renamedVolumeWarnings } from './renamed-volumes.js';
 import { needsOf, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
 
 export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Promise<string[]> {
@@ -18,6 +19,7 @@ export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Pr
   if (!facts) return moved;
   const specs = services.map(({ spec }) => spec);
   const ofEach = services.flatMap(({ spec, before }) => [
+    ...renamedVolumeWarnings(spec, before, facts),
     ...strandedWarnings(spec, facts),
     ...separateDataWarnings(spec, before, specs.slice(0, specs.indexOf(spec)), facts),
     ...startFirstWarnings(spec, facts),

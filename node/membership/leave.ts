@@ -3,8 +3,11 @@ import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { isNamedAsLabelled } from '../../agent/engine/container-config.js';
 import { OWNER_LABEL, removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
+import { dataOnHost } from '../../agent/volumes/host-data.js';
+import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
-import { SwarmError, swarmError } from '../../lib/errors.js';
+import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { leaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
 import type { LeaveResponseInput } from '../../proto/gen/swarm/v1/LeaveResponse.js';
 import { certifiedNode } from '../identity/files.js';
@@ -22,14 +25,18 @@ export async function leaveSwarm(membership: Membership, { force }: LeaveRequest
   const { member, blocked, dependencies } = membership;
   if (!force) membership.assertNotBlocked();
   if (blocked) {
-    const notice = await leaveBlocked(dependencies, blocked);
+    const response = await leaveBlocked(dependencies, blocked);
     membership.unblock();
-    return { notice };
+    return response;
   }
   if (!member) throw swarmError('NOT_IN_SWARM', {});
   if (!force && !member.isCopy) assertMayLeave(member);
   // a node cannot leave without an engine: a manager that stays must not become a worker
   await dependencies.engine.info();
+  const { nodeId } = member.identity.current;
+  const isLast = member.state.role === 'manager' && !isOneOfSeveral(member);
+  // the tasks of the original do not need the data of its copy
+  const warnings = member.isCopy ? [] : await dataWarnings(dependencies, nodeId, isLast);
   // the others count on the original machine, not on its copy
   const isCounted = isOneOfSeveral(member) && !member.isCopy;
   const why = isCounted ? await member.stepDown(STEP_DOWN_MS) : undefined;
@@ -39,20 +46,32 @@ export async function leaveSwarm(membership: Membership, { force }: LeaveRequest
   });
   membership.dismiss();
   await clearNodeState(dependencies.stateDir);
-  const { nodeId } = member.identity.current;
-  return { notice: whatStays({ networks, ...(why !== undefined && { countedOn: { nodeId, why } }) }) };
+  return { notice: whatStays({ networks, ...(why !== undefined && { countedOn: { nodeId, why } }) }), warnings };
+}
+
+/** Call it before the containers are removed. A node leaves also if it cannot tell what it has. */
+async function dataWarnings(host: MemberDependencies, nodeId: string | undefined, isLast: boolean): Promise<string[]> {
+  if (host.engineAddr === undefined) return [];
+  try {
+    const client = new EngineClient(host.engineAddr, { guard: host.engine.unit?.guard, keepAlive: false });
+    return leaveWarnings(await dataOnHost(client, nodeId), { isLast });
+  } catch (error) {
+    return [`volumes stay on this host, but they could not be listed: ${messageOf(error)}`];
+  }
 }
 
 /**
  * `swarm leave --force` on a host whose membership is locked or damaged. Removes its containers, their files and
- * networks, and then its state. It cannot inform the other managers. Returns a text about what remains. Throws the
+ * networks, and then its state. It cannot inform the other managers. Returns texts about what remains. Throws the
  * errors of removeAllContainers, and SECRETS_UNAVAILABLE.
  */
-async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Promise<string> {
+async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Promise<LeaveResponseInput> {
   const { stateDir, tasksDir, proxyDir, engine } = host;
   const nodeId = await unlessDamaged(certifiedNode(stateDir));
   const { managers = [], advertiseAddr } = (await unlessDamaged(loadNodeState(stateDir))) ?? {};
   const isLocked = blocked.code === 'SWARM_LOCKED';
+  const hasOthers = managers.some((addr) => addr !== advertiseAddr);
+  const warnings = await dataWarnings(host, nodeId, managers.length > 0 && !hasOthers);
   const left: Left = {};
   if (nodeId === undefined) {
     const all = await engine.listContainers({});
@@ -64,12 +83,11 @@ async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Prom
     if (proxyDir !== undefined) await removeProxy({ engine, nodeId, proxyDir });
     await removeAllContainers(engine, nodeId, host.log);
     left.networks = await removeAllNetworks({ ...host, nodeId });
-    if (managers.some((addr) => addr !== advertiseAddr))
-      left.countedOn = { nodeId, why: isLocked ? 'it was locked' : 'its files are damaged' };
+    if (hasOthers) left.countedOn = { nodeId, why: isLocked ? 'it was locked' : 'its files are damaged' };
   }
   await new TaskFolder({ path: tasksDir }).remove();
   await clearNodeState(stateDir);
-  return whatStays(left);
+  return { notice: whatStays(left), warnings };
 }
 
 /** Returns undefined if the data is damaged or has another version. */

@@ -4,7 +4,9 @@
  */
 import { existsSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
-import { hasCode, swarmError } from '../../lib/errors.js';
+import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { volumeRecords } from '../../model/warnings/data-left.js';
+import { recoveryWarnings } from '../../model/warnings/recovery.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../../proto/gen/swarm/v1/InitResponse.js';
 import type { RestoreOptions } from '../../proto/gen/swarm/v1/RestoreOptions.js';
@@ -43,6 +45,7 @@ export async function continueAlone(membership: Membership, request: InitRequest
     manager_join_token,
     advertise_addr: state.advertiseAddr,
     former_managers: former,
+    warnings: await volumeWarnings(membership),
   };
 }
 
@@ -68,9 +71,19 @@ export async function restoreSwarm(
     const restored = await restoreCluster(dependencies, options, file, dependencies.interfaces(), makeRoom);
     await membership.resumeOrExit(options.unlock_key === '' ? undefined : parseUnlockKey(options.unlock_key));
     await assertManages(membership);
-    return restored;
+    return { ...restored, warnings: await volumeWarnings(membership) };
   } catch (error) {
     throw restoreFailed(error, folder);
+  }
+}
+
+/** The recovery is complete by now, so a failure here must not make it fail. */
+async function volumeWarnings(membership: Membership): Promise<string[]> {
+  try {
+    const call = { caller: { kind: 'local' as const }, signal: new AbortController().signal };
+    return recoveryWarnings(await volumeRecords({ cluster: membership.manager().api, call }));
+  } catch (error) {
+    return [`cannot tell whether tasks wait for their volumes: ${messageOf(error)}. "swarm status" shows it`];
   }
 }
 

@@ -57,6 +57,8 @@ export class Host {
   interfaces: readonly InterfaceAddress[] = [{ interface: 'lo', address: '127.0.0.1', internal: true }];
   /** host:port of its cluster port, after `init` or `joinAs`. */
   addr = '';
+  /** By a part of the path. */
+  engineAnswers: Record<string, unknown> = {};
   get socket(): string {
     return join(this.dir, 'swarm.sock');
   }
@@ -66,7 +68,7 @@ export class Host {
   get dockerSocket(): string {
     return join(this.dir, 'docker.sock');
   }
-  /** `dockerApi`: also serves the Docker API, in front of an engine that has nothing. */
+  /** `dockerApi`: also serves the Docker API, in front of an engine that has only `engineAnswers`. */
   async start({
     dockerApi = false,
     apiAt,
@@ -133,7 +135,10 @@ export class Host {
   /** Returns its address. */
   async #serveEmptyEngine(): Promise<string> {
     const path = join(this.dir, 'engine.sock');
-    const server = createServer((_, response) => response.end('[]'));
+    const server = createServer(({ url = '' }, response) => {
+      const [, answer = []] = Object.entries(this.engineAnswers).find(([path]) => url.includes(path)) ?? [];
+      response.end(JSON.stringify(answer));
+    });
     await once(this.#closing(server).listen(path), 'listening');
     return `unix://${path}`;
   }

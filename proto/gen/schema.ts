@@ -6498,6 +6498,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 3
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
         }
        }
       },
@@ -8729,6 +8734,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 6
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
         }
        }
       },
@@ -8789,6 +8799,11 @@ export const schema: object = {
         "notice": {
          "type": "string",
          "id": 1
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -8885,6 +8900,11 @@ export const schema: object = {
         "set_aside": {
          "type": "string",
          "id": 6
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
         }
        }
       },

@@ -1,6 +1,10 @@
 import { hasCode } from '../../../lib/errors.js';
 import { unary } from '../../call.js';
-import { removalWarnings, volumeRecords } from '../../../model/warnings/data-left.js';
+import { foldersOfRemoved } from '../../../model/warnings/data-left.js';
+import { removalWarnings, rescueAdvice } from '../../../model/warnings/node-removal.js';
+import { volumeFacts } from '../../../model/warnings/volume-facts.js';
+import type { Node } from '../../../proto/types.js';
+import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { forEach, getNode, type AddCommand } from '../shared.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -12,25 +16,36 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<{ force?: boolean }>(async (refs, { force = false }) => {
         let isUp = false;
+        const warn = (warnings: readonly string[]): void =>
+          warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
+        /** What --force would cost. It follows the errors. */
+        const ofRefused: string[] = [];
         const code = await forEach(app, refs, async (ref) => {
           const before = await getNode(app, ref);
-          const warnings = removalWarnings(
-            { name: nodeName(before), node: before },
-            await volumeRecords(contextOf(app)),
-          );
+          const { warnings, rescue } = await dataOf(app, before);
           await unary(app.control, 'RemoveNode', { ref, force }).catch((error: unknown) => {
             isUp ||= hasCode(error, 'NODE_NOT_DOWN');
+            if (hasCode(error, 'NODE_NOT_DOWN') || hasCode(error, 'NODE_IS_MANAGER'))
+              ofRefused.push(...warnings, ...rescue);
             throw error;
           });
           app.io.out(`${ref}\n`);
-          if (before.status.state === 'ready') warnings.unshift(stillRuns(nodeName(before)));
-          for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);
+          warn(before.status.state === 'ready' ? [stillRuns(nodeName(before)), ...warnings] : warnings);
         });
+        warn(ofRefused);
         if (isUp) app.io.err('Run "swarm leave" on the node first. If you cannot, use --force.\n');
         return code;
       }),
     );
 };
+
+async function dataOf(app: App, node: Node): Promise<{ warnings: string[]; rescue: string[] }> {
+  const context = contextOf(app);
+  const facts = await volumeFacts(context);
+  if (!facts) return { warnings: [], rescue: [] };
+  const warnings = [...removalWarnings(node, facts), ...(await foldersOfRemoved(context, node, facts))];
+  return { warnings, rescue: rescueAdvice(node, facts) };
+}
 
 /** The managers refuse the agent of a removed node, but the agent does not stop its containers. */
 const stillRuns = (name: string): string =>

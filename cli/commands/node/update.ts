@@ -8,7 +8,7 @@ import { parsePairs } from '../../flags/pairs.js';
 import { parseWord } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 import { addDrainOptions, applyDrain, awaitDrain, type DrainOptions } from './drain.js';
-import { followMoves } from './move-volumes.js';
+import { followMoves, warnOfMoves } from './move-volumes.js';
 import { addForceOption, addRoleOptions, awaitRole, updateNode, type RoleOptions } from './role.js';
 import { findNode } from './self.js';
 
@@ -46,6 +46,7 @@ export const addCommand: AddCommand = (command, app) => {
       applyFlags(command, flags, spec);
       const drainTime = applyDrain(spec, options, options.availability !== undefined, app.io.clock.now());
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
+      if (options.moveVolumes) await warnOfMoves(app, node);
       const moves = options.moveVolumes ? await withMoves(contextOf(app), node, update) : await update().then(() => []);
       app.io.out(`${ref}\n`);
       const moved = await followMoves(app, ref, moves, options);

@@ -84,6 +84,7 @@ export const addCommand: AddCommand = (command, app) => {
       if (response.unlock_key) app.io.out(unlockInstructions(response.unlock_key));
       if (ssh) await (await import('../../hosts/label.js')).rememberAddress(app, node_id, ssh.address.text);
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
+      for (const warning of response.warnings) app.io.err(`Warning: ${warning}\n`);
       app.io.err(`${ssh ? contextAdvice(app) : await dockerAdvice(socket, node_id)}\n`);
     }),
   );

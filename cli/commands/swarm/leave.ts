@@ -18,11 +18,11 @@ export const addCommand: AddCommand = (command, app) => {
         notice: 'This node is leaving. Its containers may take a while to stop.',
       };
       const over = new AbortController();
-      const { notice } = await Promise.race([
+      const { notice, warnings } = await Promise.race([
         unary(app.local, 'Leave', { force: force === true }, options),
         followStoppingTasks(app, ENTER_TIMEOUT_MS, over.signal),
       ]).finally(() => over.abort());
-      if (notice) app.io.err(`Warning: ${notice}\n`);
+      for (const warning of [...(notice ? [notice] : []), ...warnings]) app.io.err(`Warning: ${warning}\n`);
       app.io.out('Node left the swarm.\n');
       const unit = ssh || app.io.unitFolder === undefined ? undefined : serviceAt(app.io.unitFolder, socket);
       if (unit) {

@@ -181,3 +181,17 @@ test('init --force-new-cluster lists the former managers; flags without effect a
   }
   assert.equal(fake.sent('Init').length, 2);
 });
+
+test('restore, init --force-new-cluster and leave show what the daemon says about volumes', async () => {
+  await writeFile(at('monday'), await backupFile(facts, Buffer.from('objects')));
+  fake.dataWarnings = ['tasks wait'];
+  for (const words of [
+    ['restore', 'monday'],
+    ['init', '--force-new-cluster'],
+    ['leave', '--force'],
+  ]) {
+    const { code, err } = await fake.swarm(words);
+    assert.equal(code, 0, err);
+    assert.match(err, /^Warning: tasks wait$/m);
+  }
+});

@@ -57,6 +57,7 @@ export const addCommand: AddCommand = (command, app) => {
       await startDaemon(app, 'restore', options);
       const response = await sendBackup(app.local, request, bytes);
       io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${whatNow(response)}`);
+      for (const warning of response.warnings) io.err(`Warning: ${warning}\n`);
       if (response.set_aside)
         io.err(
           `The damaged state that was on this host is in ${response.set_aside}, with its keys: delete the folder when you no longer need it.\n`,

@@ -107,5 +107,30 @@ test('drain --move-volumes: if one volume cannot move, nothing changes', async (
 });
 
 test('node rm: it names the volumes whose tasks wait from now on', async () => {
-  assert.match((await fake.swarm(['node', 'rm', 'n2'])).err, /was on host-2, so their tasks wait: db\. /);
+  assert.match(
+    (await fake.swarm(['node', 'rm', 'n2'])).err,
+    /db has its data on host-2\. Without that node, its tasks wait\. [^]* forgets these volumes there: cache /,
+  );
+});
+
+test('node rm: a refusal says what --force would cost, and how to save the data', async () => {
+  fake.onRequest = (method) => {
+    if (method === 'RemoveNode') throw swarmError('NODE_NOT_DOWN', { id: 'n2' });
+  };
+  const { code, err } = await fake.swarm(['node', 'rm', 'n2']);
+  assert.equal(code, 1);
+  assert.match(err, /^Error: .*\nWarning: the volume db [^]* --move-volumes host-2"\nRun "swarm leave"/);
+});
+
+test('volume move and drain --move-volumes: what stays behind is named once, before a move is stored', async () => {
+  moves.warnings = ['a folder stays'];
+  for (const words of [
+    ['volume', 'move', 'db'],
+    [...DRAIN, '--move-volumes', 'n2'],
+  ]) {
+    const [said, before] = [[] as string[], changes().length];
+    const err = (text: string | Uint8Array): void => void said.push(`${changes().length - before} ${String(text)}`);
+    assert.equal((await fake.swarm(words, { err })).code, 0);
+    assert.deepEqual(said, ['0 Warning: a folder stays\n']);
+  }
 });

@@ -1,5 +1,7 @@
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
 import { unary } from '../../call.js';
+import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
 import { findNode } from '../node/self.js';
@@ -30,6 +32,7 @@ Example:
         throw swarmError('USAGE', { why: '--max-pause must be longer than 0, since the last pass stops the tasks' });
       if (node === '') throw swarmError('USAGE', { why: 'the name of the node is empty' });
       const request = { ref, node: node === undefined ? '' : (await findNode(app, node)).id, max_pause };
+      for (const warning of await warningsAboutMoves(contextOf(app), [request])) app.io.err(`Warning: ${warning}\n`);
       try {
         const volume = await unary(app.control, 'MoveVolume', request, { shownBy: 'swarm volume ls' });
         return await follow(app, [{ volume, ref }], flags);

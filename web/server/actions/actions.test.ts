@@ -8,6 +8,7 @@ import { VolumeCluster } from '../../../manager/testing/volume-cluster.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { makeMount } from '../../../proto/blank.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode } from '../../../proto/objects.js';
 import { apiOf, DIGEST, linesOf, pageOn, twins } from '../testing/twins.js';
@@ -159,6 +160,23 @@ test('actions: the plan of a move names its node, and the volumes and tasks that
     'stops 1 task for a last pass, then continues on h2: db.1',
   ]);
   assert.deepEqual(linesOf(await act(move(' h2 '))), lines);
+});
+
+test('actions: the plans of a move and of a drain name the folders that stay behind', async (t) => {
+  const { tab } = await twins(t, async () => {
+    const world = await crowded();
+    const service = structuredClone(world.view.services.byName('db')!);
+    service.spec.task_template.container_spec.mounts.push(makeMount({ type: 'bind', source: '/srv/db', target: '/b' }));
+    await world.change({ action: 'update', kind: 'service', object: service });
+    return world;
+  });
+  for (const action of [
+    { kind: 'move-volume', volume: 'data', node: 'h2' } as const,
+    { ...DRAIN, moveVolumes: true },
+  ]) {
+    const { warnings } = await tab.ask('action.plan', action);
+    assert.match(warnings.join('\n'), /^db\.1 moves away from h1, but the data in \/srv\/db stays on that host[^\n]*$/);
+  }
 });
 
 const start = (): Promise<AlertWorld> => AlertWorld.start();

@@ -49,7 +49,10 @@ export const nodeKinds: Kinds<'set-availability'> = {
         plan: planOf(command, [node.id, node.spec, moved], {
           changes: [change('update', 'node', shown, { differences, effects })],
           notes: [note],
-          warnings: await dataLeftBehind(context, node, spec, moved.flat()),
+          warnings: [
+            ...moves.flatMap(({ warnings }) => warnings),
+            ...(await dataLeftBehind(context, node, spec, moved.flat())),
+          ],
         }),
         async run() {
           await (moveVolumes ? withMoves(context, node, update) : update());

@@ -19,7 +19,7 @@ export const volumeKinds: Kinds<'move-volume'> = {
         return messageOf(error);
       });
       if (typeof preview === 'string') return needless(command, preview);
-      const { to_node: to, volumes, tasks } = preview;
+      const { to_node: to, volumes, tasks, warnings } = preview;
       await mirror.loaded(call.signal);
       const differences = [{ key: 'node', old: mirror.state.nameOfNode(volume.node_id), new: to }];
       const others = volumes.slice(1);
@@ -35,6 +35,7 @@ export const volumeKinds: Kinds<'move-volume'> = {
         plan: planOf(command, [volume.id, volume.node_id, to, volumes], {
           changes: [change('update', 'volume', volume.name, { differences, effects })],
           notes: ['After a failure, the tasks run where they were. The old copy stays until "swarm volume rm"'],
+          warnings,
         }),
         async run() {
           await cluster.moveVolume(request, call);

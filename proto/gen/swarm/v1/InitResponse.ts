@@ -8,6 +8,7 @@ export interface InitResponseInput {
   'advertise_addr'?: (string);
   'unlock_key'?: (string);
   'former_managers'?: (string)[];
+  'warnings'?: (string)[];
 }
 
 export interface InitResponse {
@@ -17,4 +18,5 @@ export interface InitResponse {
   'advertise_addr': (string);
   'unlock_key': (string);
   'former_managers': (string)[];
+  'warnings': (string)[];
 }

@@ -3,8 +3,10 @@
 
 export interface LeaveResponseInput {
   'notice'?: (string);
+  'warnings'?: (string)[];
 }
 
 export interface LeaveResponse {
   'notice': (string);
+  'warnings': (string)[];
 }

@@ -5,10 +5,12 @@ export interface MovePreviewInput {
   'to_node'?: (string);
   'volumes'?: (string)[];
   'tasks'?: (string)[];
+  'warnings'?: (string)[];
 }
 
 export interface MovePreview {
   'to_node': (string);
   'volumes': (string)[];
   'tasks': (string)[];
+  'warnings': (string)[];
 }

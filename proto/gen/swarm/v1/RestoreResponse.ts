@@ -8,6 +8,7 @@ export interface RestoreResponseInput {
   'former_managers'?: (string)[];
   'known_addrs'?: (string)[];
   'set_aside'?: (string);
+  'warnings'?: (string)[];
 }
 
 export interface RestoreResponse {
@@ -17,4 +18,5 @@ export interface RestoreResponse {
   'former_managers': (string)[];
   'known_addrs': (string)[];
   'set_aside': (string);
+  'warnings': (string)[];
 }

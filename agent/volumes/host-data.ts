@@ -1,0 +1,46 @@
+/** Finds the data of services on this host without the managers, for a node that leaves. */
+import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import type { EngineClient } from '../../engine/client.js';
+import { filtersText } from '../../engine/http/query.js';
+import { NODE_LABEL } from '../../engine/labels.js';
+import { mayHaveData } from '../../model/warnings/host-folders.js';
+import type { HostData } from '../../model/warnings/leave.js';
+import { readMark } from './marks.js';
+
+interface Listed {
+  Names: string[];
+  State: string;
+  Mounts: { Type: string; Name?: string; Source: string; RW: boolean }[] | null;
+}
+
+/** The name that an engine gives a volume without one. */
+const ANONYMOUS = /^[0-9a-f]{64}$/;
+
+/** Call it while the node's containers exist. Throws the errors of the client, and FILE_UNREADABLE. */
+export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: string | undefined): Promise<HostData> {
+  const by = (key: string, value: string) => ({ filters: filtersText({ [key]: { values: [value] } }) });
+  // The engine would wait for its plugins without the filter.
+  const listed = await client.get<{ Volumes: EngineVolume[] | null }>('/volumes', by('driver', 'local'));
+  const label = nodeId === undefined ? NODE_LABEL : `${NODE_LABEL}=${nodeId}`;
+  const containers = await client.get<Listed[]>('/containers/json', { all: 'true', ...by('label', label) });
+  const running = containers.filter(({ State: state }) => state === 'running');
+  const mountsOf = (some: readonly Listed[]) => some.flatMap(({ Mounts: mounts }) => mounts ?? []);
+  const hasData = (volume: EngineVolume): boolean => {
+    if (isShared(volume) || ANONYMOUS.test(volume.Name)) return false;
+    const { mark } = readMark(volume);
+    // A copy that a move has replaced has no mark, but the containers of ended tasks still have it.
+    return (
+      Boolean(mark) || mountsOf(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
+    );
+  };
+  // The task of a global service is named after its node, and has no successor on another one.
+  const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
+  const folders = mountsOf(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
+  return {
+    volumes: (listed.Volumes ?? [])
+      .filter(hasData)
+      .map(({ Name }) => Name)
+      .sort(),
+    folders: [...new Set(folders.map(({ Source }) => Source))].sort(),
+  };
+}

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { makeNode } from '../../proto/objects.js';
+import { boundTo, dataLeftBehind } from './data-left.js';
+import { accessTo, bound, db, h1, named, record, type Setting } from './testing/cluster.js';
+
+const folder = bound('/srv/db');
+const drain = async (setting: Setting, moving: string[] = []): Promise<string> =>
+  (await dataLeftBehind(accessTo(setting), h1, { ...h1.spec, availability: 'drain' }, moving)).join('\n');
+
+test('a drain names the folders of tasks that really go to another node', async () => {
+  assert.match(await drain({ before: db([folder]) }), /^db\.1 moves away from h1, .*"rsync -a \/srv\/db h2:\/srv\/"/);
+  assert.equal(await drain({ before: db([folder], { on: 'node.hostname==h1' }) }), '');
+  assert.equal(await drain({ before: db([folder], { mode: { global: {} } }) }), '');
+  const tied = { before: db([folder, named('data')]), volumes: [record('data')] };
+  assert.match(await drain(tied), /^these tasks stop and wait[^\n]*$/);
+  assert.equal(await drain(tied, ['data']), '', 'the move has the warning');
+  assert.match(await drain({ ...tied, volumes: [record('data', { policy: { on_loss: 'empty' } })] }), /\ndb\.1 moves/);
+});
+
+test('so does a change of labels that sends a task away', async () => {
+  const before = db([folder], { on: 'node.labels.a!=b' });
+  const change = (labels: Record<string, string>) =>
+    dataLeftBehind(accessTo({ before }), h1, makeNode({ spec: { labels } }).spec);
+  assert.match((await change({ a: 'b' })).join(), /^db\.1 moves away from h1/);
+  assert.deepEqual(await change({ a: 'c' }), []);
+});
+
+test('the tasks of a service that was scaled up neither wait for their first copy nor follow it', async () => {
+  const before = db([named('data')], { mode: { replicated: { replicas: 2 } } });
+  const spread = { services: [], spread_services: ['db'] };
+  assert.match(await drain({ before, volumes: [record('data', spread)] }), /start with empty ones .*volume cp/);
+  assert.equal(await drain({ before, volumes: [record('data', { ...spread, shared: true })] }), '');
+  assert.deepEqual(boundTo(h1, [record('data', spread)]), []);
+});

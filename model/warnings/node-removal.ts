@@ -1,0 +1,48 @@
+/** Names the data that the swarm forgets with a node. The words fit before and after its removal. Pure. */
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Node, Volume } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
+import { onLossOf } from '../volume/binding.js';
+import { isFollowed } from '../volume/copies.js';
+import { waysWithout, type DoubtView } from '../volume/doubts.js';
+import { boundTo } from './data-left.js';
+import { hasLocalData, type VolumeFacts } from './volume-facts.js';
+
+export function removalWarnings(node: Node, { cluster, volumes, nodes }: VolumeFacts): string[] {
+  const name = nodeName(node);
+  const view: DoubtView = {
+    nodes: new Map(nodes.filter(({ id }) => id !== node.id).map((each) => [each.id, each])),
+    volumes: { byName: (wanted) => volumes.filter((volume) => volume.name === wanted) },
+  };
+  const here = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
+  const needed = here.filter((volume) => volume.in_use && isFollowed(volume) && onLossOf(volume, cluster) !== 'empty');
+  const others = [
+    ...here.filter((volume) => !needed.includes(volume)).map((volume) => `${volume.name} (${fateOf(volume)})`),
+    ...volumes.flatMap((volume) =>
+      volume.copies
+        .filter(({ node_id, state }) => node_id === node.id && state === 'split')
+        .map((copy) => `${copy.name || volume.name} (a split copy, which may have data that the true one lacks)`),
+    ),
+  ];
+  if (needed.length + others.length === 0) return [];
+  return [
+    ...needed.map((volume) => {
+      const who = volume.services.length > 0 ? 'its tasks wait' : 'its service waits when it has one replica again';
+      return `the volume ${volume.name} has its data on ${name}. Without that node, ${who}. To end the wait, ${waysWithout(volume, view).join(', or ')}`;
+    }),
+    ...(others.length > 0 ? [`without ${name}, the swarm forgets these volumes there: ${others.join(', ')}`] : []),
+    `removing ${name} deletes no data. If its host joins again, the swarm finds the data, and ` +
+      `"swarm volume use VOLUME ${shellQuote(name)}" goes on with it`,
+  ];
+}
+
+const fateOf = ({ in_use }: Volume): string => (in_use ? 'tasks go on without this data' : 'no service uses it now');
+
+/** Returns how to save the data of a node whose removal was refused, if that is still possible. */
+export function rescueAdvice(node: Node, { volumes }: VolumeFacts): string[] {
+  if (node.status.state !== 'ready' || boundTo(node, volumes).length === 0) return [];
+  const name = shellQuote(nodeName(node));
+  return [
+    `to move the data of its tasks away first, use "swarm node update --availability drain --move-volumes ${name}"`,
+  ];
+}

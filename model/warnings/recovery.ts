@@ -1,0 +1,18 @@
+/** Says what a recovery of the managers means for tasks with local volumes. Pure. */
+import { someOf } from '../../lib/some-of.js';
+import type { Volume } from '../../proto/types.js';
+import { onLossOf } from '../volume/binding.js';
+import type { VolumeRecords } from './data-left.js';
+
+export function recoveryWarnings({ cluster, volumes }: VolumeRecords): string[] {
+  const filled = volumes.filter(({ has_data, shared }) => has_data && !shared);
+  if (filled.length === 0) return [];
+  const names = (some: readonly Volume[]): string => someOf([...new Set(some.map(({ name }) => name))].sort());
+  const hasty = filled.filter((volume) => onLossOf(volume, cluster) === 'empty');
+  return [
+    `any node may have newer data of these volumes: ${names(filled)}. So their tasks that must start wait until every ` +
+      'node has said what it has. "swarm status" names the nodes that have not. If one is gone for good, ' +
+      '"swarm node rm --force NODE" ends the wait' +
+      (hasty.length > 0 ? `. With on-loss "empty", tasks do not wait for nodes that are down: ${names(hasty)}` : ''),
+  ];
+}

@@ -1,0 +1,67 @@
+/** For tests: a cluster of the nodes h1 and h2 that answers what the warnings about data ask. */
+import assert from 'node:assert/strict';
+import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
+import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
+import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask, makeVolume } from '../../../proto/objects.js';
+import type { Node, ServiceSpec, Task, Volume } from '../../../proto/types.js';
+import { VOLUMES_LEVEL } from '../../features/table.js';
+import { NO_EFFECT, type Forecast } from '../../service/forecast.js';
+import type { RuleAccess } from '../proposal.js';
+import { warningsAbout } from '../rules.js';
+
+const ready = (id: string): Node => makeNode({ id, description: { hostname: id }, status: { state: 'ready' } });
+export const [h1, h2] = [ready('h1'), ready('h2')];
+export const cluster = makeCluster({ feature_level: VOLUMES_LEVEL, spec: { on_loss: 'wait' } });
+
+export const named = (source: string, target = '/data'): MountInput => ({ type: 'volume', source, target });
+export const bound = (source: string): MountInput => ({ type: 'bind', source, target: '/host' });
+
+export function db(mounts: MountInput[], { on, ...spec }: ServiceSpecInput & { on?: string } = {}): ServiceSpec {
+  const placement = { constraints: on ? [on] : [] };
+  return makeServiceSpec({ name: 'db', task_template: { container_spec: { mounts }, placement }, ...spec });
+}
+
+/** By default, the service "db" uses it on h1. */
+export const record = (name: string, more: VolumeInput = {}): Volume =>
+  makeVolume({ id: name, name, node_id: 'h1', services: ['db'], has_data: true, in_use: true, ...more });
+
+/** Returns its first task, which runs on h1. */
+export const taskOf = ({ name, task_template: spec, mode }: ServiceSpec): Task =>
+  makeTask({
+    ...{ id: name, service_id: name, service_name: name, slot: mode.global ? 0 : 1, node_id: 'h1', spec },
+    ...{ desired_state: 'running', status: { state: 'running' } },
+  });
+
+export interface Setting {
+  /** The stored service. */
+  before?: ServiceSpec;
+  volumes?: Volume[];
+  nodes?: Node[];
+  forecast?: Forecast;
+}
+
+export function accessTo({ before, volumes = [], nodes = [h1, h2] }: Setting): RuleAccess {
+  const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
+  const stored = before ? [before] : [];
+  const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
+  const services = stored.map((spec) => ({ ...counts, service: makeService({ id: spec.name, spec }) }));
+  return {
+    cluster: {
+      ...{ preview: unexpected, findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
+      getCluster: () => Promise.resolve(cluster),
+      listVolumes: () => Promise.resolve({ volumes }),
+      listNodes: () => Promise.resolve({ nodes }),
+      listServices: () => Promise.resolve({ services }),
+      listTasks: () => Promise.resolve({ tasks: stored.map(taskOf) }),
+    },
+    call: { caller: { kind: 'local' }, signal: new AbortController().signal },
+  };
+}
+
+/** Returns the warnings about a change, one on each line. */
+export async function warnings(spec: ServiceSpec, setting: Setting = {}): Promise<string> {
+  const { before = null, forecast = NO_EFFECT } = setting;
+  const found = await warningsAbout({ services: [{ spec, before }], forecast }, accessTo(setting));
+  return found.map(({ text }) => text).join('\n');
+}

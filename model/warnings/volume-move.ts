@@ -1,0 +1,65 @@
+/** Warns about what the tasks leave behind when they follow their volumes to another node. */
+import { SwarmError } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
+import type { Node, Task, Volume } from '../../proto/types.js';
+import type { ClusterAccess } from '../cluster-access.js';
+import { nodeName } from '../node/name.js';
+import { localVolumes, volumeName } from '../service/local-volumes.js';
+import { taskName } from '../task/name.js';
+import { lastingName } from '../volume/names.js';
+import { leftFolderWarnings } from './host-folders.js';
+import { hasLocalData } from './volume-facts.js';
+
+export interface Move {
+  from: Node;
+  /** The name of the new node. Undefined: the managers choose one when the move is stored. */
+  to: string | undefined;
+  /** The tasks that follow, and the records that move. */
+  tasks: readonly Task[];
+  moving: readonly Volume[];
+  volumes: { byName(name: string): Iterable<Volume> };
+}
+
+export function moveWarnings(move: Move): string[] {
+  const { from, to = 'NODE', tasks } = move;
+  const ofServices = [...groupBy(tasks, ({ service_name }) => service_name).values()];
+  const node = nodeName(from);
+  return [
+    ...ofServices.flatMap((own) => leftFolderWarnings({ tasks: own, from, to })),
+    ...tasks.flatMap((task) =>
+      stayingVolumes(task, move).map(
+        (name) =>
+          `${taskName(task)} moves away from ${node}, but its local volume ${name} stays there. ` +
+          `To copy it, use "swarm volume cp ${shellQuote(`${node}:${name}`)} ${shellQuote(`${to}:`)}"`,
+      ),
+    ),
+  ];
+}
+
+/** A move takes only volumes to which a task is bound: not one that all replicas mount, or one named after the node. */
+function stayingVolumes(task: Task, { from, moving, volumes }: Move): string[] {
+  return localVolumes(task.spec).flatMap((source) => {
+    const [name = source, ofNext] = ['a', 'b'].map((id) => volumeName(source, { ...task, id }, from));
+    if (name !== ofNext || moving.some((volume) => volume.name === name)) return [];
+    const isHere = (volume: Volume): boolean => volume.node_id === from.id && hasLocalData(volume);
+    return lastingName(source, task) === undefined || [...volumes.byName(name)].some(isHere) ? [name] : [];
+  });
+}
+
+/** Asks the managers for the warnings about these moves. Whether one is refused is decided when it is stored. */
+export async function warningsAboutMoves(
+  { cluster, call }: ClusterAccess<'previewMove'>,
+  requests: readonly MoveVolumeRequest[],
+): Promise<string[]> {
+  const warnings = new Set<string>();
+  for (const request of requests) {
+    try {
+      for (const warning of (await cluster.previewMove(request, call)).warnings) warnings.add(warning);
+    } catch (error) {
+      if (!(error instanceof SwarmError) || error.retryable) throw error;
+    }
+  }
+  return [...warnings];
+}
