@@ -39,7 +39,7 @@ interface Parts {
 
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
-  const { transport, registry, advertiseAddr, clock, log, volumeWork = volumeLoops } = options;
+  const { transport, registry, advertiseAddr, clock, log } = options;
   const { foundation, agents, asLeader, term, callNode, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
@@ -51,7 +51,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
-    ...volumeWork({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
+    ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
     new IncidentLoop({ ...asLeader, measured: recentUse }),

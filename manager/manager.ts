@@ -112,7 +112,7 @@ export class Manager {
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
-    const callNode = nodeCalls({ dial, view, clock });
+    const callNode = options.callNode ?? nodeCalls({ dial, view, clock });
     const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, backup: () => this.backup() });
     this.#options = options;
     this.#foundation = foundation;

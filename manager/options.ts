@@ -6,7 +6,7 @@ import type { Platform } from '../proto/types.js';
 import type { ManagerDisk } from './disk.js';
 import type { ManagerKeys } from './keys.js';
 import type { StoreChange } from './store/types.js';
-import type { volumeLoops } from './volumes/loops.js';
+import type { CallNode } from './volumes/node-calls.js';
 
 export interface ManagerOptions {
   disk: ManagerDisk;
@@ -35,8 +35,8 @@ export interface ManagerOptions {
   onRoots: (roots: string) => void;
   start: ManagerStart;
   registry: Registry;
-  /** Makes the loops that work on the nodes' volumes. Default: those that do so through tunnels. */
-  volumeWork?: typeof volumeLoops;
+  /** Asks nodes for work on their volumes. Default: through tunnels. */
+  callNode?: CallNode;
   /** Cancels an `open` that waits to be admitted. */
   signal?: AbortSignal;
 }

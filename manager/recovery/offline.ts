@@ -14,6 +14,7 @@ import type { Cluster } from '../../proto/types.js';
 import type { Stored } from '../../raft/core.js';
 import { foundFrom, restartAlone } from '../../raft/recover.js';
 import { LevelStorage } from '../../raft/storage-level.js';
+import type { RaftStorage } from '../../raft/storage.js';
 import type { ManagerKeys } from '../keys.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
@@ -57,15 +58,22 @@ export async function forceNewCluster(
 }
 
 /** Founds the raft group of a restored cluster. `kept`: the content of the backup. Throws RAFT_GROUP_EXISTS. */
-export async function foundRestored(options: OfflineOptions, survivor: Survivor, kept: MemoryStore): Promise<void> {
-  const { clock, random } = options;
+export const foundRestored = (options: OfflineOptions, survivor: Survivor, kept: MemoryStore): Promise<void> =>
+  foundRestoredIn({ ...options, storage: storageIn(options) }, survivor, kept);
+
+/** The same in any storage. */
+export async function foundRestoredIn(
+  { storage, clock, random }: Pick<OfflineOptions, 'clock' | 'random'> & { storage: RaftStorage },
+  survivor: Survivor,
+  kept: MemoryStore,
+): Promise<void> {
   // There may be more than the closing transaction holds.
   for (let rest = doubtVolumes(kept.view, clock.now()); rest.length > 0; rest = doubtVolumes(kept.view, clock.now()))
     applied(kept, fitTransaction(rest), clock);
   const { index } = kept.view;
   const data = await gathered(kept.snapshot());
   const command = closing(kept, survivor, clock);
-  await foundFrom(storageIn(options), { id: survivor.nodeId, group: newId(random) }, { index, data, command });
+  await foundFrom(storage, { id: survivor.nodeId, group: newId(random) }, { index, data, command });
 }
 
 const storageIn = ({ dir, keys }: OfflineOptions): LevelStorage =>

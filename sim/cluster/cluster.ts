@@ -5,15 +5,18 @@ import { FEATURE_LEVEL } from '../../lib/version.js';
 import { clusterWithIngress } from '../../manager/allocator/ingress.js';
 import type { Manager } from '../../manager/manager.js';
 import { roleOf } from '../../manager/members/role.js';
+import { foundRestoredIn } from '../../manager/recovery/offline.js';
+import type { MemoryStore } from '../../manager/store/memory-store.js';
 import type { Commit, StoreView } from '../../manager/store/types.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import type { NodeRole } from '../../proto/types.js';
 import { Host } from './host/host.js';
 import { CLUSTER_ID, type HostWorld, type Machine } from './host/machine.js';
+import { RaftFolder } from './host/storage.js';
 import { Network } from './net/network.js';
 import type { Surroundings } from './surroundings.js';
 
-export interface Observer extends Pick<HostWorld, 'volumeLoops' | 'onAssignments'> {
+export interface Observer extends Pick<HostWorld, 'nodeCalls' | 'onStart' | 'onAssignments'> {
   /** Called for each commit, when the first manager applies it. */
   onCommit(commit: Commit, view: StoreView): void;
 }
@@ -24,6 +27,7 @@ export class Cluster {
   readonly hosts: readonly Host[];
   readonly #around: Surroundings;
   #latest: { view: StoreView; index: number } | undefined;
+  #restores = 0;
 
   constructor(around: Surroundings, observer: Observer) {
     const { dice, trace } = around;
@@ -38,8 +42,9 @@ export class Cluster {
       onManager: ({ id }, { probe: { store, raft } }) => {
         this.#latest ??= { view: store.view, index: store.view.index };
         raft.onLeadership((leads) => leads && trace(`${id} leads`));
+        const restores = this.#restores;
         store.watch((commit) => {
-          if (commit.index < (this.#latest?.index ?? 0)) return;
+          if (restores !== this.#restores || commit.index < (this.#latest?.index ?? 0)) return;
           const isNew = commit.index !== this.#latest?.index;
           this.#latest = { view: store.view, index: commit.index };
           if (isNew) observer.onCommit(commit, store.view);
@@ -55,9 +60,9 @@ export class Cluster {
   get view(): StoreView {
     return must(this.#latest, 'a founded cluster').view;
   }
-  /** The hosts that have not been removed. */
+  /** The hosts that have not left, and have not been removed. */
   get members(): Host[] {
-    return this.hosts.filter(({ id }) => this.view.nodes.get(id));
+    return this.hosts.filter(({ id, hasLeft }) => !hasLeft && this.view.nodes.get(id));
   }
   /** The managers that run. */
   get managers(): Manager[] {
@@ -65,6 +70,18 @@ export class Cluster {
   }
   get leader(): Host | undefined {
     return this.hosts.find(({ manager }) => manager?.standing.leader);
+  }
+  /** How often the managers were restored from a backup. */
+  get restores(): number {
+    return this.#restores;
+  }
+
+  /** Whether the host has a session with a manager that has a majority, and the leader can reach its engine. */
+  isConnected({ id, ip, daemon, engine }: Host): boolean {
+    const serving = this.hosts.find(({ addr }) => addr === daemon?.inbox.session?.addr);
+    const reaches = (other: Host | undefined): boolean =>
+      other?.manager?.standing.quorum === true && !this.network.isCut(ip, other.ip);
+    return engine.isUp && this.view.nodes.get(id) !== undefined && reaches(serving) && reaches(this.leader);
   }
 
   /** Starts all hosts. The first founds the cluster, with the others as nodes that have just got a certificate. */
@@ -87,6 +104,29 @@ export class Cluster {
       host.managers = [founder.addr];
       host.start(host === founder ? seed : undefined);
     }
+  }
+
+  /**
+   * Ends all managers for good, and lets `survivor` continue alone from the backup `kept`. The others return as workers,
+   * and all hosts are given its address. No time may pass meanwhile.
+   */
+  async restore(survivor: Host, kept: MemoryStore): Promise<void> {
+    const { clock, dice: random } = this.#around;
+    const { id: nodeId, addr } = survivor;
+    const hasManaged = ({ raftFolder, recordedRole, identity }: Host): boolean =>
+      raftFolder !== undefined || recordedRole === 'manager' || identity.current.role === 'manager';
+    const stopped = this.hosts.filter((host) => host === survivor || hasManaged(host));
+    this.#restores++;
+    for (const host of stopped) {
+      host.kill();
+      host.become(host.id, host === survivor ? 'manager' : 'worker');
+    }
+    const folder = new RaftFolder();
+    await foundRestoredIn({ storage: folder.log, clock, random }, { nodeId, addr, certificatePem: '' }, kept);
+    survivor.raftFolder = folder;
+    this.#latest = { view: kept.view, index: kept.view.index };
+    for (const host of this.hosts) host.managers = [addr];
+    for (const host of stopped) host.start();
   }
 
   #certify({ id, ip }: Machine): NodeRole {

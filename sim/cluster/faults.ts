@@ -30,16 +30,10 @@ export class Faults {
       case 1:
         host.stop();
         return this.#lasts(`swarmd stops on ${id}`, () => host.start());
-      case 2: {
-        const heal = this.#cut(host, this.#cluster.hosts);
-        host.powerOff();
-        return this.#lasts(`${id} is off`, () => {
-          heal();
-          host.powerOn();
-        });
-      }
+      case 2:
+        return this.turnOff(host);
       case 3:
-        return this.#lasts(`${id} is cut off from all`, this.#cut(host, members));
+        return this.isolate(host);
       case 4:
         return this.#lasts(`${id} is cut off from the managers`, this.#cut(host, managers));
       case 5:
@@ -82,6 +76,21 @@ export class Faults {
     }
   }
 
+  /** `ms`: for how long. Default: as any other fault. */
+  turnOff(host: Host, ms?: Millis): void {
+    if (!host.isOn) return;
+    const heal = this.#cut(host, this.#cluster.hosts);
+    const undo = (): void => {
+      heal();
+      host.powerOn();
+    };
+    host.powerOff();
+    this.#lasts(`${host.id} is off`, undo, ms);
+  }
+  isolate(host: Host, ms?: Millis): void {
+    this.#lasts(`${host.id} is cut off from all`, this.#cut(host, this.#cluster.hosts), ms);
+  }
+
   end(): void {
     for (const end of [...this.#lasting]) end();
     for (const host of this.#cluster.members) host.start();
@@ -93,9 +102,8 @@ export class Faults {
       others.map((other) => other.ip),
     );
   }
-  #lasts(what: string, undo: () => unknown): void {
-    const { clock, dice, trace } = this.#around;
-    const ms: Millis = dice.pick([100, 2_000, 20_000]);
+  #lasts(what: string, undo: () => unknown, ms: Millis = this.#around.dice.pick([100, 2_000, 20_000])): void {
+    const { clock, trace } = this.#around;
     const end = (): void => void (this.#lasting.delete(end) && undo());
     trace(`fault: ${what} for ${ms} ms`);
     this.#lasting.add(end);

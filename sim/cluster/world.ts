@@ -15,15 +15,19 @@ import { Dice } from '../dice.js';
 import { ClusterClock } from './clock.js';
 import { Cluster } from './cluster.js';
 import { Faults } from './faults.js';
-import { VolumeWork } from './host/volume-work.js';
+import { NodeCalls } from './host/node-calls.js';
 import { checkAddresses } from './rules/addresses.js';
 import { checkClaims } from './rules/routes.js';
 import { checkAtRest } from './rules/at-rest.js';
 import { NodeRules } from './rules/nodes.js';
 import { ReleaseRules } from './rules/releases.js';
-import { Disks } from './rules/volumes.js';
+import { Ledger } from './rules/ledger.js';
+import { VolumeRules } from './rules/volumes.js';
 import type { Surroundings } from './surroundings.js';
 import { Admin } from './users/admin.js';
+import { DataOwner } from './users/data-owner.js';
+import { Database } from './users/database.js';
+import { HostKeeper } from './users/host-keeper.js';
 import { ReleaseTeam } from './users/release-team.js';
 import { Specs } from './users/specs.js';
 import { Workload } from './users/workload.js';
@@ -61,12 +65,17 @@ class World {
   readonly around: Surroundings;
   readonly #cluster: Cluster;
   readonly #faults: Faults;
-  readonly #disks: Disks;
+  readonly #ledger: Ledger;
+  readonly #volumes: VolumeRules;
   readonly #releases: ReleaseRules;
   readonly #nodes: NodeRules;
   readonly #admin: Admin;
   readonly #workload: Workload;
-  /** Two of three worlds have a stack. */
+  readonly #keeper: HostKeeper;
+  readonly #owner: DataOwner;
+  /** Two of three worlds have volumes. */
+  readonly #database: Database | undefined;
+  /** Half of those restore their managers. Two of three other worlds have a stack. */
   readonly #team: ReleaseTeam | undefined;
   #burst = { at: 0, commits: 0 };
   #broken: Violation | undefined;
@@ -80,28 +89,36 @@ class World {
       onFatal: (where, error) => void (this.#broken ??= violationOf(where, error)),
     };
     const cluster: Cluster = new Cluster(around, {
-      volumeLoops: (host, options) => work.loops(host, options),
+      nodeCalls: (host, caller) => calls.from(host, caller),
+      onStart: (host, volumes) => this.#judge(() => this.#ledger.noteStart(host, volumes)),
       onCommit: (commit, view) => this.#judge(() => this.#checkCommit(commit, view)),
       onAssignments: (host, assignments) => this.#judge(() => this.#nodes.noteAssignments(host, assignments)),
     });
     this.around = around;
     this.#cluster = cluster;
     this.#faults = new Faults(cluster, around);
-    this.#disks = new Disks(cluster);
+    this.#ledger = new Ledger(cluster, around);
+    this.#volumes = new VolumeRules(cluster);
     this.#releases = new ReleaseRules(around.trace);
     this.#nodes = new NodeRules(cluster, around);
-    const work: VolumeWork = new VolumeWork(this.#disks, cluster, around);
-    // Data on a removed node needs decisions that these users cannot make.
+    const calls: NodeCalls = new NodeCalls(cluster, around, this.#ledger);
     const hasVolumes = around.dice.chance(667);
-    this.#admin = new Admin(cluster, around, { removesNodes: !hasVolumes });
-    this.#workload = new Workload(new Specs(around.dice, { hasVolumes }), work, around);
-    this.#team = around.dice.chance(667) ? new ReleaseTeam(this.#releases, around) : undefined;
+    const restores = hasVolumes && around.dice.chance(500);
+    const specs = new Specs(around.dice, { hasVolumes });
+    this.#admin = new Admin(cluster, around);
+    this.#workload = new Workload(specs, around);
+    this.#keeper = new HostKeeper(cluster, around, () => this.#nodes.noteRestore());
+    this.#owner = new DataOwner(cluster, around, this.#ledger);
+    const helps = { cluster, specs, faults: this.#faults, owner: this.#owner, keeper: this.#keeper };
+    this.#database = hasVolumes ? new Database(helps, around, { restores }) : undefined;
+    this.#team = !restores && around.dice.chance(667) ? new ReleaseTeam(this.#releases, around) : undefined;
   }
 
   get counts(): Outcome['counts'] {
     const starts = this.#cluster.hosts.flatMap(({ engine }) => engine.calls.filter((call) => call === 'start')).length;
     const seconds = Math.round(this.clock.monotonic() / 1000);
-    return { seconds, starts, ...this.#nodes.counts, ...this.#disks.counts, ...this.#releases.counts };
+    const parts = [this.#nodes, this.#keeper, this.#ledger, this.#owner, this.#releases];
+    return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { seconds, starts });
   }
 
   async run(seconds: number): Promise<void> {
@@ -113,6 +130,7 @@ class World {
       await this.#pass(dice.pick([1, 20, 100, 500, 2_000, 5_000]));
       this.#act();
     }
+    while (this.#database?.isBusy) await this.#pass(1_000);
     trace('no more faults');
     this.#faults.end();
     // The stack must serve without help, and its deploy must end. Only then does it get a release that can work.
@@ -121,7 +139,7 @@ class World {
       await this.#until(0, () => this.#releases.checkEnded(this.#cluster.view), team);
       team.shipGood(this.#leader());
     }
-    await this.#until(QUIET, () => checkAtRest(this.#cluster), team);
+    await this.#until(QUIET, () => this.#checkAtRest(), team);
     trace(`all is well after ${this.#cluster.view.index} entries`);
   }
 
@@ -130,6 +148,10 @@ class World {
     await this.#pass(1_500);
     this.#admin.prepare(this.#leader());
     await this.#pass(100);
+    if (this.#database) {
+      this.#database.prepare();
+      await this.#pass(6_000);
+    }
     if (!this.#team || !this.around.dice.chance(800)) return;
     this.#team.shipGood(this.#leader());
     await this.#pass(12_000);
@@ -141,6 +163,8 @@ class World {
       this.#faults.strike();
       return this.#nodes.noteFaults();
     }
+    if (dice.chance(50)) return this.#keeper.act();
+    if (this.#database && dice.chance(350)) return dice.chance(500) ? this.#database.act() : this.#owner.act();
     const user = dice.chance(200) ? this.#admin : this.#team && dice.chance(550) ? this.#team : this.#workload;
     user.act(dice.pick(managers));
   }
@@ -155,7 +179,10 @@ class World {
     for (let goodSince = Infinity; this.clock.monotonic() - goodSince < quiet;) {
       const leader = this.#cluster.leader?.manager;
       if (leader) {
+        this.#keeper.repair();
         this.#admin.repair(leader);
+        this.#database?.repair();
+        this.#owner.repair();
         this.#workload.repair(leader); // also updates that have paused since then because of a broken version
         promoter?.promote(leader);
       }
@@ -184,17 +211,23 @@ class World {
     for (let left = ms; left > 0; left -= 1_000) {
       await this.clock.advance(Math.min(left, 1_000), () => !this.#broken);
       if (this.#broken) throw this.#broken;
+      await this.#keeper.whileTimeStands();
       this.#nodes.look();
+      this.#volumes.look();
+      this.#ledger.look();
     }
-    this.#disks.write();
   }
 
+  #checkAtRest(): void {
+    checkAtRest(this.#cluster);
+    this.#ledger.checkAtRest();
+  }
   #checkCommit(commit: Commit, view: StoreView): void {
     this.#countCommit();
     checkAddresses(commit, view);
     checkClaims(commit, view);
     this.#nodes.noteCommit(commit);
-    this.#disks.noteCommit(commit, view);
+    this.#volumes.noteCommit(commit, view);
     this.#releases.noteCommit(commit, view);
   }
   /** A loop that writes without end would keep the virtual time from passing. Only a crash of the managers ends it. */

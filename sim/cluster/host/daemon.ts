@@ -14,12 +14,14 @@ import { RoleReconciler, type RoleActs } from '../../../node/membership/role-rec
 import { testCipher } from '../../../raft/testing/cipher.js';
 import type { Party } from '../net/connection.js';
 import { agentTransport, managerTransport } from '../net/transport.js';
+import type { Staged } from './disk.js';
 import { Inbox } from './inbox.js';
 import { daemonLog } from './log.js';
 import { PORT, type Machine } from './machine.js';
 import { steadyMeter } from './meter.js';
 import { Process } from './process.js';
 import { RaftFolder, taskFiles } from './storage.js';
+import { volumeWork } from './volume-work.js';
 
 /** The simulated disks seal nothing. */
 const KEYS = { cipher: testCipher(), lockWith: () => Promise.resolve(false) };
@@ -29,6 +31,8 @@ export class Daemon {
   /** The agent's network records, as it has given them to its name server. */
   records: NetworkRecords | undefined;
   manager: Manager | undefined;
+  /** The data of its staging volumes, by their names. The next daemon removes them. */
+  readonly staged = new Map<string, Staged>();
   readonly #host: Machine;
   readonly #process: Process;
   readonly #party: Party;
@@ -83,6 +87,7 @@ export class Daemon {
       commands: process.reach(host.kernel),
       databases: (path) => process.reach(host.databases(path)),
       taskFiles: process.reach(taskFiles(host.filesOfTasks)),
+      tunnels: () => ({ open: () => undefined, close: () => undefined, volumeWork: process.reach(volumeWork(host)) }),
       probes: new FakeProbes().probes,
       meter: steadyMeter(host.engine, process.clock),
       nameServer: {
@@ -147,7 +152,7 @@ export class Daemon {
       start,
       signal: this.#stopping.signal,
       registry: { distribution: (image) => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: '' })) },
-      volumeWork: (options) => host.world.volumeLoops(host, options),
+      callNode: host.world.nodeCalls(host, this.#process),
       onFatal: (error) => this.#fail(error),
       onRemoved: () => this.#roles.expelled(),
       onRoots: () => undefined,

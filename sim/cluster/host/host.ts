@@ -6,16 +6,20 @@ import { Machine } from './machine.js';
 
 export class Host extends Machine {
   daemon: Daemon | undefined;
+  #hasLeft = false;
   /** A daemon that is stopping. */
   #leaving: { daemon: Daemon; ended: Promise<void> } | undefined;
 
   get manager(): Manager | undefined {
     return this.daemon?.manager;
   }
+  get hasLeft(): boolean {
+    return this.#hasLeft;
+  }
 
   /** Starts the daemon, after the last one has ended. With a seed, it founds the cluster. */
   start(seed?: readonly StoreChange[]): void {
-    if (this.daemon || !this.isOn) return;
+    if (this.daemon || !this.isOn || this.#hasLeft) return;
     if (this.#leaving) return void this.#leaving.ended.then(() => this.start());
     this.daemon = new Daemon(this);
     this.daemon.start(seed).catch((error: unknown) => this.world.around.onFatal(this.id, error));
@@ -34,6 +38,19 @@ export class Host extends Machine {
   kill(): void {
     (this.daemon ?? this.#leaving?.daemon)?.kill();
     this.daemon = this.#leaving = undefined;
+  }
+  /** As `swarm leave --force`, of which no manager hears. */
+  leave(): void {
+    this.kill();
+    this.clear();
+    this.#hasLeft = true;
+  }
+  /** Continues as a new worker, which the store has already. */
+  join(id: string, managers: readonly string[]): void {
+    this.become(id, 'worker');
+    this.managers = managers;
+    this.#hasLeft = false;
+    this.start();
   }
   override powerOff(): void {
     this.kill();

@@ -1,16 +1,16 @@
 /** A machine: its engine, its kernel and its disk. */
-import { FakeEngine } from '../../../agent/testing/fake-engine.js';
 import { FakeHost } from '../../../agent/testing/network.js';
 import type { Manager } from '../../../manager/manager.js';
-import type { LeaderLoop } from '../../../manager/store/types.js';
-import type { VolumeLoopOptions } from '../../../manager/volumes/loops.js';
+import type { CallNode } from '../../../manager/volumes/node-calls.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
 import type { NodeRole } from '../../../proto/types.js';
 import type { Party } from '../net/connection.js';
 import type { Network } from '../net/network.js';
 import type { Surroundings } from '../surroundings.js';
-import { IMAGES } from '../users/specs.js';
+import { Disk } from './disk.js';
+import { DiskEngine } from './engine.js';
+import type { Process } from './process.js';
 import { agentDatabases, type RaftFolder } from './storage.js';
 
 export const PORT = 2377;
@@ -25,25 +25,30 @@ export interface HostWorld {
   listeners: Party['listeners'];
   /** Stands in for the CA: returns the role of the host's next certificate. Throws if no manager could sign one. */
   certify(host: Machine): NodeRole;
-  volumeLoops(host: Machine, options: VolumeLoopOptions): LeaderLoop[];
+  nodeCalls(host: Machine, caller: Process): CallNode;
+  /** Called when a container has started, with the names of its volumes. */
+  onStart(host: Machine, volumes: readonly string[]): void;
   onManager(host: Machine, manager: Manager): void;
   onAssignments(host: Machine, assignments: Assignments): void;
 }
 
 export class Machine {
-  readonly id: string;
+  /** Of the node that it is, or last was. */
+  id: string;
+  readonly hostname: string;
   readonly ip: string;
   /** host:port of its manager. */
   readonly addr: string;
   readonly world: HostWorld;
-  readonly engine: FakeEngine;
+  engine: DiskEngine;
   kernel: FakeHost;
   /** Ids of the tasks whose secrets are in its tmpfs. */
   readonly filesOfTasks = new Set<string>();
 
   // On its disk:
-  readonly identity: LiveIdentity;
-  readonly databases = agentDatabases();
+  readonly disk = new Disk();
+  identity: LiveIdentity;
+  databases = agentDatabases();
   recordedRole: NodeRole;
   managers: readonly string[] = [];
   raftFolder: RaftFolder | undefined;
@@ -52,15 +57,13 @@ export class Machine {
 
   constructor(number: number, role: NodeRole, world: HostWorld) {
     this.id = `n${number}`;
+    this.hostname = `h${number}`;
     this.ip = `192.0.2.${number}`;
     this.addr = `${this.ip}:${PORT}`;
     this.world = world;
     this.recordedRole = role;
-    const pems = { certificatePem: '', keyPem: '', rootPem: '' };
-    this.identity = new LiveIdentity({ nodeId: this.id, clusterId: CLUSTER_ID, role, ...pems });
-    this.engine = new FakeEngine({ clock: world.around.clock, images: IMAGES });
-    this.engine.facts.hostname = this.id;
-    Object.assign(this.engine.latency, { create: 20, start: 50, stop: 10 });
+    this.identity = identityOf(this.id, role);
+    this.engine = this.#newEngine();
     this.kernel = this.#boot();
   }
   get isOn(): boolean {
@@ -84,9 +87,37 @@ export class Machine {
     this.engine.connect();
   }
 
+  /** Drops its raft log, and gives it a certificate as this node. No daemon may run. */
+  become(id: string, role: NodeRole): void {
+    this.id = id;
+    this.identity = identityOf(id, role);
+    this.recordedRole = role;
+    this.raftFolder = undefined;
+  }
+  /** Removes the containers, networks and records of its node. The volumes stay. */
+  protected clear(): void {
+    for (const { id } of this.engine.containers) this.engine.destroy(id);
+    this.engine.disconnect();
+    this.engine = this.#newEngine();
+    this.kernel = this.#boot();
+    this.databases = agentDatabases();
+    this.filesOfTasks.clear();
+    this.raftFolder = undefined;
+  }
+
+  #newEngine(): DiskEngine {
+    const onStart = (volumes: readonly string[]): void => this.world.onStart(this, volumes);
+    const engine = new DiskEngine({ clock: this.world.around.clock, disk: this.disk, onStart });
+    engine.facts.hostname = this.hostname;
+    Object.assign(engine.latency, { create: 20, start: 50, stop: 10 });
+    return engine;
+  }
   #boot(): FakeHost {
     const kernel = new FakeHost(this.engine);
     for (const device of kernel.devices.values()) device.addresses = [`${this.ip}/24`];
     return kernel;
   }
 }
+
+const identityOf = (nodeId: string, role: NodeRole): LiveIdentity =>
+  new LiveIdentity({ nodeId, clusterId: CLUSTER_ID, role, certificatePem: '', keyPem: '', rootPem: '' });

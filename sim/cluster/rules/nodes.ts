@@ -68,6 +68,12 @@ export class NodeRules {
     }
   }
 
+  /** Call it when the store has gone back to a backup. All nodes must find their manager then. */
+  noteRestore(): void {
+    this.#stopping.clear();
+    for (const host of this.#cluster.hosts) this.#troubled.set(host, this.#now);
+  }
+
   noteCommit({ events }: Commit): void {
     for (const event of events) {
       if (event.kind === 'task' && event.action !== 'remove') {
@@ -134,8 +140,9 @@ export class NodeRules {
   }
 
   #checkDown(id: string, why: string): void {
-    const host = this.#cluster.hosts.find((each) => each.id === id);
-    const well = this.#now - ((host && this.#troubled.get(host)) ?? 0);
+    const host = this.#cluster.members.find((each) => each.id === id);
+    // The node of a host that has left is not alive.
+    const well = host ? this.#now - (this.#troubled.get(host) ?? 0) : 0;
     this.counts.downs++;
     this.#around.trace(`${id} is down: ${why}`);
     rule(well < WELL, 'no live node is down', () => `${id} has been well for ${Math.round(well)} ms: ${why}`);

@@ -17,11 +17,9 @@ const secrets = codec<CreateSecretRequestInput, CreateSecretRequest>('CreateSecr
 export class Admin {
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
-  readonly #removesNodes: boolean;
   #count = 0;
 
-  constructor(cluster: Cluster, around: Surroundings, { removesNodes }: { removesNodes: boolean }) {
-    this.#removesNodes = removesNodes;
+  constructor(cluster: Cluster, around: Surroundings) {
     this.#cluster = cluster;
     this.#around = around;
   }
@@ -57,7 +55,7 @@ export class Admin {
       }
       case 2:
       case 3:
-        if (!this.#removesNodes || nodes.length <= 2) return;
+        if (nodes.length <= 2) return;
         return ask(this.#around, `remove ${node.id}`, (call) => api.removeNode({ ref: node.id, force: true }, call));
       case 4:
       case 5:
@@ -72,14 +70,13 @@ export class Admin {
   }
 
   /**
-   * Makes all nodes active, and turns off the hosts that were removed. A node that was away while all managers that it
+   * Makes all nodes active. A node that was away while all managers that it
    * knew were demoted cannot find the others by itself, so it is given their addresses.
    */
   repair(manager: Manager): void {
-    const { hosts, members } = this.#cluster;
+    const { members } = this.#cluster;
     for (const node of manager.probe.store.view.nodes.values())
       if (node.spec.availability !== 'active') this.#change(manager, node, { availability: 'active' });
-    for (const host of hosts) if (host.isOn && !members.includes(host)) host.powerOff();
     const addrs = members.flatMap((host) => (host.manager ? host.addr : []));
     for (const host of members) if (!host.managers.some((addr) => addrs.includes(addr))) host.managers = addrs;
   }

@@ -1,7 +1,9 @@
 /** Invents the services that users ask for, and their next versions. Some versions are broken. */
 import type { ImageBehaviour } from '../../../agent/testing/fake-engine.js';
+import { millisToNanos, type Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../../manager/store/types.js';
 import { isJob } from '../../../model/service/mode.js';
+import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Service } from '../../../proto/types.js';
@@ -9,6 +11,10 @@ import type { Dice } from '../../dice.js';
 
 /** The only volume whose services choose `empty`. All others wait for their data. */
 export const LOOSE = 'loose';
+/** The only service that may have several tasks under the name of one volume, and that volume. */
+export const [DATABASE, DATA] = ['db', 'data'];
+/** The target of all backups. */
+export const VAULT = 'vault';
 /** Behaviour of each image. Those named `good` run forever. */
 export const IMAGES: Record<string, ImageBehaviour> = {
   'good:1': {},
@@ -24,11 +30,13 @@ export const SOUND = ['good:1', 'good:2', 'good:3', 'slow:1', 'stubborn:1'];
 /** An image that no node has. */
 const MISSING = 'missing:1';
 const SECOND = 1e9;
+/** For how long a task may take to stop. */
+export const GRACE: Millis = 2_000;
 const OFTEN = '* * * * *';
 /** Does not run again before the end of the simulation. */
 export const SELDOM = '@yearly';
 /** Services share these, so that jobs and later services meet the data of others. */
-const PER_SLOT = 'part-{{.Task.Slot}}';
+export const PER_SLOT = 'part-{{.Task.Slot}}';
 const VOLUMES = [
   { source: 'usual', on_loss: 'inherit' },
   { source: 'kept', on_loss: 'wait' },
@@ -85,7 +93,7 @@ export class Specs {
       name,
       mode,
       task_template: {
-        container_spec: { image: isOfJob ? 'work:1' : dice.pick(SOUND), stop_grace_period: 2 * SECOND },
+        container_spec: { image: isOfJob ? 'work:1' : dice.pick(SOUND), stop_grace_period: millisToNanos(GRACE) },
         restart_policy: { condition: isOfJob ? 'on_failure' : 'any', delay: dice.pick([0, 1, 5]) * SECOND },
       },
       ...(isAtHost && {
@@ -105,6 +113,23 @@ export class Specs {
       }),
     };
   }
+  /** A service that stays on its data. A user scales it, and works on its volume. */
+  database(on_loss: 'wait' | 'restore'): ServiceSpecInput {
+    const dice = this.#dice;
+    const mounts = [{ type: 'volume' as const, source: DATA, target: '/data' }];
+    return {
+      name: DATABASE,
+      mode: { replicated: { replicas: 1 } },
+      task_template: {
+        container_spec: { image: dice.pick(SOUND), stop_grace_period: millisToNanos(GRACE), mounts },
+        restart_policy: { condition: 'any', delay: dice.pick([0, 1]) * SECOND },
+      },
+      volumes: [{ source: DATA, on_loss, backup: this.#backup() }],
+    };
+  }
+  #backup(): BackupPolicyInput {
+    return { target: VAULT, method: this.#dice.pick(['stop', 'live']) };
+  }
   /** Gives the service a volume that only one of its tasks uses at a time. */
   #withVolume(spec: ServiceSpecInput): ServiceSpecInput {
     const dice = this.#dice;
@@ -116,7 +141,7 @@ export class Specs {
       ...spec,
       mode: isOfJob ? { replicated_job: { max_concurrent: 1, total_completions: 2 } } : { replicated: { replicas } },
       task_template: { ...spec.task_template, container_spec: { ...spec.task_template?.container_spec, mounts } },
-      volumes: volume.on_loss === 'inherit' ? [] : [volume],
+      volumes: volume.on_loss === 'inherit' ? [] : [{ ...volume, backup: this.#backup() }],
       ...(hasHostPort(spec) && { endpoint_spec: null }),
       autoscale: null,
     };

@@ -1,4 +1,4 @@
-/** Simulates users, who create, change, scale and remove services, and work on volumes. */
+/** Simulates users, who create, change, scale and remove services. */
 import type { Manager } from '../../../manager/manager.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -7,23 +7,18 @@ import type {
   UpdateServiceRequestInput,
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { codec } from '../../../proto/messages.js';
-import type { Service, Volume } from '../../../proto/types.js';
-import type { VolumeWork } from '../host/volume-work.js';
+import type { Service } from '../../../proto/types.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask } from './ask.js';
-import { hasHostPort, inShort, nodesIn, SELDOM, SOUND, type Specs } from './specs.js';
+import { DATABASE, hasHostPort, inShort, nodesIn, SELDOM, SOUND, type Specs } from './specs.js';
 
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 
 export class Workload {
-  readonly #work: VolumeWork;
   readonly #around: Surroundings;
   readonly #specs: Specs;
-  /** Each volume is given up once at most, so that some node remains without an old copy. */
-  readonly #givenUp = new Set<string>();
 
-  constructor(specs: Specs, work: VolumeWork, around: Surroundings) {
-    this.#work = work;
+  constructor(specs: Specs, around: Surroundings) {
     this.#around = around;
     this.#specs = specs;
   }
@@ -34,8 +29,6 @@ export class Workload {
     const { api, probe } = manager;
     const { view } = probe.store;
     const services = singleServices(manager);
-    const volumes = [...view.volumes.values()].filter(({ has_data }) => has_data);
-    if (volumes.length > 0 && dice.chance(400)) return this.#workOn(manager, dice.pick(volumes));
     if (services.length === 0 || (services.length < 5 && dice.chance(300))) {
       const spec = this.#specs.create(services, view);
       return ask(this.#around, `create ${spec.name} ${inShort(spec)}`, (call) => api.createService({ spec }, call));
@@ -75,24 +68,12 @@ export class Workload {
     }
   }
 
-  #workOn(manager: Manager, { id, node_id: home, copies }: Volume): void {
-    const { dice } = this.#around;
-    const others = [...manager.probe.store.view.nodes.values()].map((node) => node.id).filter((node) => node !== home);
-    const hasFreeNode = others.some((node) => copies.every(({ node_id }) => node_id !== node));
-    if (hasFreeNode && dice.chance(200) && !this.#givenUp.has(id)) {
-      this.#givenUp.add(id);
-      return ask(this.#around, `give up ${id}`, (call) => manager.api.useVolume({ ref: id, node: '' }, call));
-    }
-    const kind = others.length === 0 ? 'backup' : dice.pick(['move', 'move', 'backup', 'restore'] as const);
-    const nodeId = kind === 'backup' ? '' : dice.pick(others);
-    ask(this.#around, `${kind} ${id} ${nodeId}`, () => this.#work.request(id, kind, nodeId));
-  }
   #update({ api }: Manager, { id, version }: Service, change: UpdateServiceRequestInput, what: string): void {
     const request = updates.canonical({ ref: id, version: version.index, ...change });
     ask(this.#around, what, (call) => api.updateService(request, call));
   }
 }
 
-/** Those of the stack belong to release-team.ts. */
+/** Those of the stack belong to release-team.ts, and the database to database.ts. */
 const singleServices = ({ probe }: Manager): Service[] =>
-  [...probe.store.view.services.values()].filter(({ spec }) => !(STACK_LABEL in spec.labels));
+  [...probe.store.view.services.values()].filter(({ spec }) => !(STACK_LABEL in spec.labels) && spec.name !== DATABASE);

@@ -1,0 +1,62 @@
+/** The volumes of a host. They outlive its engine's containers, and its node. */
+import type { Millis } from '../../../lib/clock.js';
+import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+
+/** A set of writes to the volumes of one name. Each write has its own bit. */
+export type Writes = bigint;
+
+export interface Content {
+  writes: Writes;
+  /** When the last of them was made. A move and a restore keep that time. */
+  modified: Millis;
+}
+
+export interface Copy extends Content {
+  /** The name under which its writes were made. That in the engine is another one if it was set aside. */
+  readonly of: string;
+  /** "": it has none. */
+  mark: string;
+}
+
+/** The data of a staging volume. */
+export interface Staged extends Content {
+  isBackup: boolean;
+}
+
+export class Disk {
+  /** By their names in the engine. */
+  readonly volumes = new Map<string, Copy>();
+  #asides = 0;
+
+  /** Returns the volume. An engine creates one that is missing. */
+  mount(name: string): Copy {
+    const copy = this.volumes.get(name) ?? { of: name, mark: '', writes: 0n, modified: 0 };
+    this.volumes.set(name, copy);
+    return copy;
+  }
+  /** Returns the writes of all copies of the name, also of those that were set aside. */
+  writesOf(name: string): Writes {
+    return [...this.volumes.values()].reduce((all, { of, writes }) => (of === name ? all | writes : all), 0n);
+  }
+  /** As the call `volume-mark`. Returns undefined if there is no such volume. */
+  mark(name: string, mark: string, replaces?: string): { mark: string } | undefined {
+    const copy = this.volumes.get(name);
+    if (copy && copy.mark === (replaces ?? copy.mark)) copy.mark = mark;
+    return copy && { mark: copy.mark };
+  }
+  /** Puts the content in the place of the volume's. Returns the name of a new volume with the old one, or "". */
+  adopt(name: string, { writes, modified }: Content): string {
+    const copy = this.mount(name);
+    const aside = copy.writes === 0n ? '' : `${name}.old-${++this.#asides}`;
+    if (aside !== '') this.volumes.set(aside, { ...copy, mark: '' });
+    Object.assign(copy, { writes, modified });
+    return aside;
+  }
+}
+
+export const findingOf = ({ writes, modified, mark }: Copy): VolumeFinding => ({
+  shared: false,
+  empty: writes === 0n,
+  modified,
+  mark,
+});

@@ -1,0 +1,56 @@
+/** An engine whose containers have volumes on the host's disk. */
+import type { ContainerConfig, Created } from '../../../agent/engine/engine.js';
+import { FakeEngine } from '../../../agent/testing/fake-engine.js';
+import type { Clock } from '../../../lib/clock.js';
+import { IMAGES } from '../users/specs.js';
+import type { Disk } from './disk.js';
+
+interface Options {
+  clock: Clock;
+  disk: Disk;
+  onStart: (volumes: readonly string[]) => void;
+}
+
+export const volumesOf = ({ config }: { config: ContainerConfig }): string[] =>
+  (config.HostConfig?.Mounts ?? []).flatMap(({ Type, Source }) => (Type === 'volume' ? Source : []));
+
+export class DiskEngine extends FakeEngine {
+  readonly #options: Options;
+  #isUp = true;
+
+  constructor(options: Options) {
+    super({ clock: options.clock, images: IMAGES });
+    this.#options = options;
+  }
+
+  get isUp(): boolean {
+    return this.#isUp;
+  }
+  /** Returns the containers that have the volume, in any state. */
+  usersOf(name: string): FakeEngine['containers'] {
+    return this.containers.filter((container) => volumesOf(container).includes(name));
+  }
+  runsOn(name: string): boolean {
+    return this.usersOf(name).some(({ state }) => state === 'running');
+  }
+
+  override connect(): void {
+    this.#isUp = true;
+    super.connect();
+  }
+  override disconnect(): void {
+    this.#isUp = false;
+    super.disconnect();
+  }
+  override async createContainer(config: ContainerConfig): Promise<Created> {
+    const created = await super.createContainer(config);
+    for (const name of volumesOf({ config })) this.#options.disk.mount(name);
+    return created;
+  }
+  override async startContainer(id: string): Promise<void> {
+    const container = this.containers.find((each) => each.id === id);
+    const hasRun = container?.state === 'running';
+    await super.startContainer(id);
+    if (container && !hasRun) this.#options.onStart(volumesOf(container));
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * Simulates what a worried person does to a database at night. Chance alone seldom makes such a row of steps, so each is
+ * a story. Other users and faults go on meanwhile, and any step may fail.
+ */
+import { sleep, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { Call, ClusterApi } from '../../../model/cluster-api.js';
+import type {
+  UpdateServiceRequest,
+  UpdateServiceRequestInput,
+} from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
+import { codec } from '../../../proto/messages.js';
+import { makeBackupTarget } from '../../../proto/objects.js';
+import type { Volume } from '../../../proto/types.js';
+import type { Cluster } from '../cluster.js';
+import type { Faults } from '../faults.js';
+import type { Host } from '../host/host.js';
+import type { Surroundings } from '../surroundings.js';
+import { askAndWait } from './ask.js';
+import type { DataOwner } from './data-owner.js';
+import type { HostKeeper } from './host-keeper.js';
+import { DATA, DATABASE, VAULT, type Specs } from './specs.js';
+
+const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
+/** By then, a node that is away counts as down. */
+const DOWN: Millis = 20_000;
+
+interface Helps {
+  cluster: Cluster;
+  specs: Specs;
+  faults: Faults;
+  owner: DataOwner;
+  keeper: HostKeeper;
+}
+
+export class Database {
+  readonly #helps: Helps;
+  readonly #around: Surroundings;
+  /** An automatic restore takes ten minutes, so few worlds have one. */
+  readonly #onLoss: 'wait' | 'restore';
+  /** Whether the managers are yet to be restored. */
+  #restores: boolean;
+  #isBusy = false;
+
+  constructor(helps: Helps, around: Surroundings, { restores }: { restores: boolean }) {
+    this.#helps = helps;
+    this.#around = around;
+    this.#restores = restores;
+    this.#onLoss = around.dice.chance(60) ? 'restore' : 'wait';
+  }
+  /** Whether a story goes on. */
+  get isBusy(): boolean {
+    return this.#isBusy;
+  }
+
+  prepare(): void {
+    const { spec } = makeBackupTarget({
+      spec: { name: VAULT, address: '/vault', credentials: { password: 'secret' } },
+    });
+    this.#begin(async () => {
+      await this.#ask(`create ${VAULT}`, (api, call) => api.createBackupTarget({ spec, node: '' }, call));
+      // This backup knows no volume.
+      if (this.#restores) this.#helps.keeper.backUpManagers();
+      await this.#wait(1_000);
+      await this.#create();
+    });
+  }
+  /** Begins a story, unless one goes on. */
+  act(): void {
+    const { dice } = this.#around;
+    const { cluster, owner } = this.#helps;
+    const volume = owner.recordOf(DATA);
+    const home = volume && owner.homeOf(volume);
+    if (this.#isBusy) return;
+    if (!cluster.view.services.byName(DATABASE)) return this.#begin(() => this.#create());
+    if (!home) return;
+    const stories = [this.#addReplicas, this.#prune, this.#goOnWithout, this.#rejoin, this.#tidy];
+    const story = this.#restores && dice.chance(600) ? this.#restoreManagers : dice.pick(stories);
+    this.#begin(() => story(home));
+  }
+  repair(): void {
+    const { spec } = this.#helps.cluster.view.services.byName(DATABASE) ?? {};
+    if (!this.#isBusy && spec?.mode.replicated?.replicas !== 1)
+      this.#begin(() => (spec ? this.#scale(1) : this.#create()));
+  }
+
+  readonly #addReplicas = async (home: Host): Promise<void> => {
+    const { dice } = this.#around;
+    if (dice.chance(600)) this.#lose(home, dice.pick([20_000, 40_000]));
+    await this.#wait(1_000, DOWN);
+    await this.#scale(dice.between(2, 3));
+    await this.#wait(100, 3_000, 8_000);
+    await (dice.chance(300) ? this.#update({ rollback: true }, `roll back ${DATABASE}`) : this.#scale(1));
+  };
+
+  readonly #prune = async (home: Host): Promise<void> => {
+    const { dice } = this.#around;
+    const { owner } = this.#helps;
+    const removes = dice.chance(200);
+    await (removes
+      ? this.#ask(`remove ${DATABASE}`, (api, call) => api.removeService({ ref: DATABASE }, call))
+      : this.#scale(0));
+    await this.#wait(4_000);
+    owner.prune(home, DATA);
+    if (dice.chance(400)) owner.lookInto(home, DATA);
+    await (removes ? this.#create() : this.#scale(1));
+    await this.#wait(100, 3_000);
+    if (dice.chance(600)) owner.lookInto(home, DATA);
+  };
+
+  /** The task on the lost node may go on writing. */
+  readonly #goOnWithout = async (home: Host): Promise<void> => {
+    const { dice } = this.#around;
+    const { owner } = this.#helps;
+    const isPatient = this.#onLoss === 'restore';
+    const away = isPatient ? limits.restore_after_loss_ms + 60_000 : dice.pick([30_000, 30_000, 60_000, 90_000]);
+    await this.#withVolume((volume) => owner.backUp(volume));
+    await this.#wait(4_000);
+    this.#lose(home, away);
+    const back = sleep(this.#around.clock, away);
+    await this.#wait(1_000, DOWN, DOWN);
+    if (!isPatient)
+      await this.#withVolume((volume) =>
+        dice.chance(700) ? owner.restore(volume, { replace: false }) : owner.use(volume, undefined),
+      );
+    await back;
+    await this.#wait(500, 3_000, 8_000);
+    if (dice.chance(600)) await this.#withVolume((volume) => owner.removeStale(volume));
+  };
+
+  readonly #rejoin = async (home: Host): Promise<void> => {
+    const { dice } = this.#around;
+    const { keeper } = this.#helps;
+    const ref = home.id;
+    if (dice.chance(600)) keeper.leave(home);
+    if (dice.chance(700)) await this.#ask(`remove ${ref}`, (api, call) => api.removeNode({ ref, force: true }, call));
+    await this.#wait(100, 5_000);
+    await keeper.join(home);
+  };
+
+  readonly #tidy = async (): Promise<void> => {
+    const { owner } = this.#helps;
+    await this.#withVolume((volume) => owner.move(volume));
+    await this.#wait(6_000);
+    if (this.#around.dice.chance(500)) await this.#withVolume((volume) => owner.removeStale(volume));
+  };
+
+  /** After a power cut, the managers are often back before the node with the data. */
+  readonly #restoreManagers = async (): Promise<void> => {
+    const { dice } = this.#around;
+    const { keeper, owner } = this.#helps;
+    this.#restores = false;
+    if (dice.chance(800)) keeper.backUpManagers();
+    await this.#wait(1_000, 5_000);
+    if (dice.chance(800)) await this.#tidy();
+    await this.#wait(1_000, 5_000);
+    const volume = owner.recordOf(DATA);
+    const home = volume && owner.homeOf(volume);
+    const away = home && dice.chance(700) ? dice.pick([10_000, 40_000]) : 0;
+    if (home && away > 0) this.#lose(home, away);
+    keeper.restoreManagers();
+    await this.#wait(away + 1_000);
+  };
+
+  #begin(story: () => Promise<void>): void {
+    this.#isBusy = true;
+    story().then(
+      () => void (this.#isBusy = false),
+      (error: unknown) => this.#around.onFatal('user', error),
+    );
+  }
+  #lose(host: Host, ms: Millis): void {
+    const { faults } = this.#helps;
+    if (this.#around.dice.chance(500)) faults.turnOff(host, ms);
+    else faults.isolate(host, ms);
+  }
+  /** Waits for one of the times. */
+  #wait(...times: Millis[]): Promise<void> {
+    return sleep(this.#around.clock, this.#around.dice.pick(times));
+  }
+  async #withVolume(work: (volume: Volume) => Promise<unknown>): Promise<void> {
+    const volume = this.#helps.owner.recordOf(DATA);
+    if (volume) await work(volume);
+  }
+
+  #create(): Promise<void> {
+    const spec = this.#helps.specs.database(this.#onLoss);
+    return this.#ask(`create ${DATABASE}`, (api, call) => api.createService({ spec }, call));
+  }
+  #scale(replicas: number): Promise<void> {
+    const { spec } = this.#helps.cluster.view.services.byName(DATABASE) ?? {};
+    return this.#update({ spec: { ...spec, mode: { replicated: { replicas } } } }, `scale ${DATABASE} to ${replicas}`);
+  }
+  async #update(change: UpdateServiceRequestInput, what: string): Promise<void> {
+    const service = this.#helps.cluster.view.services.byName(DATABASE);
+    if (!service) return;
+    const request = updates.canonical({ ref: service.id, version: service.version.index, ...change });
+    await this.#ask(what, (api, call) => api.updateService(request, call));
+  }
+  async #ask(what: string, request: (api: ClusterApi, call: Call) => Promise<unknown>): Promise<void> {
+    const { leader, managers } = this.#helps.cluster;
+    const api = (leader?.manager ?? managers[0])?.api;
+    if (api) await askAndWait(this.#around, what, (call) => request(api, call));
+  }
+}
