@@ -20,7 +20,7 @@ for (const mutation of clusterMutations) {
     const simulate = simulatorWith(mutation);
     for (let seed = mutation.seed; seed < mutation.seed + SEEDS; seed++) {
       const { failure } = await simulate(seed, { seconds: SECONDS });
-      if (!failure) continue;
+      if (!failure || mutation.rules?.includes(failure.rule) === false) continue;
       t.diagnostic(`seed ${seed}: ${failure.rule}: ${failure.message}`);
       const sound = await simulateCluster(seed, { seconds: SECONDS });
       return assert.equal(sound.failure, undefined, `seed ${seed} also fails without the mistake`);

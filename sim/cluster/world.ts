@@ -164,7 +164,8 @@ class World {
       return this.#nodes.noteFaults();
     }
     if (dice.chance(50)) return this.#keeper.act();
-    if (this.#database && dice.chance(350)) return dice.chance(500) ? this.#database.act() : this.#owner.act();
+    if (this.#database && dice.chance(450))
+      return !this.#database.isBusy && dice.chance(700) ? this.#database.act() : this.#owner.act();
     const user = dice.chance(200) ? this.#admin : this.#team && dice.chance(550) ? this.#team : this.#workload;
     user.act(dice.pick(managers));
   }

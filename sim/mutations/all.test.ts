@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { mutations } from './all.js';
-import { clusterMutations } from './cluster.js';
+import { changesOf, clusterMutations } from './cluster.js';
 import { compiled } from './plant.js';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
@@ -14,7 +14,9 @@ test('sim: each planted mistake replaces a text that its file has exactly once',
     [],
   );
   assert.deepEqual(
-    clusterMutations.filter((mutation) => readFileSync(compiled(mutation), 'utf8').split(mutation.find).length !== 2),
+    clusterMutations
+      .flatMap(changesOf)
+      .filter((change) => readFileSync(compiled(change), 'utf8').split(change.find).length !== 2),
     [],
   );
 });

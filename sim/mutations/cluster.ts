@@ -1,20 +1,38 @@
 /** Mistakes for the simulated clusters to find. */
 
-/**
- * A change of one expression. All are planted into one copy of the compiled code, each behind a switch, so that one
- * thread with warm code can try them all.
- */
-export interface ClusterMutation {
-  /** The effect of the mistake: a sentence without its subject. */
-  readonly title: string;
-  readonly file: `${'manager' | 'agent'}/${string}.ts`;
+/** A change of one expression. */
+export interface Change {
+  readonly file: `${'manager' | 'agent' | 'model'}/${string}.ts`;
   /** It must occur exactly once in the compiled file. */
   readonly find: string;
   readonly replace: string;
+}
+
+/**
+ * All are planted into one copy of the compiled code, each behind a switch, so that one thread with warm code can try
+ * them all.
+ */
+export interface ClusterMutation extends Change {
+  /** The effect of the mistake: a sentence without its subject. */
+  readonly title: string;
+  /** Takes out a second guard, which would make up for the first. */
+  readonly also?: Change;
+  /** The rules of which one must find it. Default: any. */
+  readonly rules?: readonly string[];
   /** The search begins here. Any change of the product may move the first seed that finds it. */
   readonly seed: number;
 }
 
+export const changesOf = (mutation: ClusterMutation): Change[] => [mutation, ...(mutation.also ? [mutation.also] : [])];
+
+const LEDGER = [
+  'no start without the data',
+  'all data, or a problem',
+  'no last copy is removed',
+  'all data in the end',
+];
+const ANSWER = 'manager/volumes/answer.ts';
+const RECORDS = 'manager/volumes/records.ts';
 const ADDRESS_TABLE = 'manager/allocator/address-table.ts';
 const DEPENDENCIES = 'manager/sessions/dependencies.ts';
 const SESSION_NETWORKS = 'manager/sessions/networks/session-networks.ts';
@@ -139,5 +157,51 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'RELAY_PATIENCE + 2 * delay()',
     replace: 'Infinity',
     seed: 138,
+  },
+  {
+    title: 'forgets the true copy of a service that had several tasks',
+    file: RECORDS,
+    find: '[...volume.spread_services, name].slice(-limits.volume_former_services_max)',
+    replace: '[]',
+    also: { file: RECORDS, find: '!hasReturned && !this.#suits(other, service)', replace: 'true' },
+    rules: LEDGER,
+    seed: 1,
+  },
+  {
+    title: 'takes any volume of the name for the data',
+    file: 'model/volume/marks.ts',
+    find: 'found.mark === mark',
+    replace: 'true',
+    rules: LEDGER,
+    seed: 1,
+  },
+  {
+    title: 'calls the copy of a lost node stale after a restore',
+    file: 'manager/backups/restore.ts',
+    find: "split('lost')",
+    replace: 'stale(now)',
+    rules: LEDGER,
+    seed: 1,
+  },
+  {
+    title: 'overlooks writes to a copy that was replaced',
+    file: ANSWER,
+    find: 'modified > until',
+    replace: 'false',
+    rules: LEDGER,
+    seed: 1,
+  },
+  {
+    title: 'does not wait for a node with data after a recovery',
+    file: 'manager/volumes/survey.ts',
+    find: "isStrict || (status.state !== 'down' && !round.isLate)",
+    replace: "status.state !== 'down' && !round.isLate",
+    also: {
+      file: ANSWER,
+      find: '!has_data || !isFollowed(volume)',
+      replace: "!has_data || !isFollowed(volume) || survey === 'after_recovery'",
+    },
+    rules: LEDGER,
+    seed: 1,
   },
 ];

@@ -2,12 +2,12 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { simulateCluster } from '../cluster/world.js';
-import { clusterMutations, type ClusterMutation } from './cluster.js';
+import { changesOf, clusterMutations, type Change, type ClusterMutation } from './cluster.js';
 
 const DIST = join(import.meta.dirname, '../..');
 const FOLDERS = ['lib', 'proto', 'model', 'engine', 'raft', 'manager', 'agent', 'node', 'sim'];
 
-export const compiled = ({ file }: ClusterMutation, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));
+export const compiled = ({ file }: Change, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));
 
 /** Copies the compiled code into `dir` with all mistakes. Returns its simulator, with the one to switch on. */
 export async function plantInClusters(dir: string): Promise<(mutation: ClusterMutation) => typeof simulateCluster> {
@@ -16,13 +16,15 @@ export async function plantInClusters(dir: string): Promise<(mutation: ClusterMu
   for (const folder of FOLDERS) cpSync(join(DIST, folder), join(dist, folder), { recursive: true, filter });
   for (const name of ['package.json', 'node_modules', 'proto']) symlinkSync(join(DIST, '..', name), join(dir, name));
   for (const mutation of clusterMutations) {
-    const { title, find, replace } = mutation;
-    const path = compiled(mutation, dist);
-    const switched = `(globalThis.mistake === ${JSON.stringify(title)} ? (${replace}) : (${find}))`;
-    writeFileSync(
-      path,
-      readFileSync(path, 'utf8').replace(find, () => switched),
-    );
+    for (const change of changesOf(mutation)) {
+      const { find, replace } = change;
+      const path = compiled(change, dist);
+      const switched = `(globalThis.mistake === ${JSON.stringify(mutation.title)} ? (${replace}) : (${find}))`;
+      writeFileSync(
+        path,
+        readFileSync(path, 'utf8').replace(find, () => switched),
+      );
+    }
   }
   const url = pathToFileURL(join(dist, 'sim/cluster/world.js')).href;
   const mutant = (await import(url)) as { simulateCluster: typeof simulateCluster };

@@ -63,15 +63,16 @@ export class Database {
       if (this.#restores) this.#helps.keeper.backUpManagers();
       await this.#wait(1_000);
       await this.#create();
+      await this.#wait(4_000);
+      await this.#withVolume((volume) => this.#helps.owner.backUp(volume));
     });
   }
-  /** Begins a story, unless one goes on. */
+  /** Begins a story. None may go on. */
   act(): void {
     const { dice } = this.#around;
     const { cluster, owner } = this.#helps;
     const volume = owner.recordOf(DATA);
     const home = volume && owner.homeOf(volume);
-    if (this.#isBusy) return;
     if (!cluster.view.services.byName(DATABASE)) return this.#begin(() => this.#create());
     if (!home) return;
     const stories = [this.#addReplicas, this.#prune, this.#goOnWithout, this.#rejoin, this.#tidy];
