@@ -190,7 +190,12 @@ function oldData(
   const places = setAside === '' ? [] : [`${shownNode(view, nodeId)}:${setAside}`];
   if (has_data && missing !== 'gone' && old !== nodeId && view.nodes.get(old))
     places.unshift(`${shownNode(view, old)}:${name}`);
-  return places.length === 0 ? [] : [`The old data stays in ${places.join(' and ')} until you remove it`];
+  if (places.length === 0) return [];
+  const isAway = has_data && old !== nodeId && view.nodes.get(old)?.status.state === 'down';
+  return [
+    `The old data stays in ${places.join(' and ')} until you remove it`,
+    ...(isAway ? [`A task may still write to it on ${shownNode(view, old)}, so the volume is split`] : []),
+  ];
 }
 
 /** Says which other volumes the tasks still lack on the node. */
