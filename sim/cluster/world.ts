@@ -27,7 +27,7 @@ import type { Surroundings } from './surroundings.js';
 import { Admin } from './users/admin.js';
 import { DataOwner } from './users/data-owner.js';
 import { Database } from './users/database.js';
-import { HostKeeper } from './users/host-keeper.js';
+import { HostAdmin } from './users/host-admin.js';
 import { ReleaseTeam } from './users/release-team.js';
 import { Specs } from './users/specs.js';
 import { Workload } from './users/workload.js';
@@ -71,7 +71,7 @@ class World {
   readonly #nodes: NodeRules;
   readonly #admin: Admin;
   readonly #workload: Workload;
-  readonly #keeper: HostKeeper;
+  readonly #hostAdmin: HostAdmin;
   readonly #owner: DataOwner;
   /** Two of three worlds have volumes. */
   readonly #database: Database | undefined;
@@ -107,9 +107,9 @@ class World {
     const specs = new Specs(around.dice, { hasVolumes });
     this.#admin = new Admin(cluster, around);
     this.#workload = new Workload(specs, around);
-    this.#keeper = new HostKeeper(cluster, around, () => this.#nodes.noteRestore());
+    this.#hostAdmin = new HostAdmin(cluster, around, () => this.#nodes.noteRestore());
     this.#owner = new DataOwner(cluster, around, this.#ledger);
-    const helps = { cluster, specs, faults: this.#faults, owner: this.#owner, keeper: this.#keeper };
+    const helps = { cluster, specs, faults: this.#faults, owner: this.#owner, hostAdmin: this.#hostAdmin };
     this.#database = hasVolumes ? new Database(helps, around, { restores }) : undefined;
     this.#team = !restores && around.dice.chance(667) ? new ReleaseTeam(this.#releases, around) : undefined;
   }
@@ -117,7 +117,7 @@ class World {
   get counts(): Outcome['counts'] {
     const starts = this.#cluster.hosts.flatMap(({ engine }) => engine.calls.filter((call) => call === 'start')).length;
     const seconds = Math.round(this.clock.monotonic() / 1000);
-    const parts = [this.#nodes, this.#keeper, this.#ledger, this.#owner, this.#releases];
+    const parts = [this.#nodes, this.#hostAdmin, this.#ledger, this.#owner, this.#releases];
     return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { seconds, starts });
   }
 
@@ -163,7 +163,7 @@ class World {
       this.#faults.strike();
       return this.#nodes.noteFaults();
     }
-    if (dice.chance(50)) return this.#keeper.act();
+    if (dice.chance(50)) return this.#hostAdmin.act();
     if (this.#database && dice.chance(450))
       return !this.#database.isBusy && dice.chance(700) ? this.#database.act() : this.#owner.act();
     const user = dice.chance(200) ? this.#admin : this.#team && dice.chance(550) ? this.#team : this.#workload;
@@ -180,7 +180,7 @@ class World {
     for (let goodSince = Infinity; this.clock.monotonic() - goodSince < quiet;) {
       const leader = this.#cluster.leader?.manager;
       if (leader) {
-        this.#keeper.repair();
+        this.#hostAdmin.repair();
         this.#admin.repair(leader);
         this.#database?.repair();
         this.#owner.repair();
@@ -212,7 +212,7 @@ class World {
     for (let left = ms; left > 0; left -= 1_000) {
       await this.clock.advance(Math.min(left, 1_000), () => !this.#broken);
       if (this.#broken) throw this.#broken;
-      await this.#keeper.whileTimeStands();
+      await this.#hostAdmin.whileTimeStands();
       this.#nodes.look();
       this.#volumes.look();
       this.#ledger.look();

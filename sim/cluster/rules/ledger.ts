@@ -1,5 +1,5 @@
 /**
- * Every acknowledged write is in the copy that the task runs on, or `status` reports a problem, or a user has given it
+ * Every acknowledged write is in the copy that the task uses, or `status` reports a problem, or a user has given it
  * up. Running containers write, and each write is acknowledged, also on a host that is cut off.
  *
  * Knows: disks, containers, the services and nodes that users have asked for, their commands, and `status`.

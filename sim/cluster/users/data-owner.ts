@@ -50,7 +50,9 @@ export class DataOwner {
     return this.#ask(`move ${volume.id} ${request.node}`, (api, call) => api.moveVolume(request, call));
   }
   backUp(volume: Volume): Promise<Answer> {
-    return this.#ask(`back up ${volume.id}`, (api, call) => api.backupVolume({ ref: exactRef(volume) }, call));
+    return this.#ask(`back up ${volume.id}`, (api, call) =>
+      api.backupVolume({ ref: exactRef(volume), accept: false }, call),
+    );
   }
   restore(volume: Volume, { replace }: { replace: boolean }): Promise<Answer> {
     const home = this.homeOf(volume);

@@ -18,7 +18,7 @@ import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
 import { askAndWait } from './ask.js';
 import type { DataOwner } from './data-owner.js';
-import type { HostKeeper } from './host-keeper.js';
+import type { HostAdmin } from './host-admin.js';
 import { DATA, DATABASE, VAULT, type Specs } from './specs.js';
 
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
@@ -30,7 +30,7 @@ interface Helps {
   specs: Specs;
   faults: Faults;
   owner: DataOwner;
-  keeper: HostKeeper;
+  hostAdmin: HostAdmin;
 }
 
 export class Database {
@@ -48,7 +48,7 @@ export class Database {
     this.#restores = restores;
     this.#onLoss = around.dice.chance(60) ? 'restore' : 'wait';
   }
-  /** Whether a story goes on. */
+  /** Whether a story is under way. */
   get isBusy(): boolean {
     return this.#isBusy;
   }
@@ -60,14 +60,14 @@ export class Database {
     this.#begin(async () => {
       await this.#ask(`create ${VAULT}`, (api, call) => api.createBackupTarget({ spec, node: '' }, call));
       // This backup knows no volume.
-      if (this.#restores) this.#helps.keeper.backUpManagers();
+      if (this.#restores) this.#helps.hostAdmin.backUpManagers();
       await this.#wait(1_000);
       await this.#create();
       await this.#wait(4_000);
       await this.#withVolume((volume) => this.#helps.owner.backUp(volume));
     });
   }
-  /** Begins a story. None may go on. */
+  /** Begins a story. None may be under way. */
   act(): void {
     const { dice } = this.#around;
     const { cluster, owner } = this.#helps;
@@ -131,12 +131,12 @@ export class Database {
 
   readonly #rejoin = async (home: Host): Promise<void> => {
     const { dice } = this.#around;
-    const { keeper } = this.#helps;
+    const { hostAdmin } = this.#helps;
     const ref = home.id;
-    if (dice.chance(600)) keeper.leave(home);
+    if (dice.chance(600)) hostAdmin.leave(home);
     if (dice.chance(700)) await this.#ask(`remove ${ref}`, (api, call) => api.removeNode({ ref, force: true }, call));
     await this.#wait(100, 5_000);
-    await keeper.join(home);
+    await hostAdmin.join(home);
   };
 
   readonly #tidy = async (): Promise<void> => {
@@ -149,9 +149,9 @@ export class Database {
   /** After a power cut, the managers are often back before the node with the data. */
   readonly #restoreManagers = async (): Promise<void> => {
     const { dice } = this.#around;
-    const { keeper, owner } = this.#helps;
+    const { hostAdmin, owner } = this.#helps;
     this.#restores = false;
-    if (dice.chance(800)) keeper.backUpManagers();
+    if (dice.chance(800)) hostAdmin.backUpManagers();
     await this.#wait(1_000, 5_000);
     if (dice.chance(800)) await this.#tidy();
     await this.#wait(1_000, 5_000);
@@ -159,7 +159,7 @@ export class Database {
     const home = volume && owner.homeOf(volume);
     const away = home && dice.chance(700) ? dice.pick([10_000, 40_000]) : 0;
     if (home && away > 0) this.#lose(home, away);
-    keeper.restoreManagers();
+    hostAdmin.restoreManagers();
     await this.#wait(away + 1_000);
   };
 

@@ -7,7 +7,7 @@ import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask, askAndWait } from './ask.js';
 
-export class HostKeeper {
+export class HostAdmin {
   readonly counts = { joins: 0, recoveries: 0 };
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
