@@ -117,8 +117,7 @@ const renamed: Story = async (db, cluster) => {
   assert.match(plan.stdout + plan.stderr, /renamed_pgdata.* empty.*renamed_db|renamed_db.*renamed_pgdata.* empty/);
 
   for (const { name } of cluster.lab.hosts) await cluster.lab.must(name, ['mkdir', '/var/lib/uploads']);
-  const bound = await cluster.trySwarm(...db.deployment({ mounts: ['/var/lib/uploads:/uploads'] }));
-  assert.match(bound.stderr, /Warning: .*\/var\/lib\/uploads/);
+  await cluster.swarm(...db.deployment({ mounts: ['/var/lib/uploads:/uploads'] }));
   assert.match((await cluster.trySwarm('volume', 'move', db.name, 'h2')).stderr, /Warning: .*\/var\/lib\/uploads/);
   await db.hasAllOn('h2');
   assert.equal(await cluster.swarm('volume', 'rm', '--stale', db.name), 'h3:renamed_db\n');

@@ -228,6 +228,7 @@ class World {
     checkAddresses(commit, view);
     checkClaims(commit, view);
     this.#nodes.noteCommit(commit);
+    this.#ledger.noteCommit(commit);
     this.#volumes.noteCommit(commit, view);
     this.#releases.noteCommit(commit, view);
   }

@@ -8,6 +8,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { atOnce } from '../../../lib/slices.js';
+import type { Commit } from '../../../manager/store/types.js';
 import { NOTHING_MEASURED } from '../../../model/health/problem.js';
 import { healthOf } from '../../../model/health/report.js';
 import { timesOf } from '../../../model/health/times.js';
@@ -91,6 +92,16 @@ export class Ledger implements DiskObserver {
   /** Somebody puts files into the volume by hand. No task has acknowledged them. */
   fill(host: Host, name: string): void {
     this.#accountOf(name).write(host.disk.mount(name), this.#around.clock.now(), 'by hand');
+  }
+
+  /**
+   * A replica that a user has asked for may start after the service has one again. A host that was removed by force may
+   * join at the moment when a task starts without its data. In both cases `status` must report what the task lacks.
+   */
+  noteCommit({ events }: Commit): void {
+    const hasJoined = events.some(({ kind, action }) => kind === 'node' && action === 'create');
+    if (!hasJoined && !events.some(({ kind }) => kind === 'service')) return;
+    for (const account of this.#accounts.values()) if (hasJoined || this.#isSpread(account.name)) account.unsettle();
   }
 
   // ---- what happens on the hosts
