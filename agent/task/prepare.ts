@@ -138,9 +138,11 @@ export class Preparer {
   }
 
   async #checkVolumes({ expected_volumes, volume_marks }: Task, { mounts }: ContainerSpec): Promise<void> {
+    const { volumes } = this.#options;
+    if (!volumes) return;
     const marks = new Map(Object.entries(volume_marks));
     for (const { source: name } of mounts.filter(({ type }) => type === 'volume'))
-      await this.#options.volumes?.check(name, { mustExist: expected_volumes.includes(name), mark: marks.get(name) });
+      await volumes.check(name, { mustExist: expected_volumes.includes(name), mark: marks.get(name) });
   }
   #write(task: Task, expanded: ContainerSpec): Promise<FileMount[]> {
     const { store, folder, info } = this.#options;

@@ -21,7 +21,7 @@ export class VolumeDisks {
 
   constructor(world: VolumeStore) {
     this.#world = world;
-    this.api = new VolumeApi({ ...world.options, callNode: this.#call as CallNode });
+    this.api = new VolumeApi({ ...world.options, callNode: this.#call });
   }
 
   start(): void {
