@@ -276,6 +276,7 @@ test('an update of a task can change each field that may change, to any value an
     data_node_id: 'n3',
     follows: 't9',
     expected_volumes: ['db'],
+    volume_marks: { db: 'a' },
     excused: true,
     canary: true,
     route_ports: [8080],
