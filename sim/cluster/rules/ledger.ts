@@ -71,11 +71,14 @@ export class Ledger implements DiskObserver {
     for (const host of [...before, ...reachable()])
       if (host !== chosen) account.stopping.set(host, this.#now + GRACE + limits.volume_stop_ms);
   }
-  /** `volume rm --force`. `name`: in the engine. */
-  async noteForce(host: Host, name: string, answer: Promise<Answer>): Promise<void> {
+  /** `volume rm --force`. For the copy in use, it also gives up what was pruned there. `name`: in the engine. */
+  async noteForce(host: Host, name: string, inUse: Host | undefined, answer: Promise<Answer>): Promise<void> {
+    const account = this.#accountOf(name);
     this.#forced.add(`${host.hostname} ${name}`);
-    await answer;
+    if (host === inUse) account.unsettle();
+    const outcome = await answer;
     this.#forced.delete(`${host.hostname} ${name}`);
+    if (host === inUse && outcome !== 'refused') account.giveUp(account.pruned);
   }
   /** `volume restore --replace`, of the data on this host. It holds for the next restore of the name. */
   async noteReplacement(name: string, home: Host, answer: Promise<Answer>): Promise<void> {

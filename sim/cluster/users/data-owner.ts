@@ -76,7 +76,7 @@ export class DataOwner {
     const answer = this.#ask(`remove ${host.id}:${name}${force ? ' --force' : ''}`, (api, call) =>
       api.removeVolumeCopy({ copy: { node: host.id, name }, force }, call),
     );
-    if (force) void this.#ledger.noteForce(host, name, answer);
+    if (force) void this.#ledger.noteForce(host, name, this.#hostInUse(name), answer);
     return answer;
   }
   async removeStale({ name, copies }: Volume): Promise<void> {
@@ -95,8 +95,7 @@ export class DataOwner {
     this.counts.prunes++;
     for (const { id } of engine.usersOf(name)) engine.destroy(id);
     disk.volumes.delete(name);
-    const inUse = this.recordOf(name);
-    this.#ledger.notePruned(host, copy, inUse && this.homeOf(inUse));
+    this.#ledger.notePruned(host, copy, this.#hostInUse(name));
     return true;
   }
   /** As `docker run -v`, which creates a volume that is missing. Some users put files there. */
@@ -115,6 +114,11 @@ export class DataOwner {
   }
   homeOf({ node_id }: Volume | VolumeCopy): Host | undefined {
     return this.#cluster.hosts.find(({ id }) => id === node_id);
+  }
+  /** Returns the host that `volume ls` shows with the true copy. */
+  #hostInUse(name: string): Host | undefined {
+    const volume = this.recordOf(name);
+    return volume && this.homeOf(volume);
   }
 
   /** Ends each doubt and each wait in one of the ways that `status` and `task why` advise. */
