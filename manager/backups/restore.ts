@@ -88,8 +88,9 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
     change: (stored, view) => {
       checkNeeded(view, stored);
       const now = rfc3339(clock.now());
-      // A lost node has what was written since the backup, and its task may still be writing.
-      const leaves = isGone(view, stored.node_id) || stored.operation?.automatic ? split('lost') : stale(now);
+      // A lost node has what was written since the backup, and its task may still be writing. If it has returned
+      // meanwhile, nobody has agreed to give that up.
+      const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
       const filled = withFilledCopy(stored, { nodeId, mark, setAside, leaves, now });
       return withStatus(filled, { restored: choice, restore_failure: '' });
     },

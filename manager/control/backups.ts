@@ -69,7 +69,7 @@ export class BackupApi {
       const { id: node_id } = placeOf(view, volume, request);
       if (!test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
-      return withOperation(volume, { id: newId(random), kind, node_id, backup }, clock.now());
+      return withOperation(volume, { id: newId(random), kind, node_id, backup, replace }, clock.now());
     });
   }
   /** Completes a user's choice. Asks the target unless this cluster has made the repository. */

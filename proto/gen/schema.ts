@@ -3560,6 +3560,10 @@ export const schema: object = {
         "accept": {
          "type": "bool",
          "id": 15
+        },
+        "replace": {
+         "type": "bool",
+         "id": 16
         }
        },
        "nested": {

@@ -62,6 +62,7 @@ export interface VolumeOperationInput {
   'max_pause'?: (number | string | Long);
   'volumes'?: (string)[];
   'accept'?: (boolean);
+  'replace'?: (boolean);
 }
 
 export interface VolumeOperation {
@@ -80,4 +81,5 @@ export interface VolumeOperation {
   'max_pause': (number);
   'volumes': (string)[];
   'accept': (boolean);
+  'replace': (boolean);
 }
