@@ -189,7 +189,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'modified > until',
     replace: 'false',
     rules: LEDGER,
-    seed: 228,
+    seed: 334,
   },
   {
     title: 'does not wait for a node with data after a recovery',
