@@ -4,7 +4,7 @@
  * - Owns: which records exist, and their `services`, `spread_services`, `bypassed`, `in_use`, `has_data` and `policy`.
  * - Watches: tasks and services with local volumes; volumes; nodes that go, come or are removed; the feature level.
  * - Writes: volumes.
- * - Never: changes which copy of a record is the true one.
+ * - Never: changes which copy is the true one for a bound service.
  */
 import { rfc3339 } from '../../lib/clock.js';
 import { tracksVolumes } from '../../model/volume/binding.js';

@@ -7,7 +7,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
-import { isReturned } from './copies.js';
+import { isReturned, isSplit } from './copies.js';
 import { namesIn, volumeRef } from './refs.js';
 
 /** The parts of the store that the words depend on. */
@@ -38,7 +38,7 @@ const HOLDS: Record<DoubtKind, (volume: Volume) => boolean> = {
   unanswered: ({ in_use, awaited_nodes }) => in_use && awaited_nodes.length > 0,
   missing: ({ in_use, missing }) => in_use && missing !== 'present',
   bypassed: ({ bypassed }) => bypassed,
-  split: ({ copies }) => copies.some(({ state }) => state === 'split'),
+  split: isSplit,
 };
 
 /** Returns the kinds of its doubts, the most urgent first. */
