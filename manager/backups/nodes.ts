@@ -7,7 +7,7 @@ import { bindingsOf } from '../../model/volume/binding.js';
 import { copyOn } from '../../model/volume/copies.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
-import { fitsPlacement } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
 import { awaitsBlockedUpdate } from '../orchestrator/update.js';
 import { nodeName } from '../resolve.js';
 import { Demands } from '../scheduler/demands.js';

@@ -7,7 +7,7 @@ import type { NodeImage } from '../../proto/gen/swarm/v1/NodeImage.js';
 import { digestOf } from '../../model/image/reference.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Node, Service, TaskSpec } from '../../proto/types.js';
-import { fitsPlacement } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
 import type { StoreView } from '../store/types.js';
 
 /** What a node has said about an image. */

@@ -12,7 +12,8 @@ import type { Task, TaskState } from '../../proto/types.js';
 import { allocateAll } from '../testing/allocator.js';
 import { isGlobal, isJob } from '../../model/service/job-runs.js';
 import { slotState } from './slot.js';
-import { fitsPlacement, hasOpenNode, isDirty, isLost, isRefused, isStranded } from './task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { hasOpenNode, isDirty, isLost, isRefused, isStranded } from './task.js';
 import { World } from '../testing/orchestrator.js';
 
 const NODES = ['n1', 'n2', 'n3'];

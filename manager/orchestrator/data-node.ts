@@ -5,7 +5,8 @@ import type { Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import type { Moment } from './plan.js';
 import { hasCrashed } from './restart.js';
-import { fitsPlacement, returnsUntil } from './task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { returnsUntil } from './task.js';
 import { overrulesHistory, startsBesideOld } from './volumes.js';
 
 /**

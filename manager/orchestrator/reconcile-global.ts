@@ -3,7 +3,8 @@ import { isWanted } from '../../model/task/state.js';
 import type { Service } from '../../proto/types.js';
 import type { Plan, Slot } from './plan.js';
 import { closeSlot, dismiss, fillSlot, slotState, tendSlot } from './slot.js';
-import { fitsPlacement, takesTasks } from './task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { takesTasks } from './task.js';
 
 /**
  * Keeps one task on each node that fits and is not drained (of a job: until the task has ended well). A node keeps its

@@ -5,7 +5,7 @@ import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import type { Task, TaskState, TaskStatus } from '../../proto/types.js';
 import { StatusWriter } from '../dispatcher/status-writer.js';
-import { fitsPlacement } from './task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
 import { World } from '../testing/orchestrator.js';
 import { prepare } from '../testing/update.js';
 

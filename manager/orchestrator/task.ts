@@ -2,17 +2,16 @@
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { taskReason } from '../../model/reasons.js';
-import { matches, parseConstraint, type Constraint } from '../../model/service/constraint.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
-import { makeTask, sameMessage } from '../../proto/objects.js';
-import { meaningOf } from '../../model/task/meaning.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { makeTask } from '../../proto/objects.js';
+import { isUpToDate } from '../../model/task/up-to-date.js';
 import { isAtLeast, isOwnEnd, isTerminal, isWanted } from '../../model/task/state.js';
-import type { Node, PortConfig, Service, Task } from '../../proto/types.js';
-import { formerPort, routePortsOf } from '../../model/route/ports.js';
-import { isInMesh, usesMesh, isMeshPort, needsAddresses, portsOf } from '../../model/network/needs.js';
-import { suitsPlatforms } from '../../model/image/platform.js';
+import type { Node, Service, Task } from '../../proto/types.js';
+import { routePortsOf } from '../../model/route/ports.js';
+import { needsAddresses, portsOf } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
-import { isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
+import { isGlobal } from '../../model/service/job-runs.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type Context } from './plan.js';
 import { waitsUntil } from './wait.js';
 
@@ -138,67 +137,9 @@ export function fitsNoMore(task: Task, service: Service, view: StoreView): boole
   return node?.spec.availability === 'active' && !isDirty(task, service, view) && !fitsPlacement(node, service);
 }
 
-const parsed = new WeakMap<Service, Constraint[]>();
-
-/** Whether the node meets the service's constraints and has one of its image's platforms. */
-export function fitsPlacement(node: Node, service: Service): boolean {
-  const { placement } = service.spec.task_template;
-  if (!placement) return true;
-  const constraints = parsed.get(service) ?? placement.constraints.map(parseConstraint);
-  parsed.set(service, constraints);
-  return matches(constraints, node) && suitsPlatforms(placement.platforms, node);
-}
-
-/**
- * Whether the service's template or host ports have changed since the task was created. If only the placement has
- * changed, and the task's node meets the new one, the task is not dirty (as in swarmkit's IsTaskDirty). Every change of
- * a job starts a new run.
- */
-export function isDirty(task: Task, service: Service, view: StoreView): boolean {
-  if (isJob(service)) return !isOfCurrentRun(task, service);
-  switch (differenceOf(task, service)) {
-    case 'none':
-      return false;
-    case 'placement': {
-      const node = view.nodes.get(task.node_id);
-      return node === undefined || !fitsPlacement(node, service);
-    }
-    case 'template':
-      return true;
-  }
-}
-
-type Difference = 'none' | 'placement' | 'template';
-const differences = new WeakMap<Service, Map<number, Difference>>();
-
-/**
- * Returns how the service differs from the spec of the task. All tasks with the same `spec_version` have the same spec
- * (newTask ensures it). So the expensive comparison runs once for each version, not for each task. Its result stays
- * valid, because both specs are immutable.
- */
-function differenceOf(task: Task, service: Service): Difference {
-  const version = task.spec_version.index;
-  if (version === service.spec_version.index) return 'none';
-  const known = differences.get(service) ?? new Map<number, Difference>();
-  differences.set(service, known);
-  const difference = known.get(version) ?? compareSpecs(task, service);
-  known.set(version, difference);
-  return difference;
-}
-
-function compareSpecs(task: Task, service: Service): Difference {
-  const ports = portsOf(service.spec);
-  // The container does not publish mesh ports. It only needs an attachment to the mesh's network.
-  if (isInMesh(task) !== usesMesh(service.spec)) return 'template';
-  if (formerPort(task, service.spec) !== undefined) return 'template';
-  if (!sameMessage(task.ports.filter(isHostPort), ports.filter(isHostPort))) return 'template';
-  // New registry credentials do not restart a task, since it already has its image (as in swarmkit's IsTaskDirty).
-  const [made, wanted] = [meaningOf(task.spec), meaningOf(service.spec.task_template)];
-  if (sameMessage(made, wanted)) return 'none';
-  return sameMessage({ ...made, placement: null }, { ...wanted, placement: null }) ? 'placement' : 'template';
-}
-
-const isHostPort = (port: PortConfig): boolean => !isMeshPort(port);
+/** Whether the task must be replaced because its service has changed. */
+export const isDirty = (task: Task, service: Service, view: StoreView): boolean =>
+  !isUpToDate(task, service, view.nodes);
 
 /**
  * Creates a task for a slot (replicated) or a node (global). It begins as `new` if it needs addresses from the

@@ -8,7 +8,8 @@ import { jobSize, modeOf } from '../../model/service/mode.js';
 import type { Service, Task } from '../../proto/types.js';
 import { dataNodeOf } from '../orchestrator/data-node.js';
 import { slotState } from '../orchestrator/slot.js';
-import { hasEnded, isDirty, isLost, fitsPlacement, newTask } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { hasEnded, isDirty, isLost, newTask } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 
 export interface Succession {

@@ -7,7 +7,8 @@ import { copyOn, isFork, split, stale, withCopy, withTrueCopy } from '../../mode
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
-import { fitsPlacement, isAlive } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { isAlive } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 import { boundServices, tasksOn } from '../volumes/find.js';
 import {

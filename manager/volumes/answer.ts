@@ -8,7 +8,7 @@ import { copyOn, isFollowed, split, withCopy, withoutTrueCopy } from '../../mode
 import { isSameCopy } from '../../model/volume/marks.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
-import { fitsPlacement } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
 import type { StoreView } from '../store/types.js';
 import { boundServices, tasksOn } from './find.js';
 

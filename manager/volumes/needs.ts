@@ -6,7 +6,8 @@ import { copyOn, isReplacedOn } from '../../model/volume/copies.js';
 import { lastingName, type Mounter } from '../../model/volume/names.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
-import { fitsPlacement, isLost } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
+import { isLost } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 import { hasStarted, hasUsed, tasksOn } from './find.js';
 

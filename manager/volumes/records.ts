@@ -11,7 +11,7 @@ import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeVolume, sameMessage } from '../../proto/objects.js';
 import type { OnLoss, Service, Task, Volume, VolumePolicy } from '../../proto/types.js';
 import { hasCrashed } from '../orchestrator/restart.js';
-import { fitsPlacement } from '../orchestrator/task.js';
+import { fitsPlacement } from '../../model/service/placement.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { freeId, hasStarted, hasUsed, shownNode, tasksOn } from './find.js';
 import { writesTo } from './needs.js';

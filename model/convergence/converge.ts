@@ -4,10 +4,9 @@
  * caller checks that the verdict holds for a moment.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { sameMessage } from '../../proto/objects.js';
-import { meaningOf } from '../task/meaning.js';
 import { compareStates, isTerminal, isWanted } from '../task/state.js';
-import type { PortConfig, Service, Task, TaskState } from '../../proto/types.js';
+import { isUpToDate, type Nodes } from '../task/up-to-date.js';
+import type { Service, Task, TaskState } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
 import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
@@ -31,7 +30,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
   if (isOnTrial(service)) return assessCanaries(service, reachable, seen.synced);
   const awaited = awaitedVolumes(all);
   const slots = wantedSlots(service, reachable);
-  const bySlot = latestBySlot(service, reachable);
+  const bySlot = latestBySlot(service, reachable, seen.nodes);
   const running = slots.filter((slot) => bySlot.get(slot)?.running).length;
   const counted = new Set([...bySlot.values()].map(({ best }) => best.id));
   const surplus = reachable.some(
@@ -66,7 +65,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
     if (!surplus) verdict.phase = update.rolledBack && !rollback ? 'failed' : 'converged';
   } else if (
     !service.update_status &&
-    missing.some((slot) => slot && isEarlierAttempt(service, slot.best, reachable))
+    missing.some((slot) => slot && isEarlierAttempt(service, slot.best, reachable, seen.nodes))
   ) {
     return verdict;
   } else if (missing.every((slot) => slot !== undefined && hasGivenUp(slot))) {
@@ -113,10 +112,10 @@ const isStoppedFirst = ({ status }: Task): boolean =>
  * Returns for each slot the wanted task of the current specification (otherwise the newest), and the error of the last
  * attempt.
  */
-function latestBySlot(service: Service, tasks: readonly Task[]): Map<string, Slot> {
+function latestBySlot(service: Service, tasks: readonly Task[], nodes: Nodes): Map<string, Slot> {
   const slots = new Map<string, Slot>();
   const current = tasks
-    .filter((task) => !task.canary && isCurrent(service, task))
+    .filter((task) => !task.canary && isUpToDate(task, service, nodes))
     .sort((a, b) => compare(a.created_at, b.created_at));
   for (const task of current) {
     const before = slots.get(slotOf(task));
@@ -141,9 +140,10 @@ function latestBySlot(service: Service, tasks: readonly Task[]): Map<string, Slo
  * Whether another version has had the task's slot since. Then the service has returned to the task's version, and its
  * update is about to begin.
  */
-const isEarlierAttempt = (service: Service, task: Task, all: readonly Task[]): boolean =>
+const isEarlierAttempt = (service: Service, task: Task, all: readonly Task[], nodes: Nodes): boolean =>
   all.some(
-    (other) => slotOf(other) === slotOf(task) && other.created_at > task.created_at && !isCurrent(service, other),
+    (other) =>
+      slotOf(other) === slotOf(task) && other.created_at > task.created_at && !isUpToDate(other, service, nodes),
   );
 
 /** Returns whether a slot will stay empty, because its task has ended by itself, and its policy does not restart it. */
@@ -158,35 +158,6 @@ function hasGivenUp({ best }: Slot): boolean {
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
-/**
- * Returns whether a task runs what the current specification requests. A change that does not concern tasks (labels,
- * replicas, placement) leaves them running, with the version that they were created from.
- */
-export function isCurrent(service: Service, task: Task): boolean {
-  if (task.spec_version.index === service.spec_version.index) return true;
-  const { placement: _, ...made } = meaningOf(task.spec);
-  const { placement: __, ...asked } = meaningOf(service.spec.task_template);
-  return sameMessage(made, asked) && samePorts(service, task);
-}
-
-/**
- * Compares the ports that concern a task: those of its host, whose number the cluster may have chosen, and whether it
- * is in the mesh at all. Which ports of the mesh lead to it does not matter.
- */
-function samePorts(service: Service, task: Task): boolean {
-  const asked = service.spec.endpoint_spec?.ports ?? [];
-  const [host, made] = [asked, task.ports].map((ports) => ports.filter((port) => port.publish_mode === 'host'));
-  const isInMesh = (ports: readonly PortConfig[]): boolean => ports.some((port) => port.publish_mode === 'ingress');
-  return (
-    isInMesh(asked) === isInMesh(task.ports) &&
-    host?.length === made?.length &&
-    (host ?? []).every((port, i) => {
-      const published_port = made?.[i]?.published_port;
-      return sameMessage(port.published_port === 0 ? { ...port, published_port } : port, made?.[i]);
-    })
-  );
-}
 
 interface UpdateJudgement {
   busy: boolean;

@@ -7,7 +7,7 @@ import { formatDuration } from '../../lib/units.js';
 import type { Service, Task } from '../../proto/types.js';
 import { DEFAULT_MONITOR_NANOS } from '../service/defaults.js';
 import { isAfter, isWanted } from '../task/state.js';
-import { isCurrent } from './converge.js';
+import { hasPresentContainer } from '../task/up-to-date.js';
 import { slotOf, type Observed } from './observed.js';
 
 /** Failures in one slot after which nobody waits for the next attempt. Those that come late take long to count. */
@@ -43,7 +43,7 @@ export class Probation {
     if (max_attempts > 0 && !window) return undefined; // the user has said how often to try
     const isUp = (task: Task): boolean =>
       task.status.state === 'complete' || (isWanted(task) && ['starting', 'running'].includes(task.status.state));
-    const up = new Set(tasks.filter((task) => isUp(task) && isCurrent(service, task)).map(slotOf));
+    const up = new Set(tasks.filter((task) => isUp(task) && hasPresentContainer(task, service)).map(slotOf));
     for (const [slot, failed] of this.#failuresOf(service)) {
       const last = failed.at(-1);
       if (!last || up.has(slot)) continue;
@@ -72,7 +72,7 @@ export class Probation {
   #failuresOf(service: Service): Map<string, Task[]> {
     const bySlot = new Map<string, Task[]>();
     for (const task of this.#failed.values()) {
-      if (task.service_id !== service.id || !isCurrent(service, task)) continue;
+      if (task.service_id !== service.id || !hasPresentContainer(task, service)) continue;
       bySlot.set(slotOf(task), [...(bySlot.get(slotOf(task)) ?? []), task]);
     }
     return bySlot;

@@ -2,7 +2,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import type { Service, Task } from '../../proto/types.js';
-import { isCurrent } from '../convergence/converge.js';
+import { hasPresentContainer } from '../task/up-to-date.js';
 import { wayBack } from '../convergence/paused.js';
 import { nodeName } from '../node/name.js';
 import { taskReason } from '../reasons.js';
@@ -30,7 +30,7 @@ export function outOfMemory(state: ServiceState, facts: Facts): Finding | undefi
   const isRecent = (task: Task): boolean => isKilled(task) && now - endOf(task) < times.event;
   const killed = [
     ...hurt.map(({ task }) => task).filter(isKilled),
-    ...slots.flatMap(({ tasks }) => tasks.filter((task) => isRecent(task) && isCurrent(service, task))),
+    ...slots.flatMap(({ tasks }) => tasks.filter((task) => isRecent(task) && hasPresentContainer(task, service))),
   ];
   if (killed.length === 0) return undefined;
   const { name, task_template: template } = service.spec;
@@ -73,7 +73,9 @@ function crashesOf({ state, tasks }: Slot, service: Service, now: Millis): Task[
   if (state === 'up' && hasOutlived) return [];
   // A new version gets its own attempts.
   const last = crashes.at(-1);
-  return last && (last === newest || isCurrent(service, last) || !isCurrent(service, newest)) ? crashes : [];
+  return last && (last === newest || hasPresentContainer(last, service) || !hasPresentContainer(newest, service))
+    ? crashes
+    : [];
 }
 
 const isCrash = (task: Task): boolean =>

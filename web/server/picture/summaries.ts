@@ -1,7 +1,7 @@
 /** Reduces nodes, services and tasks to what every tab keeps of them. */
 import { cut } from '../../../lib/cut.js';
 import { familiarImage } from '../../../lib/human.js';
-import { isCurrent } from '../../../model/convergence/converge.js';
+import { hasPresentContainer } from '../../../model/task/up-to-date.js';
 import { waitsFor } from '../../../model/convergence/observed.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -81,7 +81,7 @@ export function taskSummary(task: Task, state: State): TaskSummary {
     nodeId: node_id,
     slot,
     phase: phaseOf(task, state),
-    version: task.canary ? 'canary' : service && isCurrent(service, task) ? 'current' : 'old',
+    version: task.canary ? 'canary' : service && hasPresentContainer(task, service) ? 'current' : 'old',
     cpus: (reserved?.nano_cpus ?? 0) / 1e9,
     memory: reserved?.memory_bytes ?? 0,
     why: cut(status.err || waitsFor(task), WHY_BYTES_MAX),

@@ -3,7 +3,7 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { familiarImage } from '../../../lib/human.js';
-import { isCurrent } from '../../../model/convergence/converge.js';
+import { hasPresentContainer } from '../../../model/task/up-to-date.js';
 import { hasRun, slotOf } from '../../../model/convergence/observed.js';
 import { hasFailed } from '../../../model/health/slots.js';
 import { isSameTask } from '../../../model/revision/version.js';
@@ -31,7 +31,7 @@ export function serviceTasks(service: Service, state: State, now: Millis): Omit<
   const ended = all.filter((task) => isTerminal(task.status.state) || !isPresent(task, state));
   return {
     present: Object.fromEntries(present.map((task) => [task.id, noteOf(task, slots.get(placeOf(task)) ?? [], now)])),
-    oldImages: [...new Set(present.filter((task) => !isCurrent(service, task)).map(imageOf))],
+    oldImages: [...new Set(present.filter((task) => !hasPresentContainer(task, service)).map(imageOf))],
     ended: ended
       .sort((a, b) => parseTime(timeOf(b)) - parseTime(timeOf(a)))
       .slice(0, ENDED_MAX)
