@@ -2,8 +2,11 @@
 import { parseTime } from '../../lib/clock.js';
 import { silencedText } from '../../model/health/muting.js';
 import { counted, spanText } from '../../model/health/times.js';
+import { errorsText, latencyText } from '../../model/usage/answer-words.js';
+import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Silence } from '../../proto/gen/swarm/v1/Silence.js';
+import type { Trial } from '../../proto/gen/swarm/v1/Trial.js';
 import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
 import { capital } from '../../lib/human.js';
 import { asLines } from './visible.js';
@@ -13,7 +16,7 @@ const TROUBLES_MAX = 8;
 const LINES_MAX = 6;
 
 export function renderStatus(health: Health, trunc: boolean): string {
-  const { troubles, counts, under_way, silences, is_own_copy, notes } = health;
+  const { troubles, counts, under_way, trials, silences, is_own_copy, notes } = health;
   const now = parseTime(health.time);
   const some = <T>(all: readonly T[], most: number, linesOf: (one: T) => string[]): string[] => {
     const shown = trunc ? all.slice(0, most) : all;
@@ -43,12 +46,24 @@ export function renderStatus(health: Health, trunc: boolean): string {
     ...(is_own_copy ? ["This is from this manager's own copy of the state, which may be outdated."] : []),
     ...some(troubles, TROUBLES_MAX, troubleLines),
     ...section('Under way:', under_way),
+    ...some(trials, LINES_MAX, trialLines),
     ...section(
       'Silenced:',
       silences.map((silence) => silenceLine(silence, now)),
     ),
     ...(notes.length > 0 ? ['', ...notes.map((note) => `${capital(note)}.`)] : []),
   ]);
+}
+
+function trialLines({ service, stable, canary }: Trial): string[] {
+  if (!stable || !canary) return [];
+  if (stable.requests + canary.requests === 0) return ['', `Canaries of ${service}: no requests are counted yet.`];
+  const line = (side: string, answers: Answers): string =>
+    answers.requests === 0
+      ? `  ${side}: no requests`
+      : `  ${side}: ${counted(answers.requests, 'request')}, errors ${errorsText(answers)}, latency ${latencyText(answers)}`;
+  const title = `Canaries of ${service}, in the last ${spanText(canary.seconds * 1000)}:`;
+  return ['', title, line('canary', canary), line('stable', stable)];
 }
 
 function countsText(counts: NonNullable<Health['counts']>): string {

@@ -13,6 +13,7 @@ import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
 import type { Facts } from './problem.js';
 import { survey, type Survey } from './rules.js';
 import { labelsOf, storyOf } from './story.js';
+import { trafficOf, trialOf } from './traffic.js';
 import { underWay } from './under-way.js';
 import { wayBackFrom } from './way-back.js';
 
@@ -24,6 +25,8 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
   const all = troublesOf(yield* trace(found, facts), facts);
   const told = yield* mapInSteps(all, (trouble) => reported(trouble, silences, facts));
   const troubles = told.filter((trouble) => trouble !== undefined);
+  const services = [...found.services.values()].map(({ service }) => service);
+  const traffic = yield* mapInSteps(services, (service) => trafficOf(service, facts));
   const rank = ({ is_muted, severity }: Reported): number => (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
   return {
     time: rfc3339(now),
@@ -34,6 +37,8 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
     ],
     counts: countsOf(found, facts),
     under_way: underWay(found, facts),
+    traffic: traffic.filter((one) => one !== undefined),
+    trials: services.flatMap((service) => trialOf(service, facts) ?? []),
     silences,
     is_own_copy: outage !== undefined,
     notes: outage === undefined ? notesOf(facts) : [],

@@ -41,7 +41,7 @@ export const requestsFail =
     };
   };
 
-function latestOf(periods: readonly Period[], now: Millis): { tally: Tally; from: Millis } {
+export function latestOf(periods: readonly Period[], now: Millis): { tally: Tally; from: Millis } {
   let [tally, from] = [NO_REQUESTS, now];
   for (const period of periods.toReversed()) {
     const age = now - period.at;

@@ -7,7 +7,7 @@ import { isSameTask } from '../revision/version.js';
 import type { Facts, Problem } from './problem.js';
 
 /** Returns the rollback that undoes the change before a problem. Null: there is none, or that change was one itself. */
-export function wayBackFrom({ subject }: Problem, { view }: Facts): WayBack | null {
+export function wayBackFrom({ subject }: Pick<Problem, 'subject'>, { view }: Facts): WayBack | null {
   const ofStack = (stack: string): WayBack | null => {
     const history = view.stackRevisions.byStack(stack);
     const isUndoable = history.at(-1)?.cause === 'deployed' && rollbackTarget(history)?.services.length;

@@ -14,6 +14,7 @@ import type { AgentMessageInput as _swarm_v1_AgentMessageInput, AgentMessage as 
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from './swarm/v1/AlertChannel.js';
 import type { AlertChannelSpecInput as _swarm_v1_AlertChannelSpecInput, AlertChannelSpec as _swarm_v1_AlertChannelSpec } from './swarm/v1/AlertChannelSpec.js';
 import type { AlertChannelStatusInput as _swarm_v1_AlertChannelStatusInput, AlertChannelStatus as _swarm_v1_AlertChannelStatus } from './swarm/v1/AlertChannelStatus.js';
+import type { AnswersInput as _swarm_v1_AnswersInput, Answers as _swarm_v1_Answers } from './swarm/v1/Answers.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from './swarm/v1/ApiCa.js';
 import type { AppArmorInput as _swarm_v1_AppArmorInput, AppArmor as _swarm_v1_AppArmor } from './swarm/v1/AppArmor.js';
 import type { AssignmentsInput as _swarm_v1_AssignmentsInput, Assignments as _swarm_v1_Assignments } from './swarm/v1/Assignments.js';
@@ -291,6 +292,8 @@ import type { TimelineSpanInput as _swarm_v1_TimelineSpanInput, TimelineSpan as 
 import type { TimelineSpansInput as _swarm_v1_TimelineSpansInput, TimelineSpans as _swarm_v1_TimelineSpans } from './swarm/v1/TimelineSpans.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from './swarm/v1/TlsInfo.js';
 import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as _swarm_v1_TmpfsOptions } from './swarm/v1/TmpfsOptions.js';
+import type { TrafficInput as _swarm_v1_TrafficInput, Traffic as _swarm_v1_Traffic } from './swarm/v1/Traffic.js';
+import type { TrialInput as _swarm_v1_TrialInput, Trial as _swarm_v1_Trial } from './swarm/v1/Trial.js';
 import type { TroubleInput as _swarm_v1_TroubleInput, Trouble as _swarm_v1_Trouble } from './swarm/v1/Trouble.js';
 import type { TunnelRequestInput as _swarm_v1_TunnelRequestInput, TunnelRequest as _swarm_v1_TunnelRequest } from './swarm/v1/TunnelRequest.js';
 import type { TunnelsClient as _swarm_v1_TunnelsClient, TunnelsDefinition as _swarm_v1_TunnelsDefinition } from './swarm/v1/Tunnels.js';
@@ -349,6 +352,7 @@ export interface ProtoGrpcType {
       AlertChannel: MessageTypeDefinition<_swarm_v1_AlertChannelInput, _swarm_v1_AlertChannel>
       AlertChannelSpec: MessageTypeDefinition<_swarm_v1_AlertChannelSpecInput, _swarm_v1_AlertChannelSpec>
       AlertChannelStatus: MessageTypeDefinition<_swarm_v1_AlertChannelStatusInput, _swarm_v1_AlertChannelStatus>
+      Answers: MessageTypeDefinition<_swarm_v1_AnswersInput, _swarm_v1_Answers>
       ApiCa: MessageTypeDefinition<_swarm_v1_ApiCaInput, _swarm_v1_ApiCa>
       AppArmor: MessageTypeDefinition<_swarm_v1_AppArmorInput, _swarm_v1_AppArmor>
       Assignments: MessageTypeDefinition<_swarm_v1_AssignmentsInput, _swarm_v1_Assignments>
@@ -628,6 +632,8 @@ export interface ProtoGrpcType {
       TimelineSpans: MessageTypeDefinition<_swarm_v1_TimelineSpansInput, _swarm_v1_TimelineSpans>
       TlsInfo: MessageTypeDefinition<_swarm_v1_TlsInfoInput, _swarm_v1_TlsInfo>
       TmpfsOptions: MessageTypeDefinition<_swarm_v1_TmpfsOptionsInput, _swarm_v1_TmpfsOptions>
+      Traffic: MessageTypeDefinition<_swarm_v1_TrafficInput, _swarm_v1_Traffic>
+      Trial: MessageTypeDefinition<_swarm_v1_TrialInput, _swarm_v1_Trial>
       Trouble: MessageTypeDefinition<_swarm_v1_TroubleInput, _swarm_v1_Trouble>
       TunnelRequest: MessageTypeDefinition<_swarm_v1_TunnelRequestInput, _swarm_v1_TunnelRequest>
       Tunnels: SubtypeConstructor<typeof grpc.Client, _swarm_v1_TunnelsClient> & { service: _swarm_v1_TunnelsDefinition }

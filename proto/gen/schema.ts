@@ -4823,6 +4823,16 @@ export const schema: object = {
         "leader_id": {
          "type": "string",
          "id": 8
+        },
+        "traffic": {
+         "rule": "repeated",
+         "type": "Traffic",
+         "id": 9
+        },
+        "trials": {
+         "rule": "repeated",
+         "type": "Trial",
+         "id": 10
         }
        },
        "nested": {
@@ -4861,6 +4871,58 @@ export const schema: object = {
            "id": 8
           }
          }
+        }
+       }
+      },
+      "Answers": {
+       "fields": {
+        "seconds": {
+         "type": "uint32",
+         "id": 1
+        },
+        "requests": {
+         "type": "uint64",
+         "id": 2
+        },
+        "errors": {
+         "type": "uint64",
+         "id": 3
+        },
+        "latency": {
+         "type": "double",
+         "id": 4
+        }
+       }
+      },
+      "Traffic": {
+       "fields": {
+        "service": {
+         "type": "string",
+         "id": 1
+        },
+        "answers": {
+         "type": "Answers",
+         "id": 2
+        }
+       }
+      },
+      "Trial": {
+       "fields": {
+        "service": {
+         "type": "string",
+         "id": 1
+        },
+        "stable": {
+         "type": "Answers",
+         "id": 2
+        },
+        "canary": {
+         "type": "Answers",
+         "id": 3
+        },
+        "abort": {
+         "type": "WayBack",
+         "id": 4
         }
        }
       },

@@ -67,7 +67,9 @@ export interface PictureChange {
   nodes?: TableChange<NodeSummary>;
   services?: TableChange<ServiceSummary>;
   tasks?: TableChange<TaskSummary>;
-  health?: Omit<Health, 'time'>;
+  health?: Omit<Health, 'time' | 'traffic'>;
+  /** Apart from the health, since it changes with each sample, and nearly every view reads the health. */
+  traffic?: Health['traffic'];
   /** Null: the picture is current. */
   outage?: Outage | null;
 }

@@ -49,6 +49,25 @@ test('status: says what is wrong, since when, and what to do', async (t) => {
   ]);
 });
 
+test('status: shows the figures of canaries beside those of the stable tasks', async (t) => {
+  const stable = { seconds: 120, requests: 5400, errors: 1, latency: 0.012 };
+  const canary = { seconds: 120, requests: 600, errors: 15, latency: 1.25 };
+  const trials = [
+    { service: 'web', stable, canary },
+    { service: 'new', stable: {}, canary: {} },
+    { service: 'worker' },
+  ];
+  const { out } = await (await answering(t, { trials })).swarm(['status']);
+  assert.deepEqual(out.split('\n').slice(2), [
+    'Canaries of web, in the last 2 minutes:',
+    '  canary: 600 requests, errors 2.5%, latency 1.3 s',
+    '  stable: 5400 requests, errors <0.1%, latency 12 ms',
+    '',
+    'Canaries of new: no requests are counted yet.',
+    '',
+  ]);
+});
+
 test('status: a worker and a locked manager tell what they know', async (t) => {
   const fake = await answering(t, {});
   fake.role = 'worker';

@@ -45,6 +45,8 @@ async function healthOf(app: App): Promise<Health> {
     troubles,
     counts: null,
     under_way: [],
+    traffic: [],
+    trials: [],
     silences: [],
     is_own_copy: false,
     notes: [note],

@@ -25,6 +25,7 @@ export class Picture {
   readonly #tasks = new Table<TaskSummary>();
   readonly #listeners = new Set<(change: PictureChange) => void>();
   #health: PictureChange['health'];
+  #traffic: NonNullable<PictureChange['traffic']> = [];
   #outage: Outage | null = null;
   #confirmedAt: Millis | null = null;
   #gathering: Cancel | undefined;
@@ -55,7 +56,7 @@ export class Picture {
         services: this.#services.whole(),
         tasks: this.#tasks.whole(),
       }),
-      ...(this.#health && { health: this.#health }),
+      ...(this.#health && { health: this.#health, traffic: this.#traffic }),
       outage: this.#outage,
     };
   }
@@ -110,8 +111,9 @@ export class Picture {
     const { cluster, clock } = this.#backend;
     const cancel = clock.after(HEALTH_LATE, () => this.#setOutage(this.#outage?.why ?? 'the managers do not answer'));
     try {
-      const { time: _, ...health } = await cluster.getHealth({}, { caller: { kind: 'local' }, signal });
+      const { time: _, traffic, ...health } = await cluster.getHealth({}, { caller: { kind: 'local' }, signal });
       if (!isDeepStrictEqual(health, this.#health)) this.#setHealth(health);
+      if (!isDeepStrictEqual(traffic, this.#traffic)) this.#tell({ traffic: (this.#traffic = traffic) });
       this.#setOutage(health.is_own_copy ? 'this manager has no majority' : this.#mirror.failure?.message);
     } catch (error) {
       this.#setOutage(messageOf(error));

@@ -2,6 +2,8 @@
 
 import type { TroubleInput as _swarm_v1_TroubleInput, Trouble as _swarm_v1_Trouble } from '../../swarm/v1/Trouble.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
+import type { TrafficInput as _swarm_v1_TrafficInput, Traffic as _swarm_v1_Traffic } from '../../swarm/v1/Traffic.js';
+import type { TrialInput as _swarm_v1_TrialInput, Trial as _swarm_v1_Trial } from '../../swarm/v1/Trial.js';
 
 export interface _swarm_v1_Health_CountsInput {
   'nodes'?: (number);
@@ -34,6 +36,8 @@ export interface HealthInput {
   'is_own_copy'?: (boolean);
   'notes'?: (string)[];
   'leader_id'?: (string);
+  'traffic'?: (_swarm_v1_TrafficInput)[];
+  'trials'?: (_swarm_v1_TrialInput)[];
 }
 
 export interface Health {
@@ -45,4 +49,6 @@ export interface Health {
   'is_own_copy': (boolean);
   'notes': (string)[];
   'leader_id': (string);
+  'traffic': (_swarm_v1_Traffic)[];
+  'trials': (_swarm_v1_Trial)[];
 }

@@ -1,0 +1,45 @@
+/** The figures behind the verdict: what visitors get from each service, and from its canaries. */
+import { parseTime } from '../../lib/clock.js';
+import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
+import type { Traffic } from '../../proto/gen/swarm/v1/Traffic.js';
+import type { Trial } from '../../proto/gen/swarm/v1/Trial.js';
+import type { Service } from '../../proto/types.js';
+import { routePortsOf } from '../route/ports.js';
+import { awaitsPromotion } from '../service/canary.js';
+import { latencyOf, sumOfSides, type Tally } from '../usage/requests.js';
+import { SAMPLE_EVERY } from '../usage/use.js';
+import type { Facts } from './problem.js';
+import { latestOf } from './requests.js';
+import { wayBackFrom } from './way-back.js';
+
+/** It covers the same time as the rules about requests. Undefined: no proxy has reported the service. */
+export function trafficOf({ id, spec }: Service, { measured, now }: Facts): Traffic | undefined {
+  const periods = spec.routes.length > 0 ? measured.requestsOf(id) : [];
+  const { tally, from } = latestOf(periods, now);
+  const last = periods.at(-1);
+  return last && last.at > from ? { service: spec.name, answers: answersOf(tally, last.at - from) } : undefined;
+}
+
+/** Undefined: the service has no canaries that could be promoted. */
+export function trialOf(service: Service, facts: Facts): Trial | undefined {
+  if (!awaitsPromotion(service) || service.stopped) return undefined;
+  const { id, spec, update_status: status } = service;
+  const trial = {
+    service: spec.name,
+    abort: wayBackFrom({ subject: { kind: 'service', id, name: spec.name } }, facts),
+  };
+  if (routePortsOf(spec).length === 0) return { ...trial, stable: null, canary: null };
+  // An earlier period may count the canaries of the update before.
+  const began = parseTime(status?.started_at ?? '');
+  const periods = facts.measured.requestsOf(id).filter(({ at }) => at - SAMPLE_EVERY >= began);
+  const { stable, canary } = sumOfSides(periods);
+  const span = periods.length * SAMPLE_EVERY;
+  return { ...trial, stable: answersOf(stable, span), canary: answersOf(canary, span) };
+}
+
+const answersOf = (tally: Tally, span: number): Answers => ({
+  seconds: Math.round(span / 1000),
+  requests: Math.round(tally.requests),
+  errors: Math.round(tally.errors),
+  latency: Number((latencyOf(tally) ?? 0).toPrecision(3)),
+});
