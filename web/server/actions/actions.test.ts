@@ -90,6 +90,18 @@ test('actions: canaries of a service and of a stack are promoted', async (t) => 
   }
 });
 
+test('actions: no rollback takes back only one service of a deploy that is under way', async (t) => {
+  const more = { ...replicas(2), canary: { tasks: 1 } };
+  const { act, both, world, tab } = await twins(t, shopWith(more));
+  await both((each) => each.begin([shop('app', 'app:2', more), shop('db', 'db:2')]).then(() => rest(each)));
+  const chosen = tab.ask('action.plan', { kind: 'roll-back', service: 'db', revision: 1 });
+  await assert.rejects(chosen, /Roll back the whole stack/);
+  const back = await act({ kind: 'roll-back', service: 'app' }, (each) => each.finish());
+  assert.equal(back.command, 'swarm stack rollback shop 1');
+  const images = ['app', 'db'].map((name) => world.named(name).spec.task_template.container_spec.image);
+  assert.deepEqual(images, ['app:1', 'db:1']);
+});
+
 const DRAIN = { kind: 'set-availability', node: 'h1', availability: 'drain' } as const;
 
 /** All but the global service run on h1, and h3 takes no tasks. */

@@ -1,18 +1,24 @@
 /** `swarm service rollback` and `swarm stack rollback`. */
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
+import { swarmError } from '../../../lib/errors.js';
+import { rollbackScope } from '../../../model/convergence/paused.js';
 import { earlierVersion } from '../../../model/revision/service-history.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
 import { isNewRun } from '../../../model/service/mode.js';
+import type { Service } from '../../../proto/types.js';
 import { deploy } from '../../../stackfiles/deploy/deploy.js';
+import { readHistory } from '../../../stackfiles/deploy/history.js';
 import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
 import {
   historyForRollback,
   planServiceRollback,
   rollBackService,
 } from '../../../stackfiles/deploy/service-rollback.js';
+import type { Context } from '../context.js';
 import { name } from '../row.js';
-import { needless, revision, swarm, type Kinds } from './kind.js';
+import { needless, revision, swarm, type Kinds, type Prepared } from './kind.js';
 import { servicePlanOf } from './service-plan.js';
 import { getService } from './services.js';
 import { stackPlanOf } from './stack-plan.js';
@@ -22,6 +28,8 @@ export const rollbackKinds: Kinds<'roll-back' | 'roll-back-stack'> = {
     shape: v.object({ kind: v.literal('roll-back'), service: name, revision }),
     async prepare(action, context) {
       const service = await getService(context, action.service);
+      const stack = await stackThatDeploys(context, service);
+      if (stack !== undefined) return abortOfDeploy(context, stack, service, action.revision);
       const history = await historyForRollback(context, service, action.revision);
       const rollback = planServiceRollback(service, history, action.revision ?? earlierVersion(history)?.number);
       const { number, target: spec } = rollback;
@@ -45,22 +53,41 @@ export const rollbackKinds: Kinds<'roll-back' | 'roll-back-stack'> = {
 
   'roll-back-stack': {
     shape: v.object({ kind: v.literal('roll-back-stack'), stack: name, revision }),
-    async prepare({ stack, revision: to }, context) {
-      const planned = await makeRollbackPlan(context, { stack, to, credentials: () => Promise.resolve('') });
-      const number = must(planned.plan.restores, 'the revision of a rollback');
-      const command = swarm('stack', 'rollback', stack, number);
-      const plan = await stackPlanOf(context, planned, command);
-      if (plan.isNothing) return needless(command, `stack ${stack} is as in revision ${number} already`);
-      const note = `the stack returns to revision ${number}. Numbers of replicas and the data of volumes stay`;
-      // The leader carries out the revision, so there is no need to watch it.
-      const onInterrupt = (interrupt: () => void) => context.clock.after(0, interrupt);
-      return {
-        plan: { ...plan, notes: [note, ...plan.notes] },
-        async run() {
-          await deploy({ ...context, onInterrupt }, planned, {}, () => undefined);
-          return { text: `stack ${stack} is being rolled back to revision ${number}` };
-        },
-      };
-    },
+    prepare: ({ stack, revision: to }, context) => stackRollback(context, stack, to),
   },
 };
+
+/** Returns the stack whose deploy has brought the service's version, if that deploy is still under way. */
+async function stackThatDeploys(context: Context, service: Service): Promise<string | undefined> {
+  const stack = rollbackScope(service)?.stack;
+  if (!stack) return undefined;
+  const last = (await readHistory(context, stack)).revisions.at(-1);
+  return last?.cause === 'deployed' && isUnderWay(last) ? stack : undefined;
+}
+
+/** A rollback of one service would leave the rest of the release running. */
+async function abortOfDeploy(context: Context, stack: string, { spec }: Service, to?: number): Promise<Prepared> {
+  const why = `service ${spec.name} is part of the deploy of stack ${stack}, which is under way`;
+  if (to) throw swarmError('USAGE', { why: `${why}. Roll back the whole stack, or wait for the end of the deploy` });
+  const prepared = await stackRollback(context, stack);
+  const { plan } = prepared;
+  return { ...prepared, plan: { ...plan, warnings: [`${why}. So the whole stack is rolled back`, ...plan.warnings] } };
+}
+
+async function stackRollback(context: Context, stack: string, to?: number): Promise<Prepared> {
+  const planned = await makeRollbackPlan(context, { stack, to, credentials: () => Promise.resolve('') });
+  const number = must(planned.plan.restores, 'the revision of a rollback');
+  const command = swarm('stack', 'rollback', stack, number);
+  const plan = await stackPlanOf(context, planned, command);
+  if (plan.isNothing) return needless(command, `stack ${stack} is as in revision ${number} already`);
+  const note = `the stack returns to revision ${number}. Numbers of replicas and the data of volumes stay`;
+  // The leader carries out the revision, so there is no need to watch it.
+  const onInterrupt = (interrupt: () => void) => context.clock.after(0, interrupt);
+  return {
+    plan: { ...plan, notes: [note, ...plan.notes] },
+    async run() {
+      await deploy({ ...context, onInterrupt }, planned, {}, () => undefined);
+      return { text: `stack ${stack} is being rolled back to revision ${number}` };
+    },
+  };
+}
