@@ -5,6 +5,7 @@ import { PROXY_LABEL } from '../../model/route/settings.js';
 import { haproxyImage } from '../images/haproxy.js';
 import { loadImage } from '../images/load.js';
 import { until } from '../lab/run.js';
+import { confirm } from '../page/action-dialog.js';
 import { browserProblem } from '../page/browser.js';
 import { deploy } from '../page/shop.js';
 import { Stage, type Tour } from '../page/stage.js';
@@ -79,6 +80,54 @@ const tour: Tour = async (stage) => {
     await tab.sees('10% of the requests', page.getByRole('region', { name: 'Tasks' }));
     await tab.sees('10% to canaries', site);
     await tab.check();
+    await cluster.swarm('service', 'rollback', SERVICE);
+  });
+
+  const visit = (host: string, port = 443) =>
+    cluster.lab.exec('h2', [
+      ...['curl', '-sk', '--noproxy', '*', '--resolve', `${host}:${port}:${cluster.address('h1')}`],
+      `${port === 443 ? 'https' : 'http'}://${host}/?[1-10]`,
+    ]);
+
+  await stage.step('a canary shows its figures, and Abort takes back the whole release', async () => {
+    const { web } = FILE.services;
+    const release = (V: string, canary: object = {}) => ({
+      services: {
+        web: { ...web, environment: { V }, deploy: { ...web.deploy, ...canary } },
+        worker: { image: 'busybox', init: true, command: ['sleep', '1d'], environment: { V } },
+      },
+    });
+    const versions = () =>
+      [SERVICE, 'blog_worker'].map((name) => cluster.service(name).spec.task_template.container_spec.env.join()).join();
+    await deploy(cluster, 'blog', release('1'));
+    await deploy(cluster, 'blog', release('2', { 'x-canary': { tasks: 1, traffic: 50 } }), '--detach');
+    await cluster.until('both services have the new version', () => versions() === 'V=2,V=2');
+    const admin = await stage.open('/');
+    const card = admin.page.getByRole('region', { name: `Canaries of ${SERVICE}` });
+    const figures = card.getByRole('row', { name: /^Canary [1-9]\d* 0% .*ms$/ });
+    await until('the canary has figures', () => visit(HOST).then(() => figures.isVisible()), { everyMs: 1000 });
+    await admin.sees('Stable', card);
+    assert.match((await cluster.trySwarm('status')).stdout, /^ {2}canary: \d+ requests?, errors 0%, latency .*ms$/m);
+    await admin.check();
+    await card.getByRole('button', { name: 'Abort' }).click();
+    await confirm(admin, 'Roll back', 'blog is being rolled back');
+    await cluster.until('both services have the old version', () => versions() === 'V=1,V=1');
+    await admin.close();
+  });
+
+  await stage.step('a route whose requests fail needs attention, and other views tell of it', async () => {
+    const broken = 'broken.example.test';
+    // Its task runs, but does not listen.
+    const flags = ['--route', `${broken}:8000,tls=none`, '--init', '--detach', '--no-resolve-image'];
+    await cluster.swarm('service', 'create', '--name', 'broken', ...flags, 'busybox', 'sleep', '1d');
+    await tab.open('/routes?show=attention');
+    const row = routes.getByRole('row', { name: /Requests fail .*100%/ });
+    await until('the route is red', () => visit(broken, 80).then(() => row.isVisible()), { everyMs: 1000 });
+    await tab.check();
+    await tab.open('/timeline');
+    await tab.sees('requests to broken fail', page.getByRole('complementary', { name: 'Verdict' }));
+    for (const name of [/^Most requests/, /^Most errors/]) await page.getByRole('slider', { name }).waitFor();
+    await cluster.swarm('service', 'rm', 'broken');
   });
 
   await stage.step('a route without a task needs attention, and a redirect does not', async () => {

@@ -39,8 +39,6 @@ export interface VolumeDetail extends VolumeSummary {
   ref: string;
   tasks: { id: string; name: string }[];
   onLoss: 'wait' | 'restore' | 'empty';
-  /** What a user must decide. */
-  warnings: string[];
   /** Without its commands, which may hold a password. */
   policy: (Pick<BackupPolicy, 'target' | 'method' | 'schedule'> & { keep: string; nextAt: string }) | null;
   lastBackupBytes: number;

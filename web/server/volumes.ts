@@ -8,7 +8,6 @@ import { nextTime } from '../../model/service/schedule.js';
 import { taskName } from '../../model/task/name.js';
 import { isTerminal, isWanted } from '../../model/task/state.js';
 import { onLossOf, volumesUsedBy } from '../../model/volume/binding.js';
-import { doubtLines, doubtView } from '../../model/volume/doubts.js';
 import { exactRef } from '../../model/volume/names.js';
 import { operationDoing, operationResult } from '../../model/volume/operation-words.js';
 import { retentionText } from '../../model/volume/policy.js';
@@ -114,7 +113,6 @@ async function detailOf(ref: string, { cluster, call, clock, mirror }: Context):
       .map((task) => ({ id: task.id, name: taskName(task) }))
       .sort((a, b) => naturalOrder(a.name, b.name)),
     onLoss: onLossOf(volume, swarm),
-    warnings: doubtLines([volume], doubtView(volumes, state.nodes.values())),
     policy: backup && {
       target: backup.target,
       method: backup.method,

@@ -1,7 +1,8 @@
 /** What the server has found in the files. */
 import type { Checked, Remark } from '../../protocol/deploy.js';
 import { Button } from '../ui/button.js';
-import { Status, ToneIcon, type Standing } from '../ui/status.js';
+import { Status, ToneIcon } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { Sentence } from '../ui/text.js';
 import { countText } from '../ui/words.js';
 import * as draft from './draft.js';

@@ -1,13 +1,16 @@
 /** The tab's copy of the picture. A component that reads a part of it is drawn again when that part changes. */
 import { batch, computed, signal } from '@preact/signals';
+import type { Answers } from '../../../proto/gen/swarm/v1/Answers.js';
+import type { Trial } from '../../../proto/gen/swarm/v1/Trial.js';
 import type { NodeSummary, Outage, PictureChange, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
-import { follow } from './calls.js';
 import { Table } from './table.js';
 
 export const nodes = new Table<NodeSummary>(({ name }) => [name]);
 export const services = new Table<ServiceSummary>(({ name }) => [name]);
 export const tasks = new Table<TaskSummary>(({ serviceId, nodeId }) => [`service/${serviceId}`, `node/${nodeId}`]);
 export const health = signal<PictureChange['health']>(undefined);
+/** By the name of the service. */
+export const traffic = signal<ReadonlyMap<string, Answers | null>>(new Map());
 export const outage = signal<Outage | null>(null);
 export const isLoaded = signal(false);
 
@@ -26,7 +29,8 @@ export function nameOfTask({ serviceId, slot, nodeId }: TaskSummary): string {
 }
 
 export type Trouble = NonNullable<PictureChange['health']>['troubles'][number];
-export type Subject = 'service' | 'stack' | 'node' | 'volume';
+export type Subject = 'service' | 'stack' | 'node' | 'volume' | 'network';
+export type { Answers, Trial };
 
 const troublesBySubject = computed(() => {
   const found = new Map<string, Trouble[]>();
@@ -49,9 +53,7 @@ export function troublesOfNode({ name, isUp }: NodeSummary): readonly Trouble[] 
   return nodesNamed(name).length > 1 ? all.filter((trouble) => isDown(trouble) !== isUp) : all;
 }
 
-export function followPicture(): void {
-  follow('picture', () => ({}), { onItem: (change) => batch(() => apply(change)), onEnd: () => undefined });
-}
+export const applyChange = (change: PictureChange): void => batch(() => apply(change));
 
 function apply(change: PictureChange): void {
   const isWhole = change.isWhole === true;
@@ -59,6 +61,7 @@ function apply(change: PictureChange): void {
   if (change.services) services.apply(change.services, isWhole);
   if (change.tasks) tasks.apply(change.tasks, isWhole);
   if (change.health) health.value = change.health;
+  if (change.traffic) traffic.value = new Map(change.traffic.map(({ service, answers }) => [service, answers]));
   if (change.outage !== undefined) outage.value = change.outage;
   if (isWhole) isLoaded.value = true;
 }

@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { addressWith, param, setParams, to } from '../address.js';
 import { nodes, services, tasks } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
-import { useNodesUse } from '../nodes/load.js';
+import { useNodesUse } from '../nodes/use.js';
 import { textsOfNode } from '../nodes/words.js';
 import { Button, Choice, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';

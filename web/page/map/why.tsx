@@ -7,7 +7,8 @@ import { useAnswer } from '../link/calls.js';
 import { NodeLink } from '../nodes/node-link.js';
 import { Button } from '../ui/button.js';
 import { Answered } from '../ui/states.js';
-import { Notice, type Tone } from '../ui/status.js';
+import { Notice } from '../ui/status.js';
+import type { Tone } from '../ui/tone.js';
 import { Sentence } from '../ui/text.js';
 
 const VERDICTS_MAX = 6;

@@ -7,6 +7,7 @@ import { Answered, Empty } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Filter, matches, Table, type Column } from '../ui/table.js';
 import { Ago, Sentence } from '../ui/text.js';
+import { TroublesOf } from '../ui/troubles.js';
 import { AddressList, AddressUse, Flags, FLAGS } from './parts.js';
 
 export function NetworkView({ name }: { name: string }) {
@@ -28,6 +29,7 @@ export function NetworkView({ name }: { name: string }) {
       <Answered answer={answer} lines={6}>
         {(network) => (
           <>
+            <TroublesOf kind="network" name={network.name} />
             {network.error && (
               <Notice tone="bad">
                 <Sentence text={network.error} />

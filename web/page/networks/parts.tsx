@@ -1,6 +1,7 @@
 /** What the list of networks and the view of one share. */
 import './networks.css';
 import type { Addresses, NetworkFlag, NetworkSummary } from '../../protocol/networks.js';
+import { troubleWith } from '../ui/standing.js';
 import { Meter, Status, Tag } from '../ui/status.js';
 
 export const FLAGS: Record<NetworkFlag, string> = {
@@ -10,8 +11,14 @@ export const FLAGS: Record<NetworkFlag, string> = {
   attachable: 'Containers that are run by hand may join it.',
 };
 
-export const Flags = ({ network: { flags, error, isLeaving } }: { network: NetworkSummary }) => (
+function Trouble({ name }: { name: string }) {
+  const trouble = troubleWith('network', name);
+  return trouble ? <Status {...trouble} /> : null;
+}
+
+export const Flags = ({ network: { name, flags, error, isLeaving } }: { network: NetworkSummary }) => (
   <>
+    <Trouble name={name} />
     {error && <Status tone="bad" word="No subnet" />}
     {isLeaving && <Status tone="busy" word="Being removed" />}
     {flags.map((flag) => (

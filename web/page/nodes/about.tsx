@@ -6,7 +6,8 @@ import { to } from '../address.js';
 import { useAnswer, type Answer } from '../link/calls.js';
 import { Card, Facts } from '../ui/layout.js';
 import { Answered } from '../ui/states.js';
-import { Tag, type Standing } from '../ui/status.js';
+import { Tag } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { Ago, Sentence } from '../ui/text.js';
 import { labelsOf } from './words.js';
 

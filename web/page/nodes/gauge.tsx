@@ -1,6 +1,6 @@
 import './gauge.css';
 import { Meter } from '../ui/status.js';
-import type { Load } from './load.js';
+import { toneOfLoad, type Load } from './load.js';
 
 const NOT_MEASURED = 'not measured';
 
@@ -15,7 +15,7 @@ const reservedText = ({ reserved, text }: Load): string => (reserved ? `${text(r
 function Bar({ load }: { load: Load }) {
   const { name, total, used = 0, reserved } = load;
   const label = `${name}: ${usedText(load)}${reserved === undefined ? '' : `, ${reservedText(load)}`}`;
-  return <Meter label={label} share={used / total} mark={(reserved ?? 0) / total} />;
+  return <Meter label={label} share={used / total} mark={(reserved ?? 0) / total} tone={toneOfLoad(load)} />;
 }
 
 /** A bar for what is used, with a mark for what is reserved. `isShort`: there is no room for words. */

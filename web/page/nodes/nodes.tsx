@@ -13,7 +13,8 @@ import { Filter, matches, Table, type Column } from '../ui/table.js';
 import { Command } from '../ui/text.js';
 import { bytesText, countText, cpusText } from '../ui/words.js';
 import { Gauge } from './gauge.js';
-import { loadsOf, useNodesUse } from './load.js';
+import { loadsOf } from './load.js';
+import { useNodesUse } from './use.js';
 import { ROLES, textsOfNode } from './words.js';
 
 export function NodesView() {
@@ -39,10 +40,11 @@ export function NodesView() {
       <Card title="Add a node">
         <div class="node-joining">
           <p class="soft">
-            Run this on a manager. It prints the command to run on the new host, which needs swarm-ts and Docker Engine.
-            For another manager, write <code class="inline">manager</code> in place of{' '}
-            <code class="inline">worker</code>.
+            This installs swarm-ts over SSH on a host with Docker Engine, and joins it. For another manager, add{' '}
+            <code class="inline">--role manager</code>.
           </p>
+          <Command text="swarm node add ssh://root@HOST" />
+          <p class="soft">Without SSH, install swarm-ts on the host yourself. This prints the command to run there.</p>
           <Command text="swarm join-token worker" />
         </div>
       </Card>
@@ -68,7 +70,7 @@ export function NodeTable({ nodes: rows }: { nodes: readonly NodeSummary[] }) {
     { header: 'Tasks', class: 'number', cell: ({ id }) => <TaskCount id={id} /> },
     gauge('CPU', 'cpu', 'wide-only'),
     gauge('Memory', 'memory', 'wide-only'),
-    gauge('Disk', 'disk', 'wide-only node-roomy-only'),
+    gauge('Disk', 'disk', ''),
     {
       header: 'Version',
       class: 'wide-only node-roomy-only node-word soft',

@@ -1,13 +1,13 @@
 /** The first view: whether all is well, and what to do if not. */
 import './now.css';
-import { ChevronsUp, Rocket } from 'lucide-preact';
+import { Rocket } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { PictureChange, ServiceSummary } from '../../protocol/picture.js';
-import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
 import { health, services, tasksOfService } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
+import { Trials } from '../services/trials.js';
 import { isOld } from '../shell/banner.js';
 import { RecentCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
@@ -15,7 +15,8 @@ import { Cells } from '../ui/cells.js';
 import { Card, useTitle } from '../ui/layout.js';
 import { byUrgency, standingOfService, toneOfTrouble } from '../ui/standing.js';
 import { Empty, Loading } from '../ui/states.js';
-import { Status, ToneIcon, type Standing } from '../ui/status.js';
+import { Status, ToneIcon } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { Command, Sentence } from '../ui/text.js';
 import { Troubles } from '../ui/troubles.js';
 import { countText } from '../ui/words.js';
@@ -40,9 +41,10 @@ export function Now() {
       </header>
       {known ? <Troubles troubles={known.troubles} /> : <Loading />}
       {known && known.under_way.length > 0 && <UnderWay sentences={known.under_way} />}
+      <Trials />
       <div class="columns">
         <Services />
-        <RecentCard title="Last changes" most={8} />
+        <RecentCard title="Last changes" kind="changes" most={8} />
       </div>
       {known?.notes.map((note) => (
         <p key={note} class="soft small">
@@ -74,6 +76,11 @@ function Counts({ counts }: { counts: NonNullable<Health['counts']> }) {
       <li>
         <a href="/services">{countText(counts.services, 'service')}</a>
       </li>
+      {counts.jobs > 0 && (
+        <li>
+          <a href="/services">{countText(counts.jobs, 'job')}</a>
+        </li>
+      )}
       <li>
         <a href="/map">{part(counts.tasks_up, counts.tasks, 'task')}</a>
       </li>
@@ -94,22 +101,7 @@ const UnderWay = ({ sentences }: { sentences: readonly string[] }) => (
       ))}
       {sentences.length > UNDER_WAY_MAX && <li class="soft">and {sentences.length - UNDER_WAY_MAX} more</li>}
     </ul>
-    <Promotions />
   </Card>
-);
-
-const Promotions = () => (
-  <div class="row promotions">
-    {services
-      .all()
-      .filter(({ activity }) => activity === 'canary')
-      .slice(0, UNDER_WAY_MAX)
-      .map(({ id, name }) => (
-        <ActionButton key={id} icon={ChevronsUp} action={{ kind: 'promote', service: name }}>
-          Promote {name}
-        </ActionButton>
-      ))}
-  </div>
 );
 
 /** In a large cluster, those that need attention. They keep their order, so that no row jumps under the pointer. */

@@ -3,17 +3,28 @@ import { Globe } from 'lucide-preact';
 import { useAnswer } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';
 import { Sifted } from '../ui/sifted.js';
+import { toneOfTrouble } from '../ui/standing.js';
 import { Answered, Empty } from '../ui/states.js';
+import { Status } from '../ui/status.js';
 import { Command } from '../ui/text.js';
+import { Troubles } from '../ui/troubles.js';
+import { countText } from '../ui/words.js';
 import { ProxiesCard, ProxiesStatus } from './proxies.js';
-import { needsAttention } from './standing.js';
+import { needsAttention, troublesOfRoutes } from './standing.js';
 import { RouteTable } from './table.js';
 
 export function RoutesView() {
   const answer = useAnswer('routes', { service: '' });
   const { routes = [], proxies = [] } = answer.data ?? {};
+  const troubles = troublesOfRoutes({ routes, proxies });
+  const [worst] = troubles;
+  const status = worst ? (
+    <Status tone={toneOfTrouble(worst)} word={countText(troubles.length, 'problem')} />
+  ) : (
+    <ProxiesStatus proxies={proxies} />
+  );
   return (
-    <View title="Routes" status={<ProxiesStatus proxies={proxies} />}>
+    <View title="Routes" status={status}>
       {routes.length > 0 ? (
         <>
           <Sifted
@@ -25,6 +36,7 @@ export function RoutesView() {
           >
             {(shown) => <RouteTable routes={shown} />}
           </Sifted>
+          <Troubles troubles={troubles} />
           <ProxiesCard proxies={proxies} />
         </>
       ) : (

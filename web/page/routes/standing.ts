@@ -1,8 +1,8 @@
-/** The tone and the word for a certificate and a proxy. Their states come from the managers. */
-import type { Certificate, ProxySummary, RouteSummary } from '../../protocol/routes.js';
-import { nodes } from '../link/cluster.js';
-import { standingOfNode } from '../ui/standing.js';
-import type { Standing } from '../ui/status.js';
+/** The tone and the word for a route, its certificate and a proxy. Their states come from the managers. */
+import type { Certificate, ProxySummary, Routes, RouteSummary } from '../../protocol/routes.js';
+import { nodes, troublesOf, type Trouble } from '../link/cluster.js';
+import { byUrgency, standingOfNode, toneOfTrouble, troubleWithPart } from '../ui/standing.js';
+import type { Standing } from '../ui/tone.js';
 
 const CERTIFICATES: Record<Certificate['state'], Standing> = {
   pending: { tone: 'busy', word: 'Pending' },
@@ -17,10 +17,29 @@ export function standingOfCertificate(certificate: Certificate | null): Standing
   return state === 'pending' && problem ? { tone: 'warn', word: 'Not issued' } : CERTIFICATES[state];
 }
 
-export const lacksTasks = ({ target }: RouteSummary): boolean => 'serving' in target && target.serving === 0;
+/** A certificate belongs to one host, and has a column of its own. */
+const isOfTasks = (rule: string): boolean => !rule.startsWith('site_certificate');
+
+/** A route is as well as the service behind it. A redirect needs no task. */
+export function standingOfRoute({ service, target }: RouteSummary): Standing {
+  if ('redirect' in target) return { tone: 'idle', word: 'Redirects' };
+  const trouble = troubleWithPart('service', service, isOfTasks);
+  return trouble ?? (target.serving === 0 ? { tone: 'warn', word: 'No task' } : { tone: 'good', word: 'Serving' });
+}
+
+/** Returns those of the services behind the routes and of the nodes that should serve them, the worst first. */
+export function troublesOfRoutes({ routes, proxies }: Routes): Trouble[] {
+  const stopsProxy = ({ problems }: Trouble): boolean =>
+    problems.some(({ rule }) => rule === 'node_down' || rule.startsWith('proxy_'));
+  const all = new Set([
+    ...routes.flatMap(({ service }) => troublesOf('service', service)),
+    ...proxies.flatMap(({ nodeId }) => troublesOf('node', nodes.get(nodeId)?.name ?? '').filter(stopsProxy)),
+  ]);
+  return [...all].sort((a, b) => byUrgency({ tone: toneOfTrouble(a) }, { tone: toneOfTrouble(b) }));
+}
 
 export const needsAttention = (route: RouteSummary): boolean =>
-  lacksTasks(route) ||
+  ['bad', 'warn'].includes(standingOfRoute(route).tone) ||
   (route.certificate !== null && (route.certificate.state !== 'valid' || route.certificate.problem !== ''));
 
 const PROXIES: Record<ProxySummary['state'], Standing> = {

@@ -1,13 +1,15 @@
 /** Routes as rows. The last error of a certificate stands below its row. */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
+import { errorsText, latencyText } from '../../../model/usage/answer-words.js';
 import type { RouteSummary } from '../../protocol/routes.js';
 import { to } from '../address.js';
-import { serviceNamed } from '../link/cluster.js';
+import { serviceNamed, traffic, type Answers } from '../link/cluster.js';
 import { Status, Tag } from '../ui/status.js';
 import { Table, type Column } from '../ui/table.js';
 import { Ago, Sentence } from '../ui/text.js';
-import { lacksTasks, standingOfCertificate } from './standing.js';
+import { rounded } from '../ui/words.js';
+import { standingOfCertificate, standingOfRoute } from './standing.js';
 
 const ROWS_MAX = 25;
 
@@ -24,9 +26,46 @@ function Name({ route }: { route: RouteSummary }) {
         <span class="name">{name}</span>
       )}
       {'redirect' in target && <div class="soft small">redirects to {target.redirect}</div>}
+      <Figures route={route} />
     </>
   );
 }
+
+/** The proxies count by service, so its routes share their figures. */
+const answersAt = ({ service, target }: RouteSummary): Answers | null | undefined =>
+  'redirect' in target ? undefined : traffic.value.get(service);
+
+const rateText = ({ requests, seconds }: Answers): string => `${rounded(requests / seconds)}/s`;
+
+function Figure({ route, text }: { route: RouteSummary; text: (answers: Answers) => string }) {
+  const answers = answersAt(route);
+  return <>{answers && text(answers)}</>;
+}
+
+/** Where there is no room for their columns. */
+function Figures({ route }: { route: RouteSummary }) {
+  const answers = answersAt(route);
+  if (!answers) return null;
+  return (
+    <div class="routes-figures soft small">
+      {answers.requests === 0 ? (
+        'no requests'
+      ) : (
+        <>
+          <span>{rateText(answers)}</span> <span>{errorsText(answers)} errors</span> <span>{latencyText(answers)}</span>
+        </>
+      )}
+    </div>
+  );
+}
+
+const figure = (header: string, text: (answers: Answers) => string): Column<RouteSummary> => ({
+  header,
+  class: 'routes-figure number',
+  cell: (route) => <Figure route={route} text={text} />,
+});
+
+const State = ({ route }: { route: RouteSummary }) => <Status {...standingOfRoute(route)} />;
 
 function Tasks({ route }: { route: RouteSummary }) {
   const { service, target } = route;
@@ -35,9 +74,8 @@ function Tasks({ route }: { route: RouteSummary }) {
   return (
     <span class="row routes-tasks">
       <span>
-        {target.serving}/{target.wanted} <span class="soft wide-only">at port {target.port}</span>
+        {target.serving}/{target.wanted} <span class="soft">at port {target.port}</span>
       </span>
-      {lacksTasks(route) && <Status tone="warn" word="No task" />}
       {share !== null && <Tag tone="busy">{share}% to canaries</Tag>}
     </span>
   );
@@ -58,7 +96,11 @@ const SERVICE: Column<RouteSummary> = {
 const COLUMNS: readonly Column<RouteSummary>[] = [
   { header: 'Route', class: 'routes-name', cell: (route) => <Name route={route} /> },
   SERVICE,
-  { header: 'Tasks', cell: (route) => <Tasks route={route} /> },
+  { header: 'State', cell: (route) => <State route={route} /> },
+  figure('Requests', rateText),
+  figure('Errors', errorsText),
+  figure('Latency', latencyText),
+  { header: 'Tasks', class: 'wide-only', cell: (route) => <Tasks route={route} /> },
   { header: 'Certificate', cell: ({ certificate }) => <Status {...standingOfCertificate(certificate)} /> },
   {
     header: 'Issuer',
@@ -67,7 +109,7 @@ const COLUMNS: readonly Column<RouteSummary>[] = [
   },
   {
     header: 'Expires',
-    class: 'soft wide-only',
+    class: 'routes-expiry soft wide-only',
     cell: ({ certificate }) => certificate?.expiresAt && <Ago time={certificate.expiresAt} />,
   },
 ];

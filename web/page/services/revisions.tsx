@@ -10,7 +10,8 @@ import { outage } from '../link/cluster.js';
 import { Button } from '../ui/button.js';
 import { troubleWith } from '../ui/standing.js';
 import { Answered, Empty } from '../ui/states.js';
-import { Status, Tag, type Standing } from '../ui/status.js';
+import { Status, Tag } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { Ago, Differences } from '../ui/text.js';
 import { countText } from '../ui/words.js';
 

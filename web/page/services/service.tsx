@@ -1,6 +1,6 @@
 /** One service: what is wrong and what is under way come first, then its tasks, its past and its load. */
 import './service.css';
-import { ChevronsUpDown, CircleArrowUp, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
+import { ChevronsUpDown, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
 import type { ServiceDetails, ServiceTasks } from '../../protocol/services.js';
 import { ActionButton } from '../actions/act.js';
@@ -24,6 +24,7 @@ import { ProgressCard } from './progress.js';
 import { Revisions } from './revisions.js';
 import { Settings } from './settings.js';
 import { Slots } from './slots.js';
+import { Trials } from './trials.js';
 
 const ALL = ['Services', '/services'] as const;
 
@@ -57,6 +58,7 @@ export function ServiceView({ name }: { name: string }) {
       ))}
       <div class="service-layout">
         <div class="column">
+          <Trials service={name} />
           {progress && <ProgressCard service={service} progress={progress} />}
           <Slots service={service} more={tasks.data} />
           {service.hosts.length > 0 && <RoutesCard service={name} />}
@@ -94,14 +96,9 @@ function Actions({ service: summary, details }: { service: ServiceSummary; detai
           {isJob(summary) ? 'Run now' : 'Restart'}
         </ActionButton>
       )}
-      {details.hasBeenChanged && (
+      {details.hasBeenChanged && activity !== 'canary' && (
         <ActionButton icon={Undo2} action={{ kind: 'roll-back', service }}>
           Roll back
-        </ActionButton>
-      )}
-      {activity === 'canary' && (
-        <ActionButton look="primary" icon={CircleArrowUp} action={{ kind: 'promote', service }}>
-          Promote
         </ActionButton>
       )}
     </>

@@ -12,7 +12,7 @@ interface Of {
   service: ServiceSummary;
 }
 
-const CELLS_MAX = 8;
+const CELLS_MAX = 5;
 const PORTS_MAX = 2;
 
 const MODES: Record<ServiceSummary['mode'], string> = {
@@ -24,7 +24,7 @@ const MODES: Record<ServiceSummary['mode'], string> = {
 
 const Name = ({ service: { name, mode } }: Of) => (
   <span class="services-name">
-    <a class="name clip" href={to.service(name)} title={name}>
+    <a class="name" href={to.service(name)}>
       {name}
     </a>
     {MODES[mode] && <Tag>{MODES[mode]}</Tag>}
@@ -52,12 +52,13 @@ const Image = ({ service: { image } }: Of) => (
   </div>
 );
 
-function Ports({ service: { ports } }: Of) {
-  const shown = ports.slice(0, PORTS_MAX).map((port) => port.replace(/\/tcp$/, ''));
+function Addresses({ service: { hosts, ports } }: Of) {
+  const all = [...hosts, ...ports.map((port) => port.replace(/\/tcp$/, ''))];
+  const shown = all.slice(0, hosts.length > 0 ? 1 : PORTS_MAX);
   return (
-    <div class="code soft clip" title={ports.join(', ')}>
-      {shown.join(', ')}
-      {ports.length > PORTS_MAX && ` +${ports.length - PORTS_MAX}`}
+    <div class="services-name code soft" title={all.join(', ')}>
+      <span class="clip">{shown.join(', ')}</span>
+      {all.length > shown.length && <span>+{all.length - shown.length}</span>}
     </div>
   );
 }
@@ -71,8 +72,12 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
   { header: 'Service', cell: (service) => <Name service={service} /> },
   { header: 'State', class: 'services-state', cell: (service) => <Standing service={service} /> },
   { header: 'Tasks', class: 'services-count', cell: (service) => <Tasks service={service} /> },
-  { header: 'Image', class: 'services-more', cell: (service) => <Image service={service} /> },
-  { header: 'Ports', class: 'services-more services-short', cell: (service) => <Ports service={service} /> },
+  { header: 'Image', class: 'services-more services-image', cell: (service) => <Image service={service} /> },
+  {
+    header: 'Routes and ports',
+    class: 'services-more services-addresses',
+    cell: (service) => <Addresses service={service} />,
+  },
   { header: 'Stack', class: 'services-more services-short', cell: (service) => <Stack service={service} /> },
 ];
 

@@ -15,6 +15,7 @@ import { FinderHost } from '../finder/finder.js';
 import { Gate } from './gate.js';
 import { Navigation } from './navigation.js';
 import { placeAt } from './places.js';
+import { VerdictLine } from './verdict.js';
 
 export function App() {
   const main = useRef<HTMLElement>(null);
@@ -33,6 +34,7 @@ export function App() {
       <Navigation />
       <main ref={main} tabIndex={-1} class={isOld.value ? 'old' : undefined}>
         <Banner />
+        <VerdictLine />
         <Guarded key={path.value}>
           <CurrentView />
         </Guarded>

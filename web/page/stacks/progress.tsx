@@ -1,15 +1,15 @@
 /** How far a revision of a stack is, up to its end. If it is rolled back, the rollback follows below it. */
 import './stacks.css';
-import { BadgeCheck } from 'lucide-preact';
 import { parseTime } from '../../../lib/clock.js';
 import type { Revision, ServiceProgress } from '../../protocol/stacks.js';
-import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
 import { useAnswer } from '../link/calls.js';
 import { now } from '../link/time.js';
+import { Trials } from '../services/trials.js';
 import { byUrgency } from '../ui/standing.js';
 import { Answered } from '../ui/states.js';
-import { Meter, Notice, ToneIcon, type Standing } from '../ui/status.js';
+import { Meter, Notice, ToneIcon } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { Sentence } from '../ui/text.js';
 import { spanText } from '../ui/words.js';
 import { keyIn, originText } from './standing.js';
@@ -38,13 +38,7 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
             </Notice>
           ))}
           {services.length > 0 && <Services stack={stack} services={services} />}
-          {services.some(({ phase }) => phase === 'awaits_promotion') && (
-            <div class="row">
-              <ActionButton icon={BadgeCheck} action={{ kind: 'promote-stack', stack }}>
-                Promote the canaries
-              </ActionButton>
-            </div>
-          )}
+          {revision.isUnderWay && <Trials stack={stack} />}
           {rollback > 0 && <DeployProgress stack={stack} revision={rollback} />}
         </div>
       )}

@@ -8,6 +8,7 @@ import { UsageCard } from '../charts/usage.js';
 import { useAnswer } from '../link/calls.js';
 import { isLoaded, services } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
+import { Trials } from '../services/trials.js';
 import { RecentCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
@@ -55,10 +56,12 @@ export function StackView({ name }: { name: string }) {
       actions={<Actions name={name} members={members} hasPast={revisions.length > 1} />}
     >
       <Troubles troubles={troublesOfStack(name, members)} />
-      {last?.isUnderWay && (
+      {last?.isUnderWay ? (
         <Card>
           <DeployProgress stack={name} revision={last.number} />
         </Card>
+      ) : (
+        <Trials stack={name} />
       )}
       <Tiers stack={name} />
       <UsageCard kind="stack" name={name} />
@@ -91,9 +94,9 @@ const Actions = ({ name, members, hasPast }: ActionsProps) => (
         Deploy
       </LinkButton>
     )}
-    {members.some(({ activity }) => activity === 'canary') && (
+    {members.filter(({ activity }) => activity === 'canary').length > 1 && (
       <ActionButton look="primary" icon={BadgeCheck} action={{ kind: 'promote-stack', stack: name }}>
-        Promote
+        Promote all
       </ActionButton>
     )}
   </>

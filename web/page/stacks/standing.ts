@@ -3,7 +3,7 @@ import type { ServiceSummary } from '../../protocol/picture.js';
 import type { Revision } from '../../protocol/stacks.js';
 import { troublesOf, type Trouble } from '../link/cluster.js';
 import { byUrgency, isJob, standingOfService, toneOfTrouble } from '../ui/standing.js';
-import type { Standing } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { countText } from '../ui/words.js';
 
 /** Returns those of the stack itself and of its services, the worst first. */

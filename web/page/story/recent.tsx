@@ -1,4 +1,5 @@
 import { History } from 'lucide-preact';
+import type { Kind } from '../../protocol/timeline.js';
 import { to } from '../address.js';
 import { Card } from '../ui/layout.js';
 import { Answered, Empty } from '../ui/states.js';
@@ -6,9 +7,16 @@ import { Ago } from '../ui/text.js';
 import { Row } from './row.js';
 import { useStory } from './use-story.js';
 
+interface RecentProps {
+  title: string;
+  subject?: string;
+  kind?: Kind | '';
+  most?: number;
+}
+
 /** A card with the latest items of the timeline, live. Without `subject`: those of the whole cluster. It loads no charts. */
-export function RecentCard({ title, subject = '', most = 6 }: { title: string; subject?: string; most?: number }) {
-  const story = useStory({ subject, kind: '', since: '', until: '', most });
+export function RecentCard({ title, subject = '', kind = '', most = 6 }: RecentProps) {
+  const story = useStory({ subject, kind, since: '', until: '', most });
   return (
     <Card
       title={title}
@@ -23,7 +31,7 @@ export function RecentCard({ title, subject = '', most = 6 }: { title: string; s
         {({ happenings }) =>
           happenings.length === 0 ? (
             <Empty icon={History} title="Nothing has happened">
-              Changes and failures appear here as they happen, and changes stay for 90 days.
+              What happens appears here at once, and changes stay for 90 days.
             </Empty>
           ) : (
             <ul class="story">

@@ -2,7 +2,7 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Happening } from '../../protocol/timeline.js';
 import { troublesOf } from '../link/cluster.js';
-import type { Tone } from '../ui/status.js';
+import type { Tone } from '../ui/tone.js';
 
 /** A rule may date its trouble a little after the first failure. */
 const EARLIER: Millis = 60_000;

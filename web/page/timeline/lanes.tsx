@@ -9,7 +9,7 @@ import { clustersOf, nearest, type Cluster, type Mark } from '../charts/marks.js
 import type { Period } from '../charts/period.js';
 import { toneOf } from '../story/tone.js';
 import { byUrgency } from '../ui/standing.js';
-import type { Tone } from '../ui/status.js';
+import type { Tone } from '../ui/tone.js';
 import type { Attention } from './attention.js';
 
 export const LANES: readonly (readonly [Kind, string])[] = [

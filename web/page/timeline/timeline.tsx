@@ -23,6 +23,10 @@ import { SubjectField } from './subject.js';
 /** As in `swarm timeline`. */
 const USUAL: Range = { since: '24h', until: '' };
 const HAPPENINGS_MAX = 1_000;
+const CHARTS = [
+  ['', 'Requests'],
+  ['resources', 'CPU and memory'],
+] as const;
 
 export function TimelineView() {
   const subject = param('subject');
@@ -71,13 +75,20 @@ function Load({ axis, subject, marks, isKnown }: { axis: Axis; subject: string; 
   const changes = useMemo(() => momentsOf(marks, 'changes'), [marks]);
   // A secret or a volume has a story, but no load.
   if (failure?.code === 'NOT_FOUND') return null;
+  const ofRoutes = all.charts.filter(({ unit }) => unit === 'requests/s');
+  const shown = ofRoutes.length > 0 && param('charts') !== 'resources' ? '' : 'resources';
   return (
     <Card>
+      {ofRoutes.length > 0 && (
+        <div class="timeline-chart-choice">
+          <Choice label="Charts" value={shown} options={CHARTS} onChange={(charts) => setParams({ charts })} />
+        </div>
+      )}
       {failure ? (
         <Failed failure={failure} />
       ) : (
         <div class="charts timeline-charts" aria-busy={isBusy}>
-          {all.charts.slice(0, 2).map((chart) => (
+          {(shown === '' ? ofRoutes : all.charts.slice(0, 2)).map((chart) => (
             <ChartView key={chart.title} axis={axis} all={all} chart={chart} marks={changes} />
           ))}
           <Ticks axis={axis} />

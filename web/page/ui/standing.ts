@@ -8,14 +8,15 @@ import {
   type Subject,
   type Trouble,
 } from '../link/cluster.js';
-import type { Standing, Tone } from './status.js';
+import type { Standing, Tone } from './tone.js';
 
 export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
 
-const WORDS_OF_RULES: Record<string, string> = {
+export const WORDS_OF_RULES: Record<string, string> = {
   node_down: 'Down',
   manager_unreachable: 'Unreachable',
   disk_full: 'Disk nearly full',
+  node_notice: 'Disk nearly full',
   memory_full: 'Memory nearly full',
   certificate_overdue: 'Certificate overdue',
   proxy_failed: 'Proxy failed',
@@ -36,11 +37,17 @@ const WORDS_OF_RULES: Record<string, string> = {
   site_certificate_missing: 'No certificate',
   deploy_failed: 'Deploy failed',
   deploy_rolled_back: 'Rolled back',
+  volume_unanswered: 'Waits for nodes',
+  volume_missing: 'Data missing',
+  volume_bypassed: 'Data not in use',
+  volume_split: 'Split',
+  volume_copy_left: 'Split',
   restore_failed: 'Restore failed',
   backup_damaged: 'Backup damaged',
   backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',
   backup_overdue: 'Backup overdue',
+  network_full: 'Nearly full',
 };
 
 /** Undefined: the rules find nothing. */
@@ -48,6 +55,15 @@ export function troubleWith(kind: Subject, name: string, troubles = troublesOf(k
   const [trouble] = troubles;
   const rule = trouble?.problems.find(({ labels }) => labels[kind] === name)?.rule ?? '';
   return trouble && { tone: toneOfTrouble(trouble), word: WORDS_OF_RULES[rule] ?? 'Needs a look' };
+}
+
+/** The same, for a part of it that only some rules are about. */
+export function troubleWithPart(kind: Subject, name: string, isAbout: (rule: string) => boolean): Standing | undefined {
+  const troubles = troublesOf(kind, name).flatMap((trouble) => {
+    const problems = trouble.problems.filter(({ rule, labels }) => labels[kind] === name && isAbout(rule));
+    return problems.length > 0 ? { ...trouble, problems } : [];
+  });
+  return troubleWith(kind, name, troubles);
 }
 
 const ACTIVITIES: Record<ServiceSummary['activity'], Standing | undefined> = {

@@ -2,13 +2,7 @@
 import './status.css';
 import { CircleCheck, CircleDashed, CircleMinus, OctagonAlert, TriangleAlert } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-
-export type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'idle';
-
-export interface Standing {
-  tone: Tone;
-  word: string;
-}
+import type { Standing, Tone } from './tone.js';
 
 const ICONS = { good: CircleCheck, busy: CircleDashed, warn: TriangleAlert, bad: OctagonAlert, idle: CircleMinus };
 

@@ -4,6 +4,7 @@ import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { parseTime } from '../../../lib/clock.js';
 import { ActionButton } from '../actions/act.js';
+import { actionOf } from '../actions/way-back.js';
 import { to } from '../address.js';
 import { serviceNamed, tasksOfService, troublesOf, type Subject, type Trouble } from '../link/cluster.js';
 import { now } from '../link/time.js';
@@ -15,7 +16,7 @@ import { sentenceCase, spanText } from './words.js';
 
 const TROUBLES_MAX = 5;
 const PROBLEMS_MAX = 4;
-const SUBJECTS = ['service', 'volume', 'node', 'stack'] as const;
+const SUBJECTS = ['service', 'volume', 'node', 'network', 'stack'] as const;
 
 /** Shows nothing if all is well with it. */
 export const TroublesOf = ({ kind, name }: { kind: Subject; name: string }) => (
@@ -118,15 +119,7 @@ function Remedies({ trouble, kind, name }: { trouble: Trouble; kind: Subject; na
   return (
     <div class="row">
       {back && (
-        <ActionButton
-          look="primary"
-          icon={Undo2}
-          action={
-            back.stack
-              ? { kind: 'roll-back-stack', stack: back.stack }
-              : { kind: 'roll-back', service: back.service, revision: back.revision }
-          }
-        >
+        <ActionButton look="primary" icon={Undo2} action={actionOf(back)}>
           {back.stack ? `Roll back stack ${back.stack}` : 'Roll back'}
         </ActionButton>
       )}
@@ -143,7 +136,7 @@ function Remedies({ trouble, kind, name }: { trouble: Trouble; kind: Subject; na
       <LinkButton icon={History} href={to.timeline({ subject: name })}>
         Timeline
       </LinkButton>
-      {!is_muted && kind !== 'volume' && (
+      {!is_muted && kind !== 'volume' && kind !== 'network' && (
         <ActionButton
           look="quiet"
           icon={BellOff}

@@ -2,7 +2,8 @@
 import type { Operation, Place, VolumeSummary } from '../../protocol/volumes.js';
 import { to } from '../address.js';
 import { troubleWith } from '../ui/standing.js';
-import { Status, type Standing } from '../ui/status.js';
+import { Status } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 
 export const OPERATIONS: Record<Operation['kind'], { noun: string; doing: string }> = {
   move: { noun: 'Move', doing: 'Moving' },
@@ -11,11 +12,10 @@ export const OPERATIONS: Record<Operation['kind'], { noun: string; doing: string
   test: { noun: 'Test of a restore', doing: 'Testing a restore' },
 };
 
-export function standingOfVolume({ id, operation, copies, home, isInUse, isShared }: VolumeSummary): Standing {
+export function standingOfVolume({ id, operation, home, isInUse, isShared }: VolumeSummary): Standing {
   const trouble = troubleWith('volume', id);
   if (trouble) return trouble;
   if (operation) return { tone: 'busy', word: OPERATIONS[operation.kind].doing };
-  if (copies.some(({ state }) => state === 'split')) return { tone: 'warn', word: 'Split' };
   if (!isInUse) return { tone: 'idle', word: 'Unused' };
   if (home && home.standing !== 'up' && !isShared) return { tone: 'warn', word: `Node ${home.standing}` };
   return { tone: 'good', word: 'In use' };

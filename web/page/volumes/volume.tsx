@@ -6,7 +6,8 @@ import { to } from '../address.js';
 import { useAnswer } from '../link/calls.js';
 import { Card, Facts, View } from '../ui/layout.js';
 import { Answered } from '../ui/states.js';
-import { Meter, Notice, Status, Tag, type Standing } from '../ui/status.js';
+import { Meter, Notice, Status, Tag } from '../ui/status.js';
+import type { Standing } from '../ui/tone.js';
 import { Table, type Column } from '../ui/table.js';
 import { Ago, Sentence } from '../ui/text.js';
 import { TroublesOf } from '../ui/troubles.js';
@@ -34,11 +35,6 @@ export function VolumeView({ name }: { name: string }) {
         {(volume) => (
           <>
             <TroublesOf kind="volume" name={volume.id} />
-            {volume.warnings.map((text) => (
-              <Notice key={text} tone="warn">
-                <Sentence text={text} />
-              </Notice>
-            ))}
             {volume.operation && <UnderWay {...volume.operation} />}
             <div class="columns">
               <div class="column">

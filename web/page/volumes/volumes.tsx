@@ -14,15 +14,19 @@ import { NodeOf, ServiceLinks, standingOfVolume } from './parts.js';
 const COLUMNS: Column<VolumeSummary>[] = [
   {
     header: 'Volume',
-    cell: ({ id }) => (
-      <a class="name" href={to.volume(id)}>
-        {id}
-      </a>
+    cell: ({ id, home, isShared }) => (
+      <>
+        <a class="name" href={to.volume(id)}>
+          {id}
+        </a>
+        {home && !isShared && <div class="narrow-only soft small">on {home.node}</div>}
+      </>
     ),
   },
   { header: 'State', cell: (volume) => <Status {...standingOfVolume(volume)} /> },
   {
     header: 'True copy',
+    class: 'wide-only',
     cell: ({ home, isShared }) =>
       home && !isShared ? <NodeOf place={home} /> : <span class="soft">{isShared ? 'shared' : 'none yet'}</span>,
   },
@@ -35,7 +39,7 @@ const COLUMNS: Column<VolumeSummary>[] = [
   { header: 'Services', class: 'wide-only', cell: ({ services }) => <ServiceLinks services={services} /> },
   {
     header: 'Last backup',
-    class: 'soft wide-only',
+    class: 'soft',
     cell: ({ lastBackupAt, hasBackups }) =>
       lastBackupAt ? <Ago time={lastBackupAt} /> : hasBackups ? 'none yet' : 'off',
   },

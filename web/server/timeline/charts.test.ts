@@ -41,3 +41,13 @@ test('charts: the heaviest services are those that have used most in the whole t
     ['steady6', 'steady5', 'steady4', 'steady3', 'steady2'],
   );
 });
+
+test('charts: the whole cluster has requests and errors where there are routes', async () => {
+  const titles = async (...lines: UsageLine[]) =>
+    (await charts('', [service('web', line('cpu', [1, 1]), ...lines)])).map(({ title }) => title);
+  assert.deepEqual(await titles(), ['Most CPU', 'Most memory']);
+  assert.deepEqual((await titles(line('requests', [5, 5]), line('errors', [0, 5]))).slice(2), [
+    'Most requests',
+    'Most errors',
+  ]);
+});

@@ -15,9 +15,13 @@ const ALWAYS = [
   { title: 'CPU', unit: 'cpus', measure: 'cpu' },
   { title: 'Memory', unit: 'bytes', measure: 'memory' },
 ] as const;
+const OF_ROUTES = [
+  { title: 'Requests', unit: 'requests/s', measure: 'requests' },
+  { title: 'Errors', unit: 'requests/s', measure: 'errors' },
+] as const;
+const COMPARED = [...ALWAYS, ...OF_ROUTES];
 const WHERE_MEASURED: readonly Plan[] = [
-  { title: 'Requests', unit: 'requests/s', names: { requests: '' } },
-  { title: 'Errors', unit: 'requests/s', names: { errors: '' } },
+  ...OF_ROUTES.map(({ measure, ...chart }) => ({ ...chart, names: { [measure]: '' } })),
   { title: 'Latency', unit: 'seconds', names: { latency: '' } },
   { title: 'Network', unit: 'bytes/s', names: { received: 'in', sent: 'out' } },
   { title: 'Disk', unit: 'bytes/s', names: { read: 'reads', written: 'writes' } },
@@ -33,7 +37,7 @@ export async function chartsOf(request: ChartsRequest, { cluster, call, clock }:
       since: timeOf('since', request.since, clock) || rfc3339(0),
       until: timeOf('until', request.until, clock),
       points: POINTS,
-      measures: isOfAll ? ALWAYS.map(({ measure }) => measure) : [],
+      measures: isOfAll ? COMPARED.map(({ measure }) => measure) : [],
     },
     call,
   );
@@ -63,7 +67,7 @@ function ofOne(series: UsageSeries | undefined): Chart[] {
 
 /** By what they have used in the whole time, so a job that ran for a minute does not displace the others. */
 function heaviest(all: readonly UsageSeries[]): Chart[] {
-  return ALWAYS.map(({ measure, ...chart }) => ({
+  const charts = COMPARED.map(({ measure, ...chart }) => ({
     ...chart,
     title: `Most ${measure === 'cpu' ? chart.title : measure}`,
     lines: all
@@ -76,6 +80,7 @@ function heaviest(all: readonly UsageSeries[]): Chart[] {
       .slice(0, HEAVIEST_MAX)
       .map(({ name, line }) => lineOf(name, line)),
   }));
+  return charts.filter(({ lines }, index) => index < ALWAYS.length || lines.length > 0);
 }
 
 const lineOf = (name: string, { means, mean, peak }: UsageLine): Line => ({

@@ -1,0 +1,6 @@
+export type Tone = 'good' | 'busy' | 'warn' | 'bad' | 'idle';
+
+export interface Standing {
+  tone: Tone;
+  word: string;
+}
