@@ -12,7 +12,7 @@ export type LogStorage = RaftStorage & Pick<LevelStorage, 'reseal'>;
 export interface ManagerDisk {
   raftLog(): LogStorage;
   /** `onLost` is called when the content is gone. */
-  history(name: 'timeline' | 'usage', onLost: () => void): HistoryDb;
+  history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
 }
 
 /** Sealed LevelDBs in one folder. */

@@ -1,7 +1,9 @@
 import type { Pieces } from '../lib/pieces.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import type { AgentSide } from './agent-side.js';
+import type { Contact } from './alerts/contact.js';
 import { IncidentLoop } from './alerts/incident-loop.js';
+import { OutageLoop } from './alerts/outage-loop.js';
 import { AutoUpdater } from './auto-update/auto-update.js';
 import { digestOnHub } from './auto-update/docker-hub.js';
 import { Autoscaler } from './autoscale/autoscaler.js';
@@ -34,13 +36,14 @@ interface Parts {
   asLeader: LoopOptions;
   term: LeaderTerm;
   callNode: CallNode;
+  contact: Contact;
   backup: () => Promise<Pieces>;
 }
 
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, backup } = parts;
+  const { foundation, agents, asLeader, term, callNode, contact, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
@@ -55,6 +58,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
     new IncidentLoop({ ...asLeader, measured: recentUse }),
+    new OutageLoop({ ...asLeader, contact }),
     new NewLeader({ ...asLeader, nodeId }),
     new LastLines({ ...asLeader, lines }),
     new RootRotationLoop(asLeader),

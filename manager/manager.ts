@@ -16,6 +16,7 @@ import { Control, Membership, NodeCa, Outages, Raft, TimelineCopies, UsageCopies
 import { PageCertificates } from './access/page-certificates.js';
 import { StoredSignIns } from './access/stored-sign-ins.js';
 import { serveAgents, type AgentSide } from './agent-side.js';
+import { Contact } from './alerts/contact.js';
 import { Autolock } from './autolock.js';
 import { rootsOf } from './ca/cluster.js';
 import { nodeCaHandlers, renewOwnCertificate } from './ca/node-ca.js';
@@ -72,6 +73,7 @@ export class Manager {
   readonly #leadership: Leadership;
   readonly #autolock: Autolock;
   readonly #noLeader: NoLeaderAlert;
+  readonly #contact: Contact;
   readonly #logs: MergedLogs;
   readonly #leaderLink: LeaderLink;
   #unwatch: Cancel = () => undefined;
@@ -102,7 +104,7 @@ export class Manager {
   }
 
   private constructor(options: ManagerOptions, foundation: Foundation) {
-    const { transport: dialer, keys, registry, clock, random, log, onFatal } = options;
+    const { transport: dialer, disk, keys, registry, clock, random, log, onFatal } = options;
     const { raft, raftTransport, storage, store, server, timeline, usage, barrier, leaderAddr } = foundation;
     const { identity } = dialer;
     const { view } = store;
@@ -113,7 +115,10 @@ export class Manager {
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
     const callNode = options.callNode ?? nodeCalls({ dial, view, clock });
-    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, backup: () => this.backup() });
+    const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
+    const backup = (): Promise<Pieces> => this.backup();
+    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, contact, backup });
+    this.#contact = contact;
     this.#options = options;
     this.#foundation = foundation;
     this.#agents = agents;
@@ -204,6 +209,7 @@ export class Manager {
     this.#leaderLink.hangUp();
     await timeline.close();
     await usage.close();
+    await this.#contact.stop();
   }
 
   #run(): void {
@@ -212,6 +218,7 @@ export class Manager {
     this.#agents.start();
     this.#autolock.start();
     this.#noLeader.start();
+    this.#contact.start();
     void this.usage.catchUp();
     this.#followCluster();
     group.onLeadership((leading) => this.#leadership.set(leading));

@@ -78,6 +78,7 @@ const NEVER_SHOWN = new Set([
   'excused',
   'volume_marks',
   'unsurveyed_nodes',
+  'last_outage',
 ]);
 
 /**

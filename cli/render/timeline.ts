@@ -4,6 +4,7 @@ import type { Zone } from '../../lib/time-zone.js';
 import { briefly } from '../../model/timeline/briefly.js';
 import { sentenceOf, toneOf, type Tone } from '../../model/timeline/sentences.js';
 import type { Item } from '../../model/timeline/story.js';
+import { tellingLines } from '../../model/timeline/telling-lines.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import { describeDifference } from '../../model/words/differences.js';
 import { ellipsis } from '../../lib/human.js';
@@ -61,12 +62,13 @@ export class TimelineText {
   }
 
   #lines(entry: TimelineEntry, deploy: TimelineEntry | undefined): string[] {
-    const { time, last_time, subject } = entry;
+    const { type, time, last_time, subject, facts } = entry;
     const [tone, indent] = [toneOf(entry), deploy ? '  ' : ''];
     const [day, clock = ''] = this.#dayAndClock(time);
     const asides = [
       deploy && day !== this.#dayAndClock(deploy.time)[0] && `on ${day}`,
       !deploy && entry.deploy > 0 && subject?.kind !== 'stack' && `in deploy ${entry.deploy} of ${entry.stack}`,
+      type === 'cluster.outage' && this.#span(facts['from'] ?? time, facts['to'] ?? time),
       last_time !== '' && this.#until(time, last_time),
       this.#style.details && subject?.kind === 'task' && subject.id !== '' && `task ${subject.id}`,
     ].filter(Boolean);
@@ -84,6 +86,12 @@ export class TimelineText {
 
   #dayAndClock(time: string): string[] {
     return localTime(parseTime(time), this.#style.zone).split(' ');
+  }
+
+  #span(from: string, to: string): string {
+    const [first, last] = [this.#dayAndClock(from), this.#dayAndClock(to)];
+    const skipped = first[0] === last[0] ? 1 : 0;
+    return `from ${first.slice(skipped).join(' ')} to ${last.slice(skipped).join(' ')}`;
   }
 
   #until(from: string, to: string): string {
@@ -107,10 +115,13 @@ export class TimelineText {
   }
 
   #logLines({ log_lines: all }: TimelineEntry): string[] {
-    const shown = this.#style.details ? all : all.slice(-LOG_LINES_MAX).map((line) => ellipsis(line, LINE_WIDTH));
-    const more = all.length - shown.length;
+    const { details } = this.#style;
+    const { from, to } = tellingLines(all, details ? all.length : LOG_LINES_MAX);
+    const shown = all.slice(from, to).map((line) => (details ? line : ellipsis(line, LINE_WIDTH)));
     const lines = shown.map((line) => `| ${line.replaceAll('\t', '    ')}`.trimEnd());
-    return more > 0 ? [`${more} earlier ${more === 1 ? 'line' : 'lines'} (--details)`, ...lines] : lines;
+    const more = (count: number, where: string): string[] =>
+      count > 0 ? [`${count} ${where} ${count === 1 ? 'line' : 'lines'} (--details)`] : [];
+    return [...more(from, 'earlier'), ...lines, ...more(all.length - to, 'later')];
   }
 
   #paint(role: keyof typeof COLOURS, text: string): string {

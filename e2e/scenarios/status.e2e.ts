@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../lab/run.js';
 import { Cluster } from './cluster.js';
@@ -15,7 +16,7 @@ const shop = (memory: string): string[] => [
   `    deploy: {resources: {limits: {memory: ${memory}}}, restart_policy: {delay: 1s}}`,
 ];
 
-test('status: tells what is wrong after a bad deploy, without a node, and without a majority', async (t) => {
+test('status: tells what is wrong after a bad deploy, without a node or a majority, and after a power cut', async (t) => {
   const cluster = await Cluster.up(t, 3, 3, 2);
   const { lab } = cluster;
   const file = folder(t);
@@ -40,6 +41,28 @@ test('status: tells what is wrong after a bad deploy, without a node, and withou
   );
   await cluster.swarm('stack', 'rollback', 'shop');
   await shows('h1', 0, /^All is well/);
+
+  const hosts = ['h1', 'h2', 'h3'];
+  await Promise.all(hosts.map((host) => lab.powerOff(host)));
+  const cut = Date.now();
+  await until('the power has been off for longer than any election', () => Date.now() - cut > 20_000);
+  const back = Date.now();
+  await Promise.all(hosts.map((host) => lab.boot(host)));
+  await Promise.all(hosts.map((host) => lab.startSwarmd(host)));
+  await shows('h2', 0, /^All is well.*The swarm was down from .* UTC: it had no leader for \d+ (second|minute)s/s);
+  const told = await cluster.swarm('timeline', '--problems', 'shop_web');
+  t.diagnostic(told);
+  assert.match(
+    told,
+    /! the swarm was down for \S+: it had no leader \(from .* to .*\)\n[^]*! shop_web.1 was killed on h/,
+  );
+  const spans = (await cluster.swarm('timeline', '--format', 'json'))
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { Type: string; Facts: { from: string; to: string } })
+    .filter(({ Type }) => Type === 'cluster.outage')
+    .map(({ Facts: { from, to } }) => Date.parse(from) <= cut && Date.parse(to) >= back);
+  assert.deepEqual(spans, [true]);
 
   await cluster.swarm('alert', 'silence', 'h3', '--for', '2h', '--comment', 'new disk');
   await lab.kill('h3', 'swarmd');

@@ -6,10 +6,14 @@
 import { once } from 'node:events';
 import { rfc3339, sleep, type Cancel, type Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
+import { capital } from '../../lib/human.js';
+import { OUTAGES_LEVEL } from '../../model/features/table.js';
+import { outageText } from '../../model/health/outage.js';
 import { nodeName } from '../../model/node/name.js';
 import { makeNotice } from '../../proto/alert-objects.js';
 import type { GetOutageResponse } from '../../proto/gen/swarm/v1/GetOutageResponse.js';
 import type { AlertChannel, Notice } from '../../proto/types.js';
+import { clusterLevel } from '../features/levels.js';
 import type { LoopOptions } from '../keyed-loop.js';
 import { KINDS } from './kinds/table.js';
 import { messageOfNotice } from './messages.js';
@@ -142,12 +146,18 @@ export class NoLeaderAlert {
   /** The new leader delivers it like any other notice. */
   async #storeAllClear(notice: Notice, { since, told }: Outage): Promise<void> {
     const { store, clock } = this.#options;
+    const minutes = Math.round((clock.now() - since) / 60_000);
+    // The new leader records the span, which may have begun before this manager was started.
+    if (clusterLevel(store.view) >= OUTAGES_LEVEL) await this.#waits(STORE_AGAIN_MS, this.#stopping.signal);
+    const outage = store.view.cluster()?.last_outage;
+    const span =
+      outage && outage.to > notice.since ? `. ${capital(outageText(outage))}` : `, after about ${minutes} min`;
     const object = makeNotice({
       ...notice,
       id: `${notice.id}-over`,
       kind: 'resolved',
       title: `Over: ${notice.title}`,
-      text: `The swarm has a leader again, after about ${Math.round((clock.now() - since) / 60_000)} min.`,
+      text: `The swarm has a leader again${span}.`,
       channel_ids: [...told],
     });
     for (let pause = 0; await this.#waits(pause, this.#stopping.signal); pause = STORE_AGAIN_MS) {

@@ -4,6 +4,8 @@ import { inspect } from 'node:util';
 import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import { callAs, twoStacks } from '../testing/roles.js';
 import { siteFiles } from '../testing/site-pem.js';
+import { SimClock } from '../../lib/clock.js';
+import { localStore } from '../testing/store.js';
 import { ofCluster } from '../timeline/derive/cluster.js';
 
 const KEY = 'c2VjcmV0LWtleQ';
@@ -22,7 +24,10 @@ test('route settings: the key of an external account is never shown, and outlast
   const { api, stored, set } = await start();
   const old = stored();
   const answer = await set({ acme: { eab_id: 'me', eab_key: KEY }, proxy: { image: 'haproxy:3' } });
-  const told = ofCluster({ action: 'update', kind: 'cluster', old, object: stored() });
+  const told = ofCluster(
+    { action: 'update', kind: 'cluster', old, object: stored() },
+    { events: [], view: localStore(new SimClock()).view },
+  );
   const read = await api.getCluster({}, callAs('admin'));
   for (const shown of [answer, told, read].map((value) => inspect(value, { depth: null }))) {
     assert.match(shown, /haproxy:3/);

@@ -33,17 +33,19 @@ export function rollbackOf(moment: Moment, stored: Service): Change & Pick<Servi
   return returnTo(moment, stored, spec);
 }
 
-/** Begins a rollback to `earlier`. The login for the registry does not go back. */
+/** Begins a rollback to `earlier`. The login for the registry does not go back. `isAutomatic`: no user has asked. */
 export function returnTo(
   moment: Moment,
   stored: Service,
   earlier: ServiceSpec,
+  isAutomatic = false,
 ): Change & Pick<Service, 'auto_update_status'> {
   const spec = withLastLogin(moment.view, stored, earlier);
   // A second rollback must not put aborted canaries into all slots.
   const previous_spec = standingOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
+  const message = isAutomatic ? 'automatic rollback of its stack' : 'manually requested rollback';
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
-  const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', 'manually requested rollback');
+  const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', message);
   return { spec, previous_spec, update_status, auto_update_status: statusWithLeftImage(stored, spec) };
 }
 

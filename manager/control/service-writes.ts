@@ -27,8 +27,11 @@ const BLANK = makeService({});
 /** Who asks for a change. */
 type Asker = Pick<Origin, 'author' | 'stack_revision'>;
 
-/** `skipsRun`: if the service is a job, it has done its work with this version before, and does not run. */
-type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean };
+/**
+ * `skipsRun`: if the service is a job, it has done its work with this version before, and does not run.
+ * `isAutomatic`: the leader goes back by itself.
+ */
+type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean; isAutomatic?: boolean };
 
 /** Completes a specification from a request, and checks all that does not depend on the store. */
 export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpec {
@@ -66,7 +69,7 @@ export function rollback(moment: Moment, stored: Service, by: Asker): StoreChang
 export function restoration(moment: Moment, stored: Service, earlier: ServiceSpec, by: Returning): StoreChange[] {
   const spec = restoredSpec(earlier, stored.spec);
   if (isSameVersion(spec, stored.spec)) return [];
-  const change = { ...returnTo(moment, stored, spec), run_skipped: isSkipped(spec, by) };
+  const change = { ...returnTo(moment, stored, spec, by.isAutomatic), run_skipped: isSkipped(spec, by) };
   return write(moment, stored, change, { ...by, cause: 'rolled_back' });
 }
 

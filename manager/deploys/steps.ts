@@ -4,6 +4,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { hasEnded } from '../../model/convergence/observed.js';
+import { isAutomaticRollback } from '../../model/revision/automatic.js';
 import { hasProvedItself } from '../../model/revision/stack-history.js';
 import { isSameVersion } from '../../model/revision/version.js';
 import { graceOf } from '../../model/service/defaults.js';
@@ -93,7 +94,8 @@ export function changesOf(occasion: Occasion, revision: StackRevision, step: Ste
   const by = { author: revision.author, stack_revision: revision.number };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
-  const returning = { ...by, skipsRun: target !== undefined && hasProvedItself(spec, target, history) };
+  const skipsRun = target !== undefined && hasProvedItself(spec, target, history);
+  const returning = { ...by, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live) return creation(occasion, occasion.newId(), withLogin(spec, login), returning);
   if (revision.cause === 'rolled_back') {
     return needsRestoring(live, spec) ? restoration(occasion, live, withLogin(spec, login), returning) : [];

@@ -1,7 +1,7 @@
 /** Folds equal entries of one minute into the first of them. Pure, so every manager shows the same. */
 import type { TimelineEntry } from '../../model/timeline/types.js';
 
-const FOLDED: ReadonlySet<string> = new Set(['task.failed', 'job.completed']);
+const FOLDED: ReadonlySet<string> = new Set(['task.failed', 'task.killed', 'job.completed']);
 
 export const minuteOf = ({ time }: TimelineEntry): string => time.slice(0, '2026-01-01T00:00'.length);
 

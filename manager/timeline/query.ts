@@ -1,6 +1,7 @@
 /** What a request asks for, and what its caller may see. Pure. */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { isOfProblem } from '../../model/timeline/problems.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
 import { codec } from '../../proto/messages.js';
@@ -39,6 +40,7 @@ export function matches(query: Query, entry: TimelineEntry): boolean {
   const { key, type, time, subject } = entry;
   if (key <= after || !overlaps(query, time, entry.last_time || time)) return false;
   if (events ? !entry.event : type === 'touched') return false;
+  if (query.problems && !isOfProblem(entry)) return false;
   if (types.length > 0 && !types.some((wanted) => type === wanted || type.startsWith(`${wanted}.`))) return false;
   if (subjects.length === 0 || type === 'gap') return true;
   return [entry.stack, entry.service, entry.node, subject?.name, subject?.id, ...entry.affected].some(

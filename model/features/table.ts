@@ -48,6 +48,7 @@ export const FEATURES: readonly Feature[] = [
     level: 8,
     marks: ['VolumeOperation.accept', 'BackupVolumeRequest.accept'],
   },
+  { name: 'the record of outages', level: 9, marks: ['Cluster.last_outage'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -64,3 +65,5 @@ export const ROLES_LEVEL = 6;
 export const ROUTES_LEVEL = 7;
 /** From this level on, a node keeps the marks of volumes, and stores suspect backups apart from the good ones. */
 export const MARKS_LEVEL = 8;
+/** From this level on, the leader records each time that the swarm had no leader. */
+export const OUTAGES_LEVEL = 9;

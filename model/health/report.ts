@@ -10,6 +10,7 @@ import { isJob } from '../service/mode.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
 import { loneTrouble } from './lone-trouble.js';
 import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
+import { recentOutage } from './outage.js';
 import type { Facts } from './problem.js';
 import { survey, type Survey } from './rules.js';
 import { labelsOf, storyOf } from './story.js';
@@ -41,7 +42,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
     trials: services.flatMap((service) => trialOf(service, facts) ?? []),
     silences,
     is_own_copy: outage !== undefined,
-    notes: outage === undefined ? notesOf(facts) : [],
+    notes: outage === undefined ? [...recentOutage(facts), ...notesOf(facts)] : [],
   };
 }
 

@@ -5,11 +5,12 @@ import type { EntryType } from './types.js';
 export const KINDS = ['changes', 'nodes', 'tasks', 'alerts'] as const;
 export type Kind = (typeof KINDS)[number];
 
-/** By the part of a type before its dot. All others are changes. */
+/** By the type, or by its part before the dot. All others are changes. */
 const OTHERS: ReadonlyMap<string, Kind> = new Map([
   ['node', 'nodes'],
   ['manager', 'nodes'],
   ['leader', 'nodes'],
+  ['cluster.outage', 'nodes'],
   ['task', 'tasks'],
   ['job', 'tasks'],
   ['incident', 'alerts'],
@@ -18,7 +19,7 @@ const OTHERS: ReadonlyMap<string, Kind> = new Map([
   ['alert_channel', 'alerts'],
 ]);
 
-export const kindOf = (type: string): Kind => OTHERS.get(type.split('.')[0] ?? '') ?? 'changes';
+export const kindOf = (type: string): Kind => OTHERS.get(type) ?? OTHERS.get(type.split('.')[0] ?? '') ?? 'changes';
 
 /** A gap may hide entries of any kind, so it belongs to all. */
 export const typesOf = (kind: Kind): EntryType[] =>

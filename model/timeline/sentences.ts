@@ -18,7 +18,8 @@ export type Tone = 'bad' | 'good' | 'plain';
 export function toneOf({ type, facts }: TimelineEntry): Tone {
   const isWanted = Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
   if (BAD.has(type) && !isWanted) return 'bad';
-  return GOOD.has(type) ? 'good' : 'plain';
+  // That the way back has worked does not make the deploy a success.
+  return GOOD.has(type) && !facts['automatic'] ? 'good' : 'plain';
 }
 
 const BAD: ReadonlySet<string> = new Set<EntryType>([
@@ -30,8 +31,10 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'manager.unreachable',
   'volume.failed',
   'managers_backup.failed',
+  'cluster.outage',
   'incident.opened',
   'task.failed',
+  'task.killed',
   'certificate.failed',
   'issuer.failed',
 ]);
@@ -65,13 +68,18 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
 
   'deploy.started': (e) =>
     fact(e, 'cause') === 'rolled_back'
-      ? `${did(e, 'rolled back')}${restored(e)} (now revision ${e.deploy})`
+      ? `${fact(e, 'automatic') ? `the managers rolled back ${thing(e)} automatically` : did(e, 'rolled back')}${restored(e)} (now revision ${e.deploy})`
       : `${did(e, 'deployed')} (revision ${e.deploy})`,
-  'deploy.succeeded': (e) => `the deploy of ${name(e)} succeeded`,
-  'deploy.failed': (e) => `the deploy of ${name(e)} failed${why(e)}`,
-  'deploy.superseded': (e) => `the deploy of ${name(e)} was superseded${why(e)}`,
+  'deploy.succeeded': (e) =>
+    fact(e, 'automatic') ? `${deploy(e)} completed: the change that failed is not in force` : `${deploy(e)} succeeded`,
+  'deploy.failed': (e) => `${deploy(e)} failed${why(e)}`,
+  'deploy.superseded': (e) => `${deploy(e)} was superseded${why(e)}`,
 
   'task.failed': failed,
+  'task.killed': (e) =>
+    e.repeats > 0
+      ? `${e.repeats + 1} tasks of ${e.service} were killed${onNode(e)}: their host or engine has stopped`
+      : `${name(e)} was killed${onNode(e)}: its host or engine has stopped`,
   'task.last_lines': (e) => `the last lines of ${name(e)}${onNode(e)}`,
   'task.visited': visited,
   'job.started': (e) => `${did(e, 'started', `job ${name(e)}`)}${times(e)}`,
@@ -113,6 +121,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'cluster.updated': (e) => did(e, 'updated', 'the swarm'),
   'cluster.rotated': (e) => did(e, 'replaced', ROTATED[fact(e, 'what')] ?? fact(e, 'what')),
   'cluster.recovered': () => 'the swarm was recovered, from a backup or with --force-new-cluster',
+  'cluster.outage': (e) => `the swarm was down for ${between(fact(e, 'from'), fact(e, 'to'))}: it had no leader`,
 
   'incident.opened': (e) => `an incident began: ${fact(e, 'title')}`,
   'incident.closed': (e) => `an incident ended${after(fact(e, 'since'), e.time)}: ${fact(e, 'title')}`,
@@ -166,10 +175,16 @@ const times = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats
 const signed = (e: TimelineEntry): string => `from ${fact(e, 'issuer')}, valid until ${fact(e, 'until').slice(0, 10)}`;
 const restored = (e: TimelineEntry): string => (fact(e, 'restores') ? ` to revision ${fact(e, 'restores')}` : '');
 
-/** Returns " after 4m12s", or "" if that is not known. */
-function after(from: string, to: string): string {
+/** Returns "4m12s", or "" if that is not known. */
+function between(from: string, to: string): string {
   const seconds = Math.round((parseTime(to) - parseTime(from)) / 1000);
-  return seconds > 0 ? ` after ${formatDuration(seconds * 1e9)}` : '';
+  return seconds > 0 ? formatDuration(seconds * 1e9) : '';
+}
+const after = (from: string, to: string): string => between(from, to) && ` after ${between(from, to)}`;
+
+function deploy(e: TimelineEntry): string {
+  if (fact(e, 'cause') !== 'rolled_back') return `the deploy of ${name(e)}`;
+  return `the ${fact(e, 'automatic') && 'automatic '}rollback of stack ${name(e)}`;
 }
 
 function updated(e: TimelineEntry): string {

@@ -11,6 +11,7 @@ export interface Item {
 
 const REPEATING: ReadonlySet<string> = new Set<EntryType>([
   'task.failed',
+  'task.killed',
   'task.visited',
   'job.started',
   'job.completed',

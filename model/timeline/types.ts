@@ -24,7 +24,8 @@ type Change =
   | 'canary.holding'
   | 'canary.switched'
   | 'canary.promoted'
-  | 'deploy.started' // the subject is the stack. cause: deployed or rolled_back; restores; services: those it changes
+  | 'deploy.started' // the subject is the stack. cause: deployed or rolled_back; restores; services: those it changes.
+  // The start and the end of a rollback have the cause, and automatic: "true" if no user has asked for it
   | 'deploy.succeeded' // message: which services were not tried
   | 'deploy.failed' // message
   | 'deploy.superseded' // message
@@ -60,6 +61,7 @@ type Change =
   | 'cluster.updated'
   | 'cluster.rotated' // what: worker_token, manager_token, unlock_key or root
   | 'cluster.recovered' // from a backup, or with --force-new-cluster
+  | 'cluster.outage' // it had no leader. from, to: times
   | 'incident.opened' // rule, severity, title, since
   | 'incident.closed' // the same
   | 'silence.created' // until, comment; what it silences is the entry's stack, service or node, or else the cluster
@@ -76,6 +78,7 @@ type Change =
 /** May come by the thousand. They have a budget of their own, so that they cannot push out a change. */
 const ACTIVITY = [
   'task.failed', // state: failed or rejected; exit_code, error, reason (model/reasons.ts)
+  'task.killed', // it has ended with its host or engine, or while its node was down
   'task.last_lines', // a note with `log_lines`
   'job.started', // the subject is the service
   'job.completed', // a task of a job has ended well

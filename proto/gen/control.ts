@@ -62,6 +62,7 @@ import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceI
 import type { DiskFillInput as _swarm_v1_DiskFillInput, DiskFill as _swarm_v1_DiskFill } from './swarm/v1/DiskFill.js';
 import type { DispatcherClient as _swarm_v1_DispatcherClient, DispatcherDefinition as _swarm_v1_DispatcherDefinition } from './swarm/v1/Dispatcher.js';
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
+import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from './swarm/v1/Downtime.js';
 import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as _swarm_v1_DrainPreview } from './swarm/v1/DrainPreview.js';
 import type { DrainedTaskInput as _swarm_v1_DrainedTaskInput, DrainedTask as _swarm_v1_DrainedTask } from './swarm/v1/DrainedTask.js';
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from './swarm/v1/Driver.js';
@@ -400,6 +401,7 @@ export interface ProtoGrpcType {
       DiskFill: MessageTypeDefinition<_swarm_v1_DiskFillInput, _swarm_v1_DiskFill>
       Dispatcher: SubtypeConstructor<typeof grpc.Client, _swarm_v1_DispatcherClient> & { service: _swarm_v1_DispatcherDefinition }
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>
+      Downtime: MessageTypeDefinition<_swarm_v1_DowntimeInput, _swarm_v1_Downtime>
       DrainPreview: MessageTypeDefinition<_swarm_v1_DrainPreviewInput, _swarm_v1_DrainPreview>
       DrainedTask: MessageTypeDefinition<_swarm_v1_DrainedTaskInput, _swarm_v1_DrainedTask>
       Driver: MessageTypeDefinition<_swarm_v1_DriverInput, _swarm_v1_Driver>

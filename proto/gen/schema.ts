@@ -1383,6 +1383,26 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 15
+        },
+        "last_outage": {
+         "type": "Downtime",
+         "id": 20
+        }
+       }
+      },
+      "Downtime": {
+       "fields": {
+        "from": {
+         "type": "string",
+         "id": 1
+        },
+        "to": {
+         "type": "string",
+         "id": 2
+        },
+        "is_told": {
+         "type": "bool",
+         "id": 3
         }
        }
       },
@@ -5248,6 +5268,10 @@ export const schema: object = {
         "only_new": {
          "type": "bool",
          "id": 9
+        },
+        "problems": {
+         "type": "bool",
+         "id": 10
         }
        }
       },

@@ -109,3 +109,30 @@ test('timeline: text of users is escaped for people, and unchanged for programs'
   const [first = ''] = (await timeline(...NIGHT, '--format', 'json')).out.split('\n');
   assert.equal((JSON.parse(first) as { Text: string }).Text, `${odd} updated service shop_web`);
 });
+
+test('timeline: --problems leaves out what went well, and an outage has its span in local time', async (t) => {
+  const facts = { from: at('23:30').time, to: at('23:32').time };
+  const timeline = await swarmWith(t, [
+    ...night,
+    { ...at('23:32'), type: 'cluster.outage', facts, affected: ['shop_web'] },
+    { ...at('23:33'), ...task, type: 'task.killed' },
+  ]);
+  const { out } = await timeline(...NIGHT, '--problems');
+  assert.doesNotMatch(out, /created|updated|scaled|deployed/);
+  assert.match(out, /\| Killed\n[^]*the deploy of shop failed[^]*node h2 came back/);
+  assert.match(out, /! the swarm was down for 2m0s: it had no leader \(from 00:30:00 to 00:32:00\)\n/);
+  assert.match(out, /! shop_web.1 was killed on h2: its host or engine has stopped\n$/);
+});
+
+test('timeline: the lines of a crash begin with the error above its stack trace', async (t) => {
+  const frames = Array.from({ length: 8 }, (_, line) => `    at start (/app/main.js:${line}:1)`);
+  const shown = async (log_lines: string[]): Promise<string> => {
+    const lines: Note = { ...at('22:01'), ...task, type: 'task.last_lines', log_lines };
+    return (await (await swarmWith(t, [{ ...at('22:01'), ...crash }, lines]))(...NIGHT)).out;
+  };
+  assert.match(
+    await shown(['starting', 'Error: no database', ...frames, "  code: 'DOWN'", '}', '', 'Node.js v22.0.0']),
+    /1 earlier line .*\n +\| Error: no database\n( +\| +at start.*\n){4} +8 later lines \(--details\)\n$/,
+  );
+  assert.match(await shown(['Error: retried', ...frames, 'a', 'b', 'c', 'giving up']), /\| giving up\n$/);
+});

@@ -5,6 +5,7 @@ import { DAY, zoneNamed, type Zone } from '../../../lib/time-zone.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { KINDS, typesOf } from '../../../model/timeline/kinds.js';
+import { isOfProblem } from '../../../model/timeline/problems.js';
 import { Story } from '../../../model/timeline/story.js';
 import type { EntryType, TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
@@ -23,6 +24,7 @@ interface Options {
   since?: string;
   until?: string;
   kind?: string;
+  problems?: boolean;
   follow?: boolean;
   details?: boolean;
   format?: string;
@@ -36,6 +38,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--since <time>', 'Begin at a time (e.g. "2026-01-31T22:00:00Z") or a while ago (e.g. "12h", "7d")')
     .option('--until <time>', 'End at a time, or a while ago')
     .option('--kind <kind>', `Only one kind of entries: ${KINDS.join(', ')}`)
+    .option('--problems', 'Only what went wrong, and when it was over')
     .option('-f, --follow', 'Go on with new entries as they happen')
     .option('--details', 'Show all settings, differences and log lines in full')
     .option('--format <string>', "Format each entry: 'json' or a Go template such as '{{.Time}} {{.Text}}'")
@@ -47,6 +50,7 @@ A name is that of a service, a stack, a node or another object, also of one that
 
 Examples:
   swarm timeline --since 12h
+  swarm timeline --problems --since 7d
   swarm timeline shop_web --since 7d --details`,
     )
     .action(app.action<Options>((names, options) => tell(app, names, options)));
@@ -55,7 +59,8 @@ Examples:
 async function tell(app: App, subjects: string[], options: Options): Promise<ExitCode> {
   const { io } = app;
   const types = options.kind === undefined ? [] : typesOf(parseWord('--kind', options.kind, KINDS));
-  const request = { ...periodOf(io, options), subjects, types, follow: options.follow === true };
+  const problems = options.problems === true;
+  const request = { ...periodOf(io, options), subjects, types, problems, follow: options.follow === true };
   const printer = options.format ? forPrograms(io, options.format) : forPeople(io, options.details === true);
   const interrupted = new AbortController();
   const forget = io.onInterrupt(() => interrupted.abort());
@@ -64,6 +69,8 @@ async function tell(app: App, subjects: string[], options: Options): Promise<Exi
   try {
     for await (const { entries, synced, no_majority } of read(app, request, interrupted.signal)) {
       for (const entry of entries) {
+        // An older manager sends all.
+        if (problems && !isOfProblem(entry)) continue;
         if (isPast) for (const name of namesIn(entry)) seen.add(name);
         printer.add(entry);
       }
@@ -138,6 +145,7 @@ const namesIn = ({ stack, service, node, subject, affected }: TimelineEntry): st
 interface Shown {
   subjects: readonly string[];
   types: string[];
+  problems: boolean;
   since: string;
   until: string;
   /** The names in the entries that were shown. */
@@ -146,7 +154,8 @@ interface Shown {
 }
 
 /** Says why entries may be missing, or why there are none. Throws NOT_FOUND. */
-async function remark(app: App, { subjects, types, since, until, seen, hasMajority }: Shown): Promise<void> {
+async function remark(app: App, shown: Shown): Promise<void> {
+  const { subjects, types, problems, since, until, seen, hasMajority } = shown;
   const say = (line: string): void => app.io.err(asLines([line]));
   const local = (time: string): string => localTime(parseTime(time), zoneOf(app.io));
   if (!hasMajority) {
@@ -159,12 +168,12 @@ async function remark(app: App, { subjects, types, since, until, seen, hasMajori
       );
   }
   const period = until === '' ? `since ${local(since)}` : `from ${local(since)} to ${local(until)}`;
-  const none = `no entries${types.length > 0 ? ' of this kind' : ''} ${period}`;
+  const none = `no ${problems ? 'problems' : 'entries'}${types.length > 0 ? ' of this kind' : ''} ${period}`;
   if (subjects.length === 0 && seen.size === 0) say(`The timeline has ${none}.`);
   for (const name of subjects.filter((each) => !seen.has(each))) {
     const last = await lastEntry(app, name, types);
     if (!last) await checkExists(app, name, hasMajority);
-    say(`${name} has ${none}.${last ? ` Its latest is from ${local(last.time)}.` : ''}`);
+    say(`${name} has ${none}.${last && !problems ? ` Its latest is from ${local(last.time)}.` : ''}`);
   }
 }
 

@@ -1,4 +1,5 @@
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { WAS_DOWN } from '../../../model/health/outage.js';
 import { HTTP, request } from '../http.js';
 import type { ChannelKind, Message } from '../types.js';
 
@@ -24,7 +25,8 @@ export const alertmanager: ChannelKind = {
       annotations: { summary: title, description: text },
       // `since` may be by the clock of another manager, and an alert that ends before it starts is refused.
       startsAt: rfc3339(Math.min(parseTime(since) || attempt.now, attempt.now)),
-      endsAt: rfc3339(attempt.now + LASTS[kind]),
+      // Alertmanager tells nobody of an alert that has ended before it arrives.
+      endsAt: rfc3339(attempt.now + LASTS[rule === WAS_DOWN ? 'test' : kind]),
     };
     return request(attempt, { url, body: JSON.stringify([alert]) });
   },

@@ -1,8 +1,11 @@
 /** The cluster's settings. Of its tokens and keys, only the fact of a change is told. */
+import { STACK_LABEL } from '../../../model/labels.js';
+import { nodeName } from '../../../model/node/name.js';
 import { differences } from '../../../model/words/differences.js';
 import { always, at, duration, hidden, list, mapping, message, plain, withDefault } from '../../../model/words/rows.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
-import type { EventOf, Told } from './told.js';
+import type { StoreView } from '../../store/types.js';
+import type { Context, EventOf, Told } from './told.js';
 
 const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
   labels: at('labels', mapping()),
@@ -37,13 +40,17 @@ const ROTATED: Readonly<Record<string, (cluster: Cluster) => string>> = {
   root: ({ root_ca }) => root_ca.digest,
 };
 
-export function ofCluster(event: EventOf<'cluster'>): Told[] {
+export function ofCluster(event: EventOf<'cluster'>, { view }: Context): Told[] {
   const { object: now } = event;
   const subject = { kind: 'cluster', id: now.id, name: now.spec.name };
   if (event.action !== 'update') return event.action === 'create' ? [{ subject, type: 'cluster.created' }] : [];
   const { old } = event;
   const told: Told[] = [];
   if (old.recovered_at !== now.recovered_at) told.push({ subject, type: 'cluster.recovered' });
+  if (now.last_outage && now.last_outage.to !== old.last_outage?.to) {
+    const { from, to } = now.last_outage;
+    told.push({ subject, type: 'cluster.outage', facts: { from, to }, affected: allNames(view) });
+  }
   const changed = differences(settings, settingsOf(old), settingsOf(now));
   if (changed.length > 0) told.push({ subject, type: 'cluster.updated', differences: changed });
   for (const [what, valueOf] of Object.entries(ROTATED)) {
@@ -52,4 +59,9 @@ export function ofCluster(event: EventOf<'cluster'>): Told[] {
       told.push({ subject, type: 'cluster.rotated', facts: { what } });
   }
   return told;
+}
+
+function allNames({ services, nodes }: StoreView): string[] {
+  const names = [...services.values()].flatMap(({ spec }) => [spec.name, spec.labels[STACK_LABEL] ?? []]);
+  return [...new Set([...names.flat(), ...[...nodes.values()].map((node) => nodeName(node))])].sort();
 }

@@ -4,6 +4,7 @@ import { rfc3339, SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import { makeAlertChannel, makeIncident } from '../../../proto/alert-objects.js';
 import {
@@ -97,12 +98,25 @@ test('entries: a deploy names its author and its number in all that it does, up 
     'task.failed web.1 state=failed',
     'update.paused web #3',
     'deploy.failed shop by eve #3',
-    'deploy.started shop #4 cause=rolled_back restores=2 services=web',
+    'deploy.started shop #4 cause=rolled_back automatic=true restores=2 services=web',
     'service.updated web #4 cause=rolled_back restores=2 image:web:bad>web:2',
     'update.rollback_started web #4',
     'update.rollback_completed web #4',
-    'deploy.succeeded shop #4',
+    'deploy.succeeded shop #4 cause=rolled_back automatic=true',
   ]);
+  const rollback = all.filter(({ deploy, type }) => deploy === 4 && /^deploy|rollback_started/.test(type));
+  assert.deepEqual(
+    rollback.map((entry) => `${toneOf(entry)}: ${sentenceOf(entry)}`),
+    [
+      'plain: the managers rolled back stack shop automatically to revision 2 (now revision 4)',
+      'plain: the rollback of web began: automatic rollback of its stack',
+      'plain: the automatic rollback of stack shop completed: the change that failed is not in force',
+    ],
+  );
+  assert.deepEqual(
+    all.filter((entry) => matches(queryOf({ problems: true }), entry)).map(({ type }) => type),
+    ['task.failed', 'update.paused', 'deploy.failed', 'deploy.started', 'deploy.succeeded'],
+  );
   assert.deepEqual([...new Set(all.filter(({ type }) => type !== 'touched').map(({ stack }) => stack))], ['shop']);
   assert.deepEqual(
     all.filter(({ type }) => type === 'service.updated').map(({ loop, revision }) => `${loop} ${revision}`),
@@ -200,7 +214,7 @@ test('entries: the loss and the return of a node are found under the services th
   await put('node', node('ready'));
   const about = (name: string): string[] =>
     all.filter((entry) => matches(queryOf({ subjects: [name] }), entry)).map(({ type }) => type);
-  const both = ['node.down', 'node.back'];
+  const both = ['node.down', 'task.killed', 'node.back'];
   assert.deepEqual(['web', 'shop', 'ended', 'elsewhere'].map(about), [both, both, [], []]);
 });
 

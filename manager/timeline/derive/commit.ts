@@ -62,7 +62,7 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
     case 'backup_target':
       return ofBackupTarget(event);
     case 'cluster':
-      return ofCluster(event);
+      return ofCluster(event, context);
     case 'incident':
       return ofIncident(event);
     case 'silence':

@@ -2,6 +2,7 @@
 import { STACK_LABEL } from '../../../model/labels.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
 import { taskReason, updateReason } from '../../../model/reasons.js';
+import { isAutomaticRollback } from '../../../model/revision/automatic.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
 import { canaryPhase } from '../../../model/service/canary.js';
@@ -104,21 +105,24 @@ export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
   if (event.action === 'remove' || cause === 'found') return [];
   const common = { subject: { kind: 'stack', id: stack, name: stack }, stack, deploy: number, author };
   const services = steps.map(({ service }) => service).join(' ');
+  const kind = { cause, automatic: isAutomaticRollback(event.object) };
   const start: Told[] =
-    event.action === 'create' ? [{ ...common, type: 'deploy.started', facts: { cause, restores, services } }] : [];
+    event.action === 'create' ? [{ ...common, type: 'deploy.started', facts: { ...kind, restores, services } }] : [];
   if (state === 'applying' || state === 'converging' || (event.action === 'update' && event.old.state === state))
     return start;
   // The message of an untried deploy says so.
-  return [...start, { ...common, type: `deploy.${state === 'untried' ? 'succeeded' : state}`, facts: { message } }];
+  const facts = { ...(cause === 'rolled_back' && kind), message };
+  return [...start, { ...common, type: `deploy.${state === 'untried' ? 'succeeded' : state}`, facts }];
 }
 
 /** Most writes of a cluster come through here, and leave at the first or second check. */
 export function ofTask(event: EventOf<'task'>, { view }: Context): Told[] {
   const { object: task } = event;
   const { state, err, container_status: container, unheard } = task.status;
-  if (state !== 'failed' && state !== 'rejected' && !(state === 'complete' && task.job_iteration)) return [];
-  // An unheard task has ended with its node, which has an entry of its own.
-  if (event.action !== 'update' || event.old.status.state === state || unheard) return [];
+  if (state !== 'failed' && state !== 'rejected' && state !== 'complete') return [];
+  if (event.action !== 'update' || event.old.status.state === state) return [];
+  if (unheard) return state === 'rejected' ? [] : [{ ...aboutTask(view, task), type: 'task.killed' }];
+  if (state === 'complete' && !task.job_iteration) return [];
   const common = aboutTask(view, task);
   if (state === 'complete') return [{ ...common, type: 'job.completed' }];
   const facts = { state, exit_code: container?.exit_code, error: err, reason: taskReason(task.status) };

@@ -15,7 +15,7 @@ const sorted = (records: Records, isWanted: (key: string) => boolean): [string, 
 /** The folder of a manager. */
 export class RaftFolder {
   readonly log = Object.assign(new MemoryStorage(), { reseal: done });
-  readonly #histories = { timeline: history(), usage: history() };
+  readonly #histories = { timeline: history(), usage: history(), contact: history() };
 
   openedBy(process: Process): ManagerDisk {
     return { raftLog: () => process.reach(this.log), history: (name) => this.#histories[name] };

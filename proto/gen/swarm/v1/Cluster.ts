@@ -4,6 +4,7 @@ import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Versi
 import type { ClusterSpecInput as _swarm_v1_ClusterSpecInput, ClusterSpec as _swarm_v1_ClusterSpec } from '../../swarm/v1/ClusterSpec.js';
 import type { RootCaInput as _swarm_v1_RootCaInput, RootCa as _swarm_v1_RootCa } from '../../swarm/v1/RootCa.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from '../../swarm/v1/ApiCa.js';
+import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from '../../swarm/v1/Downtime.js';
 
 export interface ClusterInput {
   'id'?: (string);
@@ -21,6 +22,7 @@ export interface ClusterInput {
   'feature_level'?: (number);
   'recovered_at'?: (string);
   'unsurveyed_nodes'?: (string)[];
+  'last_outage'?: (_swarm_v1_DowntimeInput | null);
 }
 
 export interface Cluster {
@@ -39,4 +41,5 @@ export interface Cluster {
   'feature_level': (number);
   'recovered_at': (string);
   'unsurveyed_nodes': (string)[];
+  'last_outage': (_swarm_v1_Downtime | null);
 }

@@ -11,6 +11,7 @@ export interface TimelineRequestInput {
   'after'?: (string);
   'events'?: (boolean);
   'only_new'?: (boolean);
+  'problems'?: (boolean);
 }
 
 export interface TimelineRequest {
@@ -23,4 +24,5 @@ export interface TimelineRequest {
   'after': (string);
   'events': (boolean);
   'only_new': (boolean);
+  'problems': (boolean);
 }

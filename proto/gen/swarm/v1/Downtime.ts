@@ -1,0 +1,14 @@
+// Original file: proto/objects.proto
+
+
+export interface DowntimeInput {
+  'from'?: (string);
+  'to'?: (string);
+  'is_told'?: (boolean);
+}
+
+export interface Downtime {
+  'from': (string);
+  'to': (string);
+  'is_told': (boolean);
+}
