@@ -116,6 +116,8 @@ export class ClusterState {
   readonly #entries = new Map<string, Entry>();
   /** Waiting tasks that follow another one. */
   readonly #followers = new Set<Entry>();
+  /** Waiting tasks of replicated services that may start beside an old task of their slot. */
+  readonly #overlapping = new Set<Entry>();
 
   /** Copies the store as it is at the first step. The caller applies the events since then. */
   static *of(view: StoreView, clock: Pick<Clock, 'now'>): Steps<ClusterState> {
@@ -142,6 +144,15 @@ export class ClusterState {
   /** Returns the waiting tasks that start after another one of their slot has ended. */
   *followers(): Generator<Task, void> {
     for (const { task } of this.#followers) yield task;
+  }
+  /** Returns the wanted tasks that stop when a waiting task of their slot runs, as in a start-first update. */
+  *outgoing(): Generator<{ task: Task; node: NodeInfo }, void> {
+    for (const { task } of this.#overlapping) {
+      for (const { id } of this.view.tasks.bySlot(task.service_id, task.slot)) {
+        const old = this.placed(id);
+        if (old && isWanted(old.task)) yield old;
+      }
+    }
   }
   /** Returns the task and its node while it takes up room there. */
   placed(taskId: string): { task: Task; node: NodeInfo } | undefined {
@@ -230,6 +241,7 @@ export class ClusterState {
     if (!entry) this.#entries.set(task.id, here);
     if (holder instanceof NodeInfo) return holder.add(task);
     if (task.follows !== '') this.#followers.add(here);
+    else if (task.slot !== 0 && task.desired_state === 'ready') this.#overlapping.add(here);
     holder.add(here);
     this.setDue(holder);
   }
@@ -272,6 +284,7 @@ export class ClusterState {
     }
     holder.remove(entry);
     this.#followers.delete(entry);
+    this.#overlapping.delete(entry);
     if (holder.volumes.length > 0) this.#freeKeptRoom();
     if (!holder.isEmpty) return;
     this.#groups.delete(holder.key);

@@ -247,7 +247,8 @@ class Pass {
       tree = treeOf(suitable, readers);
       this.#trees.set(key, tree);
     }
-    return candidates(tree, readers, this.#state.tally.standing(task, this.#now));
+    const standing = this.#predecessors.afterwards(task, this.#state.tally.standing(task, this.#now));
+    return candidates(tree, readers, standing);
   }
 
   #fits(task: Task, demands: Demands, node: NodeInfo): boolean {
