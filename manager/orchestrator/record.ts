@@ -14,7 +14,7 @@ import { runsReady } from '../../model/task/readiness.js';
 import { isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import type { Moment } from './plan.js';
 import { crashesUpTo, STEADY_MS } from './restart.js';
-import { endedByItself, hasEnded, isDirty } from './task.js';
+import { endedByItself, hasEnded, isDirty, isDone } from './task.js';
 import { retryAt } from './turns.js';
 import { rulesOf } from './update-rules.js';
 import { waitsUntil } from './wait.js';
@@ -158,9 +158,4 @@ function isSteady(task: Task, service: Service, now: Millis): boolean {
   if (endedByItself(task)) return parseTime(task.updated_at) >= provenAt(task, service);
   const until = hasEnded(task) ? parseTime(task.updated_at) : now;
   return until - parseTime(task.running_since) >= STEADY_MS;
-}
-
-/** Whether the task ended well, and its policy does not replace it. */
-function isDone({ status, job_iteration, spec }: Task): boolean {
-  return status.state === 'complete' && (job_iteration !== null || (spec.restart_policy?.condition ?? 'any') !== 'any');
 }

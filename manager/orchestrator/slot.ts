@@ -22,6 +22,7 @@ import {
   fitsNoMore,
   hasOpenNode,
   isDirty,
+  isDone,
   isLost,
   isMisplaced,
   isRefused,
@@ -64,8 +65,8 @@ export function closeSlot(plan: Plan, slot: Slot): void {
  * `service ps`.
  */
 export function dismiss(plan: Plan, task: Task, why?: TaskError): void {
-  const isDone = task.job_iteration !== null && task.status.state === 'complete';
-  plan.desire(task, isDone ? 'complete' : 'shutdown', why);
+  const isCompleted = task.job_iteration !== null && task.status.state === 'complete';
+  plan.desire(task, isCompleted ? 'complete' : 'shutdown', why);
 }
 
 /**
@@ -169,6 +170,11 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
   for (const task of gone) {
     const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
     dismiss(plan, task, whyOffVolume(task, service, view) ?? (isUnfit ? NODE_UNFIT : undefined));
+  }
+  // With start-first, the old task waits for a successor that runs. One that has done its work has taken over too.
+  if (hasFailed && isDone(last) && !last.canary && !isDirty(last, service, view)) {
+    const isOld = (task: Task): boolean => isWanted(task) && !gone.includes(task) && isDirty(task, service, view);
+    for (const task of slot.tasks.filter(isOld)) dismiss(plan, task);
   }
   if (needsSuccessor) fillWith(plan, service, slot, hasFailed || restartsAt > now ? restartsAt : undefined);
 }

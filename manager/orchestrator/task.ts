@@ -25,6 +25,11 @@ export function endedByItself({ status: { state, unheard } }: Task): boolean {
   return !unheard && isOwnEnd(state);
 }
 
+/** Whether the task ended well, and its policy does not replace it. */
+export function isDone({ status, job_iteration, spec }: Task): boolean {
+  return status.state === 'complete' && (job_iteration !== null || (spec.restart_policy?.condition ?? 'any') !== 'any');
+}
+
 /** Whether the task was told to stop because a user has stopped its service. */
 export const endedWithService = (task: Task | undefined): boolean =>
   task?.desired_state === 'shutdown' && taskReason(task.status) === 'service_stopped';

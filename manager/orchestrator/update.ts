@@ -21,7 +21,7 @@ import type { Moment, Plan, Slot } from './plan.js';
 import { statusToRetry, statusWithLeftImage, trialOf } from './record.js';
 import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
-import { endedByItself, isDirty, isLost, isRefused, serves } from './task.js';
+import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from './task.js';
 import { rulesOf, type UpdateRules } from './update-rules.js';
 import { sharesCopy } from './volumes.js';
 import { waitsUntil } from './wait.js';
@@ -392,8 +392,8 @@ export function settledAt(task: Task): Millis | undefined {
   return endedByItself(task) ? parseTime(task.updated_at) : undefined;
 }
 
-/** Whether the task ended by itself before it ran, or within the monitoring period after its start. */
+/** Whether the task ended by itself before it ran, or within the monitoring period, and had not done its work. */
 function hasFailed(task: Task, { failsWithin }: UpdateRules): boolean {
-  if (!endedByItself(task)) return false;
+  if (!endedByItself(task) || isDone(task)) return false;
   return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) <= failsWithin;
 }
