@@ -114,3 +114,23 @@ test('the job goes away with its key, without --prune', () => {
     'update st_web',
   ]);
 });
+
+test('depends_on may name the job, and then waits for its success', () => {
+  for (const form of ['[web-pre-deploy]', '{web-pre-deploy: {condition: service_completed_successfully}}']) {
+    const loaded = load(web(`x-pre-deploy: a, depends_on: ${form}`, ` worker: {image: b, depends_on: ${form}}`));
+    const awaited = [{ service: 'st_web-pre-deploy', condition: 'completed', required: true }];
+    assert.deepEqual(
+      ['worker', 'web', 'web-pre-deploy'].map((key) => serviceSpec(loaded, key).depends_on),
+      [awaited, awaited, []],
+    );
+  }
+  const db = ' db: {image: b, depends_on: [web-pre-deploy]}';
+  assert.match(
+    refusal(() => load(web('x-pre-deploy: a, depends_on: [db]', db))),
+    /services wait for each other/,
+  );
+  assert.match(
+    refusal(() => load(web('init: true', db))),
+    /there is no such service/,
+  );
+});

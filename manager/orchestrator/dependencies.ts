@@ -10,6 +10,7 @@ import { STACK_LABEL } from '../../model/labels.js';
 import { taskReason } from '../../model/reasons.js';
 import { deployOf, hasBeenTried, hasGoneBack, lastTaskChange } from '../../model/revision/service-history.js';
 import { hasProvedItself, isBehind } from '../../model/revision/stack-history.js';
+import { isSameTask } from '../../model/revision/version.js';
 import { jobSize } from '../../model/service/mode.js';
 import type { ServiceDependency, Service, ServiceRevision, Task } from '../../proto/types.js';
 import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
@@ -19,6 +20,7 @@ import { hasAddresses } from '../../model/network/needs.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isGlobal, isJob } from '../../model/service/job-runs.js';
+import { inheritedMigrations } from './migrations.js';
 import { outageOf } from './outage.js';
 import type { Moment, Plan, Waits } from './plan.js';
 import { sideOf, tasksOfSlot } from './reap.js';
@@ -34,7 +36,8 @@ const MESSAGE_PERIOD_MS: Millis = 1_000;
 export function waitsOf(moment: Moment, service: Service): Waits | undefined {
   const { depends_on } = service.spec;
   if (depends_on.length === 0 || isLetThrough(service, moment.view)) return undefined;
-  const unmet = depends_on.flatMap((dependency) => {
+  const migrations = hasStartedBefore(service, moment.view) ? [] : inheritedMigrations(service, moment.view);
+  const unmet = [...depends_on, ...migrations].flatMap((dependency) => {
     const found = unmetOf(dependency, service, moment);
     return found ? { ...found, service: dependency.service } : [];
   });
@@ -110,11 +113,19 @@ function dependsOn({ spec }: Service, name: string, view: StoreView, seen = new 
 function isLetThrough(service: Service, view: StoreView): boolean {
   const history = view.serviceRevisions.byService(service.id);
   if (isRollingBack(service) && (history.length === 0 || hasBeenTried(history))) return true;
+  return hasLetThrough(service, view, (task) => !isDirty(task, service, view));
+}
+
+/** A forced restart and a run of a schedule bring no new code, so the migrations of others do not concern them. */
+const hasStartedBefore = (service: Service, view: StoreView): boolean =>
+  hasLetThrough(service, view, (task) => isSameTask(task.spec, service.spec.task_template));
+
+function hasLetThrough({ id }: Service, view: StoreView, isOfVersion: (task: Task) => boolean): boolean {
   // A version that is deployed a second time waits again, although its tasks of the first time may still be stored.
-  const since = lastTaskChange(history)?.spec_version.index ?? 0;
+  const since = lastTaskChange(view.serviceRevisions.byService(id))?.spec_version.index ?? 0;
   const isOfThisTime = (task: Task): boolean => isWanted(task) || task.spec_version.index >= since;
-  for (const task of view.tasks.byService(service.id))
-    if (hasBeenPastNew(task) && isOfThisTime(task) && !isDirty(task, service, view)) return true;
+  for (const task of view.tasks.byService(id))
+    if (hasBeenPastNew(task) && isOfThisTime(task) && isOfVersion(task)) return true;
   return false;
 }
 

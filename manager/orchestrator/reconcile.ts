@@ -50,7 +50,8 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   }
   plan.isResuming = isResuming(service, view);
   plan.waits = waitsOf(plan, service);
-  if (plan.waits) plan.heeded.push(...service.spec.depends_on.map((dependency) => dependency.service));
+  if (plan.waits)
+    plan.heeded.push(...new Set([...service.spec.depends_on.map((one) => one.service), ...plan.waits.services]));
   if (isJob(service)) reconcileJob(plan, service);
   else reconcileService(plan, service);
   admit(plan, service);

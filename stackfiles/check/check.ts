@@ -4,7 +4,7 @@ import { checkForManagers } from './managers.js';
 import { checkNetworks, defineIt } from './networks.js';
 import { checkRoutes } from './routes.js';
 import { checkVolumePolicies } from './volume-policies.js';
-import { preDeployName } from '../convert/pre-deploy.js';
+import { ownerOfJob, preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
 import type { Position, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
@@ -204,7 +204,7 @@ function checkGrants(project: Project, service: ServiceConfig, { path, at, itemA
 
 function checkDependencies(project: Project, service: ServiceConfig, { path, at, problem }: Check): void {
   for (const [name, { required }] of Object.entries(service.depends_on ?? {})) {
-    if (Object.hasOwn(project.services, name) || !required) continue;
+    if (Object.hasOwn(project.services, name) || ownerOfJob(project.services, name) || !required) continue;
     const others = Object.keys(project.services).filter((other) => `services.${other}` !== path);
     const meant = suggestion(name, others);
     const why = project.source.places.has(`services.${name}`)
@@ -254,9 +254,12 @@ function checkCycles({ services, source }: Project, { problems }: ReadContext): 
   }
 }
 
+/** The job of `x-pre-deploy` waits for the same services as its owner, so the owner stands for it. */
 function dependenciesOf(services: Project['services'], name: string): string[] {
   const { depends_on = {} } = services[name] ?? {};
   return Object.keys(depends_on)
+    .filter((other) => ownerOfJob(services, other) !== name)
+    .map((other) => ownerOfJob(services, other) ?? other)
     .filter((other) => Object.hasOwn(services, other))
     .reverse();
 }

@@ -18,7 +18,7 @@ import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { Project } from '../project.js';
 import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
-import { withPreDeploy } from './pre-deploy.js';
+import { ownerOfJob, withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -67,7 +67,7 @@ function convertService(
     update_config: convertUpdate(deploy.update_config, isUnwatched(deploy)),
     rollback_config: convertUpdate(deploy.rollback_config),
     endpoint_spec: { mode: deploy.endpoint_mode ?? 'vip', ports: convertPorts(ports) },
-    depends_on: convertDependencies(service.depends_on, stack),
+    depends_on: convertDependencies(service, project, stack),
     ...(deploy['x-rebalance'] === 'on-join' && { rebalance: 'rebalance_on_join' }),
     autoscale: convertAutoscale(deploy['x-autoscale']),
     canary: convertCanary(deploy['x-canary']),
@@ -173,11 +173,16 @@ const conditions = {
   service_completed_successfully: 'completed',
 } as const;
 
-function convertDependencies(dependencies: ServiceConfig['depends_on'] = {}, stack: string): ServiceDependencyInput[] {
-  return Object.entries(dependencies)
+/** A migration is of use only when it has succeeded, so the short form waits for that too. */
+function convertDependencies(
+  { depends_on = {} }: ServiceConfig,
+  { services }: Project,
+  stack: string,
+): ServiceDependencyInput[] {
+  return Object.entries(depends_on)
     .map(([key, { condition, required }]) => ({
       service: `${stack}_${key}`,
-      condition: conditions[condition],
+      condition: ownerOfJob(services, key) === undefined ? conditions[condition] : ('completed' as const),
       required,
     }))
     .sort((a, b) => (a.service < b.service ? -1 : 1));

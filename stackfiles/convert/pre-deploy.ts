@@ -1,9 +1,18 @@
 /** `x-pre-deploy` is short for a job with the settings of its service, and a `depends_on` that waits for the job. */
 import { EXEC_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { Project } from '../project.js';
+
+const SUFFIX = '-pre-deploy';
 
 /** Returns the name of the job. It works for keys and for full names. */
-export const preDeployName = (service: string): string => `${service}-pre-deploy`;
+export const preDeployName = (service: string): string => `${service}${SUFFIX}`;
+
+/** Returns the key of the service whose job has this name. Undefined: there is no such job. */
+export function ownerOfJob(services: Project['services'], name: string): string | undefined {
+  const key = name.slice(0, -SUFFIX.length);
+  return name.endsWith(SUFFIX) && services[key]?.['x-pre-deploy'] ? key : undefined;
+}
 
 /** Other labels of a service may tell a proxy to send requests to it. */
 const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_LABEL];
@@ -13,7 +22,8 @@ const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_L
  * a new version, such as the number of replicas.
  */
 export function withPreDeploy(service: ServiceSpecInput, command: string[]): ServiceSpecInput[] {
-  const { name = '', labels = {}, depends_on = [] } = service;
+  const { name = '', labels = {} } = service;
+  const depends_on = (service.depends_on ?? []).filter((dependency) => dependency.service !== preDeployName(name));
   const { container_spec, resources, placement, log_driver = null, networks = [] } = service.task_template ?? {};
   const shared = Object.entries(labels).filter(([key]) => SHARED_LABELS.includes(key));
   const job = {
