@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { SystemClock } from '../lib/clock.js';
 import { DAEMON_FLAGS } from '../host/daemon-flags.js';
 import { swarmError } from '../lib/errors.js';
+import { waitForFarHosts } from '../lib/far-hosts.js';
 import { limits } from '../lib/limits.js';
 import { SystemRandom } from '../lib/random.js';
 import { BUILD } from '../lib/version.js';
@@ -140,6 +141,7 @@ if (fstatSync(process.stdout.fd).isFile()) {
   };
 }
 
+waitForFarHosts();
 const code = await run(process.argv.slice(2), io);
 // The exit code that shells use for a program that a signal has ended.
 process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;

@@ -17,6 +17,7 @@ import { SystemClock, type Clock } from '../lib/clock.js';
 import { isDockersSocket } from '../engine/docker-socket.js';
 import { avoidEngineSocket, DEFAULT_ENGINE, dockerSocketOf, engineOf, readOnlySocketOf } from '../engine/address.js';
 import { messageOf, SwarmError, swarmError } from '../lib/errors.js';
+import { waitForFarHosts } from '../lib/far-hosts.js';
 import { ensureFolder } from '../lib/files.js';
 import { limits } from '../lib/limits.js';
 import { createLog, LOG_LEVELS, type Log, type LogLevel } from '../lib/log.js';
@@ -195,6 +196,7 @@ function unixPath(host: string): string {
   return path;
 }
 
+waitForFarHosts();
 command.parseAsync().catch((error: unknown) => {
   process.stderr.write(`swarmd: ${error instanceof Error ? error.message : String(error)}\n`);
   process.exit(1);

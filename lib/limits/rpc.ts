@@ -13,6 +13,11 @@ export const rpc = {
    */
   stream_buffer_bytes: 256 * 1024,
   /**
+   * The wait for one address of a name. Node.js then gives it up for the next, which may be one of IPv6 that does not
+   * work. Its own 250 ms are too short for another continent, and for a first packet that is lost.
+   */
+  address_attempt_ms: 2_000,
+  /**
    * Connections to one manager's cluster port. Most belong to nodes, which hold two or three each. This and the other
    * limits of connections are lower in a process that may open few files (open-files.ts).
    */
