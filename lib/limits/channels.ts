@@ -5,7 +5,7 @@ export const channels = {
   channel_ca_bytes_max: 16 * 1024,
   /** One attempt, from the lookup of the name to the end of the answer. */
   channel_attempt_ms: 15_000,
-  /** Of an answer, only the time to wait is read. */
+  /** Only the start of an answer is read. */
   channel_answer_bytes_max: 4_096,
   /** The longest pause that a receiver can ask for. */
   channel_retry_after_ms_max: 3_600_000,

@@ -14,11 +14,13 @@ interface Request {
   headers?: Record<string, string>;
   /** The statuses by which this receiver says that the URL will never work again. */
   gone?: readonly number[];
+  /** The text by which this receiver says that it does not know the URL, although the status is one of success. */
+  unknown?: string;
 }
 
 /** Follows no redirect: it might lead to an address that was not checked. */
 export async function request(attempt: Attempt, wanted: Request): Promise<Outcome> {
-  const { url = attempt.url, body, gone = [] } = wanted;
+  const { url = attempt.url, body, gone = [], unknown } = wanted;
   const client = await (url.protocol === 'https:' ? import('node:https') : import('node:http'));
   const method = body === undefined ? 'GET' : 'POST';
   const headers = { 'user-agent': 'swarm-ts', ...(body && { 'content-type': 'application/json' }), ...wanted.headers };
@@ -30,7 +32,10 @@ export async function request(attempt: Attempt, wanted: Request): Promise<Outcom
   });
   answer.on('error', () => undefined); // the connection is closed without reading the rest
   const { statusCode: status = 0 } = answer;
-  if (status >= 200 && status < 300) return { result: 'sent' };
+  if (status >= 200 && status < 300) {
+    const isUnknown = unknown !== undefined && (await startOf(answer)).trim() === unknown;
+    return isUnknown ? { result: 'refused', why: 'the receiver does not know this URL' } : { result: 'sent' };
+  }
   const why = `the receiver answers with status ${status}${hintFor(status)}`;
   if (gone.includes(status)) return { result: 'gone', why };
   if (status < 500 && status !== 408 && status !== 429) return { result: 'refused', why };
@@ -53,11 +58,15 @@ function pauseInHeader({ headers }: IncomingMessage, now: Millis): Millis | unde
 
 /** Discord and Telegram name the seconds in JSON, at different depths. */
 async function pauseInBody(answer: IncomingMessage): Promise<Millis | undefined> {
+  const [, seconds] = /"retry_after"\s*:\s*(\d+(?:\.\d+)?)/.exec(await startOf(answer)) ?? [];
+  return seconds === undefined ? undefined : Number(seconds) * 1000;
+}
+
+async function startOf(answer: IncomingMessage): Promise<string> {
   let text = '';
   for await (const piece of answer) {
     text += String(piece);
     if (text.length > limits.channel_answer_bytes_max) break;
   }
-  const [, seconds] = /"retry_after"\s*:\s*(\d+(?:\.\d+)?)/.exec(text) ?? [];
-  return seconds === undefined ? undefined : Number(seconds) * 1000;
+  return text;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { OutgoingHttpHeaders } from 'node:http';
+import os from 'node:os';
 import test from 'node:test';
 import { Webhook } from 'standardwebhooks';
 import { SimClock, SystemClock, type Clock } from '../../lib/clock.js';
@@ -117,6 +118,14 @@ test('send: an answer decides whether and when to try again, and its words are n
   assert.deepEqual(other.taken, []);
 });
 
+test('send: a ping that Healthchecks answers with "OK (not found)" has not arrived', async (t) => {
+  const receiver = await standIn(t, 'deadman', new SimClock());
+  receiver.answer = (response) => response.end('OK');
+  assert.deepEqual(await send('deadman', receiver.url), SENT);
+  receiver.answer = (response) => response.end('OK (not found)');
+  assert.equal(whyOf(await send('deadman', receiver.url)), 'refused: the receiver does not know this URL');
+});
+
 test('send: a silent receiver is left after 15 seconds', async (t) => {
   const clock = new SimClock();
   const receiver = await standIn(t, 'webhook', clock);
@@ -168,4 +177,16 @@ test('send: a mail server without TLS gets nothing, unless the URL says tls=off'
   assert.match(whyOf(await send('email', `smtp://me:s3cret@127.0.0.1:${port}${PEOPLE}`)), /tls=off/);
   assert.doesNotMatch(lines.join(), /AUTH|MAIL/);
   assert.deepEqual(await send('email', `smtp://127.0.0.1:${port}${PEOPLE}&tls=off`), SENT);
+});
+
+test("send: a host without a full name greets the mail server with the sender's domain", async (t) => {
+  const { port, lines } = await mailStandIn(t);
+  for (const name of ['h1', 'localhost.localdomain', 'h1.example.net']) {
+    t.mock.method(os, 'hostname', () => name);
+    await send('email', `smtp://127.0.0.1:${port}?from=swarm@bücher.example&to=a@example.com&tls=off`);
+  }
+  assert.deepEqual(
+    lines.filter((line) => line.startsWith('EHLO')),
+    ['EHLO xn--bcher-kva.example', 'EHLO xn--bcher-kva.example', 'EHLO h1.example.net'],
+  );
 });

@@ -7,5 +7,5 @@ export const deadman: ChannelKind = {
   recognizes: ({ hostname, pathname }) => hostname === 'hc-ping.com' || pathname.startsWith('/api/push/'),
   gap: 0,
   regularly: 'ping',
-  send: (attempt) => request(attempt, {}),
+  send: (attempt) => request(attempt, { unknown: 'OK (not found)' }),
 };

@@ -1,5 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import os from 'node:os';
+import { domainToASCII } from 'node:url';
 import { hostOf } from '../addresses.js';
 import { oneLine } from '../messages.js';
 import type { Attempt, ChannelKind, Failure, Outcome } from '../types.js';
@@ -40,6 +42,7 @@ async function send({ url, message, now, connection: { ca, ...connection } }: At
   await once(socket, 'connect');
   const transport = createTransport({
     ...server,
+    name: greetingName(from),
     connection: socket,
     secure,
     requireTLS: tls !== 'off',
@@ -63,6 +66,12 @@ async function send({ url, message, now, connection: { ca, ...connection } }: At
   } catch (error) {
     return failureOf(error as SmtpError);
   }
+}
+
+/** Some relays, such as Google's, refuse a client that has no full name. */
+function greetingName(from: string): string {
+  const own = os.hostname();
+  return own.includes('.') && !own.startsWith('localhost.') ? own : domainToASCII(from.replace(/.*@/, ''));
 }
 
 interface SmtpError {
