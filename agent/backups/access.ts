@@ -15,6 +15,8 @@ export interface Access {
   inside: string;
   /** Content of SECRETS, by name. Nothing else contains credentials. */
   files: Record<string, string>;
+  /** Starts restic with the arguments that follow. */
+  program: string[];
   /** Options of every command of restic. */
   options: string[];
   env: string[];
@@ -29,6 +31,7 @@ export function accessTo(target: BackupTargetSpec): Access {
   return {
     address,
     inside: address.text,
+    program: ['restic'],
     env: [],
     mounts: [],
     needsNetwork: true,
@@ -66,9 +69,17 @@ const KINDS: Record<TargetAddress['kind'], (target: BackupTargetSpec, address: s
 
   sftp: ({ credentials, known_hosts: knownHosts }) => ({
     files: { key: asText(credentials?.ssh_key ?? ''), known_hosts: asText(knownHosts), ssh: asText(SSH_CONFIG) },
-    options: ['--option', `sftp.args=-F ${SECRETS}/ssh`],
+    program: ['sh', '-c', WITH_SSH_LOG, 'sh'],
+    options: ['--option', `sftp.args=-F ${SECRETS}/ssh -E ${SSH_LOG}`],
   }),
 };
+
+/**
+ * restic passes on what ssh prints, but mixed with the server's banner, and it may end before it has read the line with
+ * the cause. So ssh writes its own messages to a file, which is printed after a failure.
+ */
+const SSH_LOG = `${SECRETS}/ssh.log`;
+const WITH_SSH_LOG = `: >${SSH_LOG}; restic "$@" || { code=$?; cat ${SSH_LOG} >&2; exit $code; }`;
 
 const SSH_CONFIG = `
 BatchMode yes

@@ -68,10 +68,16 @@ test('a failure quotes the line with its cause, and not what follows from it', (
     'Host key verification failed.': 'TARGET_UNTRUSTED',
   };
   for (const [line, code] of Object.entries(causes)) {
-    const failure = after([`subprocess ssh: ${line}\r`, closed]).failure(1);
+    const failure = after([closed, `${line}\r`]).failure(1);
     assert.equal(failure.code, code);
     assert.ok(failure.message.includes(line.slice(0, -1)) && failure.message.includes(ADDRESS), failure.message);
   }
+});
+
+test("a server's banner and ssh's advice are no complaints", () => {
+  const lines = ['subprocess ssh: Access without a permit is forbidden', '** WARNING: the key exchange is old\r'];
+  assert.equal(after(lines, 'forget').detail, '');
+  assert.equal(after([...lines, fatal('Fatal: repository contains errors')], 'check').failure(1).code, 'RESTIC_FAILED');
 });
 
 test('the address does not pass for a cause', () => {

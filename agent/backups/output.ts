@@ -56,6 +56,8 @@ const OWN_FILE = / \/(tmp|cache)\//;
 const VANISHED = /: no such file or directory$/;
 /** Lines that only lead to the one with the cause, or give advice for restic's own users. */
 const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` command|\/|s3:|sftp:\S)|^$/;
+/** What an SFTP server prints, and ssh's warnings about its age. The errors of ssh have no prefix (access.ts). */
+const ABOUT_SERVER = /^(subprocess ssh:|\*\* )/;
 const LINES_KEPT = 20;
 
 /** Causes that restic, ssh and the servers only tell in words. The first one that fits counts. */
@@ -160,6 +162,7 @@ export class Complaints {
   }
 
   #note(line: string): void {
+    if (ABOUT_SERVER.test(line)) return;
     const json = parseLine(line);
     const isItem = json?.message_type === 'error';
     const text = plain(json ? (json.error?.message ?? json.message ?? '') : line);
@@ -194,7 +197,7 @@ function plain(text: string): string {
   const [first = ''] = text.trim().split('\n');
   return cut(
     first
-      .replace(/^(Fatal|subprocess ssh): /, '')
+      .replace(/^Fatal: /, '')
       .replace(/\p{Cc}/gu, ' ')
       .trim(),
     limits.backup_detail_bytes_max,

@@ -113,7 +113,7 @@ class Command {
   ) {
     const [name = ''] = args;
     const { clock } = container.deps;
-    const { inside, options: common } = container.access;
+    const { program, inside, options: common } = container.access;
     const patience = LONG.has(name) ? limits.restic_stall_ms : limits.restic_short_stall_ms;
     const hopeless = new AbortController();
     this.#container = container;
@@ -127,7 +127,8 @@ class Command {
     });
     this.#exec = {
       containerId: container.id,
-      command: ['restic', '--repo', `${inside}/${folder}`, ...common, ...args],
+      command: [...program, '--repo', `${inside}/${folder}`, ...common, ...args],
+      program: 'restic',
       input: options.input && this.#excused(options.input),
       onError: (line) => {
         const error = this.complaints.hear(line, clock.monotonic(), patience);

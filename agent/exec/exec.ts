@@ -21,6 +21,8 @@ export interface ExecDeps {
 export interface Exec {
   containerId: string;
   command: readonly string[];
+  /** For errors. Default: the first word of the command. */
+  program?: string;
   /** If it fails, the command is interrupted, so that it does not take a part of its input for all of it. */
   input?: Source | undefined;
   /** Gets each line of the command's standard error. */
@@ -77,7 +79,7 @@ export async function* execute(deps: ExecDeps, exec: Exec, callers: AbortSignal)
   }
   const failure = code === 0 ? undefined : exec.failure(code, errors.last);
   if (failure) throw failure;
-  const [program = ''] = exec.command;
+  const { program = exec.command[0] ?? '' } = exec;
   if (!isFed)
     throw swarmError('BACKUP_COMMAND_FAILED', { role: program, how: 'has ended before it had read all its input' });
   if (broken) throw engineError(broken, { addr: deps.client.addr, action: `reading from ${program} failed` });
@@ -97,8 +99,12 @@ export async function signalCommand(pid: number, containerId: string, signal: No
   if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId)) process.kill(-pid, signal);
 }
 
-async function start({ client }: ExecDeps, { containerId, command, input }: Exec, signal: AbortSignal) {
-  const context = { addr: client.addr, action: `running ${command[0]} failed`, container: containerId };
+async function start(
+  { client }: ExecDeps,
+  { containerId, command, program = command[0], input }: Exec,
+  signal: AbortSignal,
+) {
+  const context = { addr: client.addr, action: `running ${program} failed`, container: containerId };
   const explain = (error: unknown): never => {
     throw signal.aborted ? signal.reason : engineError(error, context);
   };

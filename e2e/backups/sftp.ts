@@ -8,7 +8,7 @@ import { ServerStore } from './server.js';
 const USER = 'vault';
 const SSH_PORT = 22;
 
-/** OpenSSH's server, with one user who may only use SFTP. */
+/** OpenSSH's server, with a banner, and one user who may only use SFTP. */
 export class SftpStore extends ServerStore {
   /** The user's private key. */
   sshKey = '';
@@ -54,12 +54,14 @@ export class SftpStore extends ServerStore {
     this.knownHosts = `${port === SSH_PORT ? address : `[${address}]:${port}`} ${(await this.newKey('host')).public}\n`;
     const files = {
       passwd: ['root:*:0:0::/:/bin/sh', 'sshd:*:100:65534::/:/bin/false', `${USER}:*:2000:65534::${home}:/bin/sh`],
+      banner: ['Use by strangers is forbidden.'],
       config: [
         `Port ${port}`,
         `HostKey ${home}/host`,
         `AuthorizedKeysFile ${home}/user.pub`,
         `AllowUsers ${USER}`,
         'AuthenticationMethods publickey',
+        `Banner ${home}/banner`,
         'StrictModes no',
         'PidFile none',
         'Subsystem sftp internal-sftp',

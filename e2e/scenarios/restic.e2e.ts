@@ -97,15 +97,15 @@ test('restic on a node', async (t) => {
   await t.test(
     'a second run stores almost nothing, also after a move, and "keep" counts all nodes together',
     async () => {
-      const repository = repositoryIn(folder.target(), 'kept');
+      const repository = repositoryIn(sftp.target(), 'kept');
       const keep = { ...KEEP_ALL, last: 2 };
       const first = await node.backUp(repository, files('odd'), CREATE, keep);
       const second = await node.backUp(repository, files('odd'), {}, keep);
       const moved = await node.restore(repository, second.backup);
       const third = await node.backUp(repository, files(moved), { node: 'h2', generation: 2 }, keep);
       assert.ok(first.addedBytes > 3e6 && second.addedBytes < 1e4 && third.addedBytes < 1e4);
-      assert.deepEqual(await node.list(repository), [second.backup, third.backup]);
-      assert.equal((JSON.parse(await plain(repository, 'snapshots', '--json')) as unknown[]).length, 2);
+      assert.deepEqual([await node.list(repository), third.warnings], [[second.backup, third.backup], []]);
+      assert.equal((await node.shell('ls "$1/snapshots"', pathOf(repository, sftp))).split('\n').length, 2);
     },
   );
 
@@ -365,11 +365,11 @@ test('restic on a node', async (t) => {
   });
 
   await t.test('damage is found by the check, and fails a restore, of which nothing is left', async () => {
-    const repository = repositoryIn(s3.target(), 'damaged');
+    const repository = repositoryIn(sftp.target(), 'damaged');
     const { backup } = await node.backUp(repository, files('odd'), CREATE);
     assert.deepEqual(await node.call('backup-check', { repository }), { damage: '' });
     const largest = 'file=$(ls -S "$1"/data/*/* | head -n 1)';
-    await node.shell(`${largest}; echo damage | dd of="$file" bs=1 seek=100000 conv=notrunc`, pathOf(repository, s3));
+    await node.shell(`${largest}; echo damage | dd of="$file" bs=1 seek=100000 conv=notrunc`, pathOf(repository, sftp));
     const { damage } = await node.call('backup-check', { repository });
     assert.match(damage, /pack \w+ contains/);
     await assert.rejects(node.restore(repository, backup), /restic restore failed .*verification failed/);
