@@ -7,6 +7,6 @@ const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta
 
 for (const [program, main] of Object.entries({ swarm: '../cli/main.js', swarmd: '../node/main.js' }))
   test(`${program} reaches a host that is far away, and whose other address does not work`, () => {
-    const args = ['--import', pathOf('testing/far-host.js'), pathOf(main), '--version'];
+    const args = ['--import', pathOf('../e2e/networks/far-host.js'), pathOf(main), '--version'];
     assert.match(spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout, /^far host: connected$/m);
   });

@@ -29,9 +29,9 @@ async function visit(): Promise<void> {
 }
 
 const exit = process.exit.bind(process);
-const held = new Error('the end must wait');
+const postponed = new Error('the end must wait');
 process.exit = () => {
-  throw held;
+  throw postponed;
 };
-process.on('uncaughtException', (error) => error === held || exit(1));
+process.on('uncaughtException', (error) => error === postponed || exit(1));
 process.once('beforeExit', () => void visit());
