@@ -155,7 +155,8 @@ export class Complaints {
       ...this.#general.filter((line) => !OWN_FILE.test(line)),
     ];
     for (const [cause] of CAUSES) {
-      const line = lines.find((each) => causeOf(each) === cause);
+      // The line of ssh comes last, and says more than restic's.
+      const line = lines.findLast((each) => causeOf(each) === cause);
       if (line !== undefined) return this.#ofCause(cause, line);
     }
     return swarmError('RESTIC_FAILED', { command, address, detail: this.detail || `exit code ${code}` });
