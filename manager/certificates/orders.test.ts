@@ -212,6 +212,16 @@ test('orders: a staging area replaces no certificate of another authority', asyn
   assert.deepEqual([w.authority.count('place'), w.report('trial.example.com').issuer], [3, 'ca.test']);
 });
 
+test("orders: neither does Google's, which has another word in its name", async () => {
+  const w = await World.create();
+  await w.route(SHOP);
+  await w.pass(MINUTE);
+  const { issued } = must(w.record(SHOP), 'its record');
+  await w.set({ directory: 'https://dv.acme-v02.test-api.pki.goog/directory' });
+  await w.pass(MINUTE);
+  assert.deepEqual(w.record(SHOP)?.issued, issued);
+});
+
 test("orders: a user's former certificate is kept until there is another, whatever else changes", async () => {
   const w = await World.create();
   const { leaf, key } = await ownCertificate([SHOP], w.clock.now(), 30 * DAY);

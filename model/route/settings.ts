@@ -16,7 +16,8 @@ export const acmeDirectoryOf = (cluster: Cluster | undefined): string =>
   cluster?.spec.acme?.directory || ACME_DIRECTORY;
 
 /** Whether it is an authority's area for trials. No browser trusts its certificates, so they replace no others. */
-export const isStaging = (directory: string): boolean => /^https:\/\/[^/]*staging/i.test(directory);
+export const isStaging = (directory: string): boolean =>
+  /^https:\/\/[^/]*(staging|\.test-api\.pki\.goog)/i.test(directory);
 
 /** Returns the account at the authority that is set now. */
 export const acmeAccountOf = (cluster: Cluster | undefined, issuers: Iterable<Issuer>): Issuer | undefined =>

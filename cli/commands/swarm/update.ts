@@ -72,6 +72,7 @@ export const addCommand: AddCommand = (command, app) => {
       }
       await unary(app.control, 'UpdateCluster', { version: cluster.version.index, spec: cluster.spec });
       app.io.out('Swarm updated.\n');
+      if (isOfRoutes) warnOfMissingContact(app, cluster.spec);
       if (cluster.spec.exec_off && !wasOff) await warnOfBackups(app);
       if (locked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
       const { unlock_key: key } = await unary(app.control, 'GetUnlockKey', {});
@@ -79,6 +80,11 @@ export const addCommand: AddCommand = (command, app) => {
     }),
   );
 };
+
+function warnOfMissingContact(app: App, { acme }: ClusterSpec): void {
+  if (!acme?.eab_id || acme.email !== '') return;
+  app.io.err('Warning: some authorities, such as Google, refuse an external account without --acme-email\n');
+}
 
 async function warnOfBackups(app: App): Promise<void> {
   const failing = (await listVolumes(app)).filter(
