@@ -10,6 +10,8 @@ if [ "${npm_config_global:-}" = true ]; then
   place=$(npm prefix --global)/lib/node_modules/swarm-ts
   if [ -L "$place" ] && [ "$(realpath "$place")" = "$PWD" ]; then rm "$place" && mkdir "$place"; fi
 fi
+# npm passes on this setting of the user as a variable, and the install of a project refuses it in that form.
+unset npm_config_allow_scripts
 # A fresh clone has no compiler yet. `npm pack --dry-run` needs it too.
 [ -e node_modules ] || npm ci --include=dev --dry-run=false --ignore-scripts --no-audit --no-fund --loglevel=error >&2
 bash scripts/build.sh

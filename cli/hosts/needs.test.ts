@@ -27,6 +27,10 @@ test('the advice is that of the distribution, or of the nearest relative', () =>
   assert.match(lacks({ ...none, family: 'constructor' }), /nodejs.org[^]*docs.docker.com/);
 });
 
+test('the advice for Node.js leads to one that commands over ssh find', () => {
+  for (const node of ['', 'v18.19.0']) assert.match(lacks({ node }), /into \/usr\/local.*nvm/);
+});
+
 test('an engine that is installed must run, unless the user names another', () => {
   const stopped = { engine: '', dockerd: 'Docker version 26.1.5, build 411e817' };
   assert.match(lacks(stopped), /^Docker Engine does not run/);

@@ -19,7 +19,8 @@ interface Advice {
 }
 
 const START = 'systemctl enable --now docker';
-const FROM_NODEJS = 'see https://nodejs.org/en/download';
+const FROM_NODEJS =
+  'unpack the archive for Linux from https://nodejs.org/en/download into /usr/local, with "tar -xf FILE -C /usr/local --strip-components=1 --no-same-owner". Commands that ssh runs do not find a Node.js of nvm';
 const fromDocker = (page: string): string => `see https://docs.docker.com/engine/install/${page}`;
 /** Not every release of Debian and Ubuntu has a Node.js that is new enough. */
 const NODE_BY_APT = `if "apt-cache policy nodejs" shows ${OLDEST_NODE.join('.')} or later, run "apt-get install nodejs npm". Otherwise ${FROM_NODEJS}`;
