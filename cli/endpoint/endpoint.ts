@@ -91,9 +91,9 @@ export class Endpoint {
     let dialed: Choice | undefined;
     return {
       addr: () => this.addr,
-      dial: async () => {
-        // A client dials again only when its connection has failed.
-        if (dialed) this.#chooser?.moveOn(dialed);
+      dial: async (wasDismissed) => {
+        if (dialed && wasDismissed) this.#chooser?.doubt(dialed);
+        else if (dialed) this.#chooser?.moveOn(dialed);
         const { choice, connection } = await this.#open('control');
         dialed = choice;
         return connection;

@@ -76,6 +76,24 @@ test('managers: a read goes on to the next when one falls silent', async (t) => 
   t.mock.timers.tick(1); // the command closes its connections
   t.mock.timers.reset();
   assert.deepEqual([code, out], [0, 'web\n'], err);
+  assert.match(err, /^Warning: .*silent\.sock has stopped answering as a manager\.\nContinuing at/m);
+});
+
+test('managers: a command stays at one that closes its connection in order, as daemons do with idle ones', async (t) => {
+  const GOAWAY = Buffer.from('0000080700000000007fffffff00000000', 'hex'); // RFC 9113, section 6.8
+  const sockets: Socket[] = [];
+  const server = createServer((near) => {
+    const far = connect(join(first.dir, 'swarm.sock'));
+    sockets.push(far, near);
+    for (const socket of [near, far]) socket.on('error', () => undefined);
+    near.pipe(far).pipe(near);
+  });
+  t.after(() => [...sockets.map((socket) => socket.destroy()), server.close()]);
+  await once(server.listen(join(first.dir, 'idle.sock')), 'listening');
+  first.onRequest = (asked) => void (asked === 'GetCluster' && sockets.at(-1)?.write(GOAWAY));
+  const hosts = `unix://${first.dir}/idle.sock,${second.host}`;
+  const { code, err } = await first.swarm(['-H', hosts, 'update', '--task-history-limit', '3']);
+  assert.deepEqual([code, err, first.sent('UpdateCluster').length], [0, '', 1]);
 });
 
 test('managers: a change that was cut off is looked up at the next one, and sent only if it is missing', async () => {

@@ -37,6 +37,10 @@ export class Managers implements Chooser {
     this.#routes = [...this.#routes.filter((route) => route !== from.route), from.route];
   }
 
+  doubt(choice: Choice): void {
+    if (choice === this.#standing) this.#standing = undefined;
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const route of this.#routes) route.close();
@@ -87,6 +91,9 @@ export class Managers implements Chooser {
       this.#warnedOf.add(route);
       this.#tell(`Warning: ${reasons.get(route) ?? ''}\n`);
     }
+    const left = this.last?.route;
+    if (left && left !== chosen && !passed.includes(left))
+      this.#tell(`Warning: ${reasons.get(left) ?? `${left.addr} has stopped answering as a manager.`}\n`);
     if (this.last ? this.last.route !== chosen : passed.length > 0) this.#tell(`Continuing at ${chosen.addr}.\n`);
   }
 }

@@ -38,10 +38,18 @@ export interface Chooser {
   choice(): Promise<Choice>;
   /** Tells it that a connection of this choice has failed. */
   moveOn(from: Choice): void;
+  /** Tells it that the daemon has closed a connection in order. It may be well, or about to stop. */
+  doubt(choice: Choice): void;
   close(): void;
 }
 
 export function theOnly(route: Route): Chooser {
   const last = { route };
-  return { last, choice: () => Promise.resolve(last), moveOn: () => undefined, close: () => route.close() };
+  return {
+    last,
+    choice: () => Promise.resolve(last),
+    moveOn: () => undefined,
+    doubt: () => undefined,
+    close: () => route.close(),
+  };
 }

@@ -1,5 +1,5 @@
 /** The connection of a client from local-client.ts. */
-import { connect as openSession, type ClientHttp2Session } from 'node:http2';
+import { connect as openSession, constants, type ClientHttp2Session } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import type { ErrorCode } from '../../lib/errors.js';
@@ -19,7 +19,8 @@ export type Verdict = 'stay' | 'leave' | 'broken';
 export interface Dialer {
   /** Names the daemon in errors. */
   addr(): string;
-  dial(): Promise<Duplex>;
+  /** `wasDismissed`: the daemon has closed the last connection in order, as it does with idle ones. */
+  dial(wasDismissed: boolean): Promise<Duplex>;
   /** The connection is ended if a ping has no answer after this time. Default: no pings. */
   silenceMs?: Millis;
   /** Default: "stay". */
@@ -37,6 +38,7 @@ export class Connection {
   #ready: Promise<ClientHttp2Session> | undefined;
   /** The session of `#ready`, once the daemon has answered. */
   #session: ClientHttp2Session | undefined;
+  #wasDismissed = false;
 
   constructor(dialer: Dialer, author: string) {
     this.headers = { [LEVEL_KEY]: String(FEATURE_LEVEL), [AUTHOR_KEY]: authorHeader(author) };
@@ -80,7 +82,9 @@ export class Connection {
   }
 
   async #open(): Promise<ClientHttp2Session> {
-    const socket = await this.dialer.dial();
+    const wasDismissed = this.#wasDismissed;
+    this.#wasDismissed = false;
+    const socket = await this.dialer.dial(wasDismissed);
     if (this.isClosed) {
       socket.destroy();
       throw new Error('the connection was closed');
@@ -88,6 +92,9 @@ export class Connection {
     const session = openSession('http://localhost', { createConnection: () => socket });
     this.#sessions.add(session);
     session.once('close', () => this.#sessions.delete(session));
+    session.once('goaway', (code) => {
+      if (session === this.#session) this.#wasDismissed = code === constants.NGHTTP2_NO_ERROR;
+    });
     if (this.dialer.silenceMs !== undefined) endIfSilent(session, socket, this.dialer.silenceMs);
     await new Promise((resolve, reject) => {
       session.once('remoteSettings', resolve);
