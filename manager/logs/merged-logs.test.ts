@@ -139,6 +139,14 @@ test('logs: a service without tasks that ran ends at once, and so does the strea
   assert.equal(following.outcome, 'ended');
 });
 
+test('logs: a node that is away is named once, however many tasks it has', async () => {
+  const { nodes, read, settle } = await cluster(newTask('a', 'n1', 'running'), newTask('b', 'n1', 'running'));
+  const reader = read(web, once);
+  for (const task of ['a', 'b']) nodes.say(task, isAway('h1'));
+  await settle();
+  assert.deepEqual(reader.got, ['cannot reach node h1: it is down; lines may be missing']);
+});
+
 test('logs: a node that is away or silent is named, and the rest does not wait for it', async () => {
   const { clock, nodes, read, settle } = await cluster(newTask('a', 'n1', 'running'), newTask('b', 'n1', 'running'));
   const first = read(web, once);

@@ -185,8 +185,9 @@ class Reading {
         if (is_removed || hasCode(error, 'ENGINE_REFUSED'))
           return await this.#refuse({ notice: `${taskName(task)}: ${messageOf(error)}`, is_removed });
         const rest = options.follow ? 'its lines follow when it is back' : 'lines may be missing';
-        if (!this.#away.has(node)) await this.#put({ notice: `${messageOf(error)}; ${rest}` });
-        this.#away.add(node);
+        const isNews = !this.#away.has(node);
+        this.#away.add(node); // before the wait, since its other tasks fail in the same turn
+        if (isNews) await this.#put({ notice: `${messageOf(error)}; ${rest}` });
       }
       if (!options.follow) return;
       await sleep(clock, RETRY, signal);
