@@ -46,7 +46,7 @@ export function renderPlan(plan: Plan, { services, warnings }: Outlook, detail: 
 const asLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 
-type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences'> & { why?: string };
+type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences' | 'why'>;
 
 function describe(entry: Entry, detail: Detail, effects: readonly string[] = []): string[] {
   const { action, kind, name, why } = entry;
@@ -119,13 +119,13 @@ export const diffJson = ({ services, ...rest }: StackDiff): object => ({
 });
 
 /** Returns a line of progress in Docker's wording, or undefined if there is nothing to report. */
-export function progressLine({ action, kind, name, id, differences }: Step): string | undefined {
+export function progressLine({ action, kind, name, id, differences, why = '' }: Step): string | undefined {
   const withId = kind === 'service' && id !== null ? `${name} (id: ${id})` : name;
   switch (action) {
     case 'create':
       return `Creating ${kind} ${name}`;
     case 'update':
-      return `Updating ${kind} ${withId}: ${differences.map(({ key }) => key).join(', ')}`;
+      return `Updating ${kind} ${withId}: ${differences.map(({ key }) => key).join(', ') || why}`;
     case 'unchanged':
       return kind === 'service' ? `Unchanged ${kind} ${withId}` : undefined;
     case 'remove':

@@ -75,15 +75,18 @@ export type ObjectOperation<K extends ObjectKind> = Described & {
 export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'name'> {
   /** Null for an object that does not exist yet. */
   id: string | null;
+  /** The reason, for people. */
+  why?: string;
 }
 
-export const stepOf = ({ action, kind, name, current, changes, differences }: Operation): Step => ({
+export const stepOf = ({ action, kind, name, current, changes, differences, ...rest }: Operation): Step => ({
   action,
   kind,
   name,
   id: current?.id ?? null,
   changes,
   differences,
+  ...('why' in rest && rest.why && { why: rest.why }),
 });
 
 /** For an operation that changes no field. */

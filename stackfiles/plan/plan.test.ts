@@ -270,6 +270,14 @@ test('plan: an update that stopped is continued, even by the same file', () => {
   }
 });
 
+test('plan: an update that stopped is a reason, and no setting', () => {
+  const stopped = deployed(one).map((service) => makeService({ ...service, update_status: { state: 'paused' } }));
+  assert.deepEqual(lines(stopped, one), ['Updating service st_a (id: id0): its last update has paused']);
+  assert.deepEqual(lines(stopped, one.replace('image:', 'user: me, image:')), [
+    'Updating service st_a (id: id0): user',
+  ]);
+});
+
 test('plan: the order of keys in the file does not matter', () => {
   const before = deployed('services: {a: {image: x, environment: {A: 1, B: 2}, labels: {l: 1, m: 2}}}');
   const after = 'services: {a: {labels: {m: 2, l: 1}, environment: [B=2, A=1], image: x}}';

@@ -107,10 +107,7 @@ function takingUpAgain(operation: ServiceOperation): ServiceOperation {
     ...operation,
     action: 'update',
     changes: [...operation.changes, { field: 'UpdateStatus.State', old: state, new: null }],
-    differences: [
-      ...operation.differences,
-      { key: 'the last update', old: state.replace('_', ' '), new: 'started again' },
-    ],
+    why: `its last update ${state === 'paused' ? 'has paused' : 'was rolled back'}`,
   };
 }
 
