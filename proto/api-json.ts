@@ -66,6 +66,7 @@ const OMITTED_AT_ZERO = new Set([
   'not_ready',
   'extension',
   'from_label',
+  'idle_timeout',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 

@@ -22,7 +22,8 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
 
   const backendFor = (service: RoutedService, route: Route): string => {
     const { key, sticky } = service;
-    const name = backendName({ serviceId: key, port: route.port, protocol: route.protocol, isSticky: sticky });
+    const { port, protocol, idle_timeout: timeout } = route;
+    const name = backendName({ serviceId: key, port, protocol, isSticky: sticky, timeout: timeout / 1e6 });
     if (!backends.has(name)) backends.set(name, serversOf(targetsOf.get(key) ?? [], service, route));
     return name;
   };

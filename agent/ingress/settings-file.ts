@@ -50,6 +50,9 @@ const GLOBAL = [
   `mworker-max-reloads ${limits.proxy_old_workers_max}`,
   'ssl-default-bind-options ssl-min-ver TLSv1.2',
   'ssl-load-extra-files none',
+  // All headers must fit into one buffer, with the URL, our own headers and HAProxy's notes about each.
+  `tune.bufsize ${limits.route_header_bytes + 8192}`,
+  `tune.http.maxhdr ${limits.route_headers + 56}`,
 ];
 
 const DEFAULTS = [
@@ -66,7 +69,7 @@ const DEFAULTS = [
   'timeout client 75s',
   'timeout client-fin 30s',
   'timeout server 5m',
-  'timeout tunnel 1h',
+  `timeout tunnel ${limits.route_stream_idle_ms}ms`,
   // A client may be sending a request just when an old worker would close its idle connection.
   'option idle-close-on-response',
 ];
@@ -103,6 +106,9 @@ function frontend(scheme: Scheme, settings: Settings): string[] {
 
 const toNewest = (scheme: Scheme): string[] => [
   'option http-server-close',
+  // The newest worker knows the route's timeout.
+  `timeout server ${limits.route_timeout_ms_max}ms`,
+  `timeout tunnel ${limits.route_timeout_ms_max}ms`,
   `server newest unix@${inside(relayFile(scheme))} send-proxy-v2`,
 ];
 
@@ -119,6 +125,18 @@ const TO_DESTINATION = ['use_backend %[var(txn.to),field(1,|)]', `default_backen
 const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
   ...lookUp(scheme),
   ...(scheme === 'http' && trustedNetworks.length > 0 ? AFTER_BALANCERS_TLS : []),
+  ...CLIENT_TIMEOUTS,
+];
+
+/**
+ * While a request has not ended, as in a two-way stream, the client's timeout counts. Only a frontend can set it, so it
+ * reads the protocol and the timeout from the backend's name (setup.ts).
+ */
+const CLIENT_TIMEOUTS = [
+  '.if version_atleast(2.9)',
+  `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,
+  'http-request set-timeout client var(txn.to),field(5,:) if { var(txn.to),field(5,:) -m int gt 0 }',
+  '.endif',
 ];
 
 /** Looks for the longest path of the host, and else of the wildcard that covers the host. */

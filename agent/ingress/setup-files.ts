@@ -1,5 +1,6 @@
 /** A setup and its certificates as the files that HAProxy loads. Pure. */
 import { createHash } from 'node:crypto';
+import { limits } from '../../lib/limits.js';
 import { BACKENDS_FILE, CERTIFICATES_FILE, certificateFile, FALLBACK, inside, routesFile } from './paths.js';
 import { section } from './settings-file.js';
 import { backendOf, SCHEMES, serverOf, type Servers, type Setup } from './setup.js';
@@ -23,11 +24,13 @@ export function setupFiles({ backends, routes }: Setup, certificates: Certificat
 export const certificateLine = (host: string, name: string): string => `${inside(certificateFile(name))} ${host}`;
 
 function backendSection(name: string, servers: Servers): string {
-  const { isSticky, protocol } = backendOf(name);
+  const { isSticky, protocol, timeout } = backendOf(name);
+  const idle = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
   return section(`backend ${name}`, [
     ...(isSticky ? ['balance source', 'hash-type consistent'] : ['balance roundrobin']),
     // With HTTP/2, a task announces that it closes a connection, so a shared one loses no request.
     ...(protocol === 'h2c' ? ['http-reuse always'] : []),
+    ...(idle > 0 ? [`timeout server ${idle}ms`, `timeout tunnel ${idle}ms`] : []),
     ...[...servers].map(([server, weight]) => `server ${server} ${serverOptions(name, server, weight)}`),
   ]);
 }

@@ -2,6 +2,7 @@
  * What a worker of HAProxy serves. Names say all about a backend and a server but its weight, so a worker's setup can be
  * read back from the worker, and nothing else has to be remembered.
  */
+import type { Millis } from '../../lib/clock.js';
 import type { Route } from '../../proto/types.js';
 
 export const SCHEMES = ['http', 'https'] as const;
@@ -43,13 +44,21 @@ export interface Backend {
   port: number;
   protocol: Protocol;
   isSticky: boolean;
+  /** That of the route. 0: the defaults. */
+  timeout: Millis;
 }
-export const backendName = ({ serviceId, port, protocol, isSticky }: Backend): string =>
-  [serviceId, port, protocol, isSticky ? 'sticky' : 'turns'].join(':');
+export const backendName = ({ serviceId, port, protocol, isSticky, timeout }: Backend): string =>
+  [serviceId, port, protocol, isSticky ? 'sticky' : 'turns', ...(timeout > 0 ? [timeout] : [])].join(':');
 export const isOfService = (backend: string): boolean => backend.includes(':');
 export function backendOf(name: string): Backend {
-  const [serviceId = '', port, protocol, choice] = name.split(':');
-  return { serviceId, port: Number(port), protocol: protocol as Protocol, isSticky: choice === 'sticky' };
+  const [serviceId = '', port, protocol, choice, timeout = 0] = name.split(':');
+  return {
+    serviceId,
+    port: Number(port),
+    protocol: protocol as Protocol,
+    isSticky: choice === 'sticky',
+    timeout: Number(timeout),
+  };
 }
 
 export interface Server {

@@ -15,7 +15,7 @@ import { serverOf, type Setup } from './setup.js';
 import type { Ask } from './socket.js';
 import { WorkerCertificates } from './worker-certificates.js';
 
-/** Half of HAProxy's buffer. */
+/** Half of HAProxy's default buffer. */
 const LINE_MOST = 8_000;
 /** `show stat` takes a sum of these. */
 const [BACKENDS, SERVERS] = [2, 4];

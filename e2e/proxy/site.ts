@@ -2,10 +2,12 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { createServer as createH2cServer } from 'node:http2';
 import { createInterface } from 'node:readline';
+import { HEADER_ROOM, manyHeaders } from './headers.js';
 
 /*
  * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "pending"
  * for each request that it keeps open. The line "release" ends these, and "count" prints how many came to /crash.
+ * /quiet never answers, /headers answers with large headers, and /echo of h2c sends back what it gets.
  */
 
 export interface Seen {
@@ -22,7 +24,7 @@ const pending: ServerResponse[] = [];
 let crashes = 0;
 
 const servers = [8080, 8082].map((port) =>
-  createServer({ keepAliveTimeout: 0 }, (request, response) => {
+  createServer({ keepAliveTimeout: 0, maxHeaderSize: HEADER_ROOM }, (request, response) => {
     const { url = '', headers, socket } = request;
     let bytes = 0;
     request.on('data', (chunk: Buffer) => (bytes += chunk.length));
@@ -36,7 +38,8 @@ const servers = [8080, 8082].map((port) =>
         response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: first\n\n');
         pending.push(response);
         console.log('pending');
-      } else {
+      } else if (url.startsWith('/headers')) response.writeHead(200, manyHeaders(url)).end(JSON.stringify(headers));
+      else if (url !== '/quiet') {
         if (headers['x-fail'] === task) response.statusCode = 500;
         if (headers['x-slow'] === task) setTimeout(answer, 200);
         else answer();
@@ -52,7 +55,10 @@ const servers = [8080, 8082].map((port) =>
     .listen(port, '0.0.0.0'),
 );
 
-const h2c = createH2cServer((_, response) => {
+const h2c = createH2cServer({ maxHeaderListPairs: 1000 }, (request, response) => {
+  const { url, headers } = request;
+  if (url === '/echo') return void request.pipe(response);
+  if (url.startsWith('/headers')) return void response.writeHead(200, manyHeaders(url)).end(JSON.stringify(headers));
   response.addTrailers({ 'grpc-status': '0' });
   response.setHeader('content-type', 'application/grpc');
   response.end(task);

@@ -3,6 +3,7 @@ import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { haproxyImage, type HaproxyRelease } from '../images/haproxy.js';
 import { available } from '../scenarios/available.js';
 import { changeTests } from './changes.js';
+import { limitTests } from './limits.js';
 import { requestTests } from './requests.js';
 import { ProxyStage } from './stage.js';
 
@@ -13,5 +14,6 @@ export async function proxySuite(t: TestContext, release: HaproxyRelease): Promi
   const it = await ProxyStage.up(image);
   t.after(() => it.down());
   await requestTests(t, it);
+  await limitTests(t, it, { hasClientTimeouts: release !== 'bookworm' });
   await changeTests(t, it);
 }

@@ -4,6 +4,7 @@ import { request, type Agent, type IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { HEADER_ROOM } from './headers.js';
 import type { Seen } from './site.js';
 
 export interface Visit {
@@ -40,7 +41,7 @@ export class Visitor {
       scheme === 'https'
         ? { createConnection: () => this.secure(host) }
         : { socketPath: `${this.#sockets}.80`, agent: agent ?? false };
-    const call = request({ ...way, method, path, headers: { host, ...headers } }).end(body);
+    const call = request({ ...way, method, path, headers: { host, ...headers }, maxHeaderSize: HEADER_ROOM }).end(body);
     return ((await once(call, 'response')) as [IncomingMessage])[0];
   }
 
@@ -77,7 +78,9 @@ export class Visitor {
   }
 
   /** Opens a connection that leaves HTTP as a WebSocket does. Returns a function that has a word sent back. */
-  async webSocket(host: string): Promise<{ echo: (word: string) => Promise<string>; close: () => void }> {
+  async webSocket(
+    host: string,
+  ): Promise<{ echo: (word: string) => Promise<string>; close: () => void; closed: Promise<void> }> {
     const headers = {
       host,
       connection: 'Upgrade',
@@ -92,7 +95,8 @@ export class Visitor {
         socket.once('data', (data: Buffer) => resolve(data.toString())).write(word, (error) => error && resolve(''));
         socket.once('close', () => resolve(''));
       });
-    return { echo, close: () => socket.destroy() };
+    const closed = new Promise<void>((resolve) => socket.resume().on('close', () => resolve()));
+    return { echo, close: () => socket.destroy(), closed };
   }
 
   /** Sends POSTs on new and on kept connections while `work` runs. Returns their failures. */

@@ -6,6 +6,14 @@ export const routes = {
   trusted_networks_max: 1_000,
   /** Milliseconds that a task may work on its open requests, WebSockets included, before it is told to stop. */
   route_drain_ms: 30_000,
+  /** Milliseconds for which a WebSocket or a stream of gRPC may be quiet, unless its route has a timeout. */
+  route_stream_idle_ms: 3_600_000,
+  /** Milliseconds of the longest timeout of a route. A connection to a visitor who has vanished stays so long. */
+  route_timeout_ms_max: 24 * 3_600_000,
+  /** Bytes of the headers of one request or response that always pass. Some logins split a token over many cookies. */
+  route_header_bytes: 32 * 1024,
+  /** The number of such headers. */
+  route_headers: 200,
   /** Milliseconds that an ACME authority has for one answer. */
   acme_request_ms: 60_000,
   /** Bytes of one such answer. */

@@ -49,6 +49,7 @@ export const FEATURES: readonly Feature[] = [
     marks: ['VolumeOperation.accept', 'BackupVolumeRequest.accept'],
   },
   { name: 'the record of outages', level: 9, marks: ['Cluster.last_outage'] },
+  { name: 'the timeout of a route', level: 9, marks: ['Route.idle_timeout'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -3,6 +3,7 @@
  * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written, and agents each one they get.
  */
 import { parseAddress } from '../../lib/ip.js';
+import { limits } from '../../lib/limits.js';
 import type { Route } from '../../proto/types.js';
 import { isWildcard } from './hosts.js';
 
@@ -72,9 +73,18 @@ export function routeProblem(route: Route): string | undefined {
   return hostProblem(route.host) ?? pathProblem(route.path) ?? targetProblem(route) ?? tlsProblem(route);
 }
 
-function targetProblem({ port, protocol, redirect }: Route): string | undefined {
+const SECOND = 1e9;
+
+/** `timeout`: in nanoseconds. */
+export const timeoutProblem = (timeout: number): string | undefined =>
+  timeout >= SECOND && timeout % SECOND === 0 && timeout <= limits.route_timeout_ms_max * 1e6
+    ? undefined
+    : `"timeout" is a time in whole seconds from 1s to ${limits.route_timeout_ms_max / 3_600_000}h, such as 90s or 15m`;
+
+function targetProblem({ port, protocol, redirect, idle_timeout: timeout }: Route): string | undefined {
   if (!PROTOCOLS.includes(protocol)) return `the protocol is one of ${PROTOCOLS.join(', ')}`;
-  if (redirect === '') return portProblem(port);
+  if (redirect === '') return portProblem(port) ?? (timeout === 0 ? undefined : timeoutProblem(timeout));
+  if (timeout !== 0) return 'a redirect reaches no task: leave out the timeout';
   if (port !== 0 || protocol !== 'http') return 'a redirect reaches no task: leave out the port and the protocol';
   return redirectProblem(redirect);
 }

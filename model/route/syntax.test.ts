@@ -21,8 +21,18 @@ test('routes: the ways to write one have one normal form', () => {
     'www.example.com,redirect=Example.com/': 'www.example.com,redirect=https://example.com',
     'a.example,redirect=HTTP://b.example:81/x/': 'a.example,redirect=http://b.example:81/x',
     'wiki.internal:80,tls=acme': 'wiki.internal:80,tls=acme',
+    'a.example:80,timeout=600s': 'a.example:80,timeout=10m',
+    'a.example:80,timeout=24h': 'a.example:80,timeout=24h',
+    'a.example:80,timeout=1.5m': 'a.example:80,timeout=1m30s',
   };
   for (const [written, normal] of Object.entries(cases)) assert.equal(formatRoute(parseRoute(written)), normal);
+});
+
+test('routes: a timeout has a unit and limits, and is for routes to tasks', () => {
+  for (const timeout of ['60', '0', '0s', '-1s', '1500ms', '25h', 'never'])
+    assert.throws(() => parseRoute(`a.example:80,timeout=${timeout}`), /from 1s to 24h/, timeout);
+  assert.throws(() => parseRoute('a.example,redirect=b.example,timeout=1s'), /leave out the timeout/);
+  assert.match(routeProblem({ ...parseRoute('a.example:80'), idle_timeout: -1 }) ?? '', /from 1s to 24h/);
 });
 
 test('routes: the swarm signs the names that no public authority does', () => {

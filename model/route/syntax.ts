@@ -6,9 +6,10 @@ import { domainToASCII } from 'node:url';
 import { cut } from '../../lib/cut.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { suggestion } from '../../lib/suggestion.js';
+import { formatDuration, parseDuration } from '../../lib/units.js';
 import { makeRoute } from '../../proto/objects.js';
 import type { Route } from '../../proto/types.js';
-import { portProblem, PROTOCOLS, redirectTarget, routeProblem, TLS_WORDS } from './check.js';
+import { portProblem, PROTOCOLS, redirectTarget, routeProblem, timeoutProblem, TLS_WORDS } from './check.js';
 import { isPrivateHost } from './hosts.js';
 
 /** The long form. `host` may also have the port and the path in it. */
@@ -20,9 +21,10 @@ export interface WrittenRoute {
   redirect?: string;
   certificate?: string;
   tls?: string;
+  timeout?: string;
 }
 
-const KEYS = ['host', 'path', 'port', 'protocol', 'redirect', 'certificate', 'tls'];
+const KEYS = ['host', 'path', 'port', 'protocol', 'redirect', 'certificate', 'tls', 'timeout'];
 const SHOWN_BYTES_MAX = 300;
 
 export const invalidRoute = (route: string, why: string): SwarmError =>
@@ -81,7 +83,7 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
   const host = normalHost(address.host ?? '');
   const inAddress = only('port', address.port, address.late);
   const port = only('port', inAddress === undefined ? undefined : Number(inAddress), written.port);
-  const { certificate = '', redirect } = written;
+  const { certificate = '', redirect, timeout } = written;
   const tls = word('tls', TLS_WORDS) ?? usualTls(host, certificate);
   if (address.scheme && (address.scheme.toLowerCase() === 'http') !== (tls === 'none'))
     refuse(`leave out "${address.scheme}://". A route is served by HTTPS, unless "tls" is none`);
@@ -90,9 +92,13 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
     path: normalPath(only('path', normalPath(address.path ?? '') || undefined, written.path) ?? ''),
     port: port ?? 0,
     redirect: redirect === undefined ? '' : normalRedirect(redirect),
+    idle_timeout: parseDuration(timeout ?? '') ?? 0,
   };
   const isOpen = port === undefined && redirect === undefined;
-  const why = portProblem(port ?? 1) ?? routeProblem(isOpen ? { ...route, port: 1 } : route);
+  const why =
+    portProblem(port ?? 1) ??
+    (timeout === undefined ? undefined : timeoutProblem(route.idle_timeout)) ??
+    routeProblem(isOpen ? { ...route, port: 1 } : route);
   return why === undefined ? route : refuse(why);
 }
 
@@ -124,12 +130,13 @@ function normalRedirect(text: string): string {
 }
 
 /** Returns the short form, without what goes without saying. */
-export function formatRoute({ host, port, path, protocol, redirect, tls, secret_name }: Route): string {
+export function formatRoute({ host, port, path, protocol, redirect, tls, secret_name, idle_timeout }: Route): string {
   return [
     `${host}${port === 0 ? '' : `:${port}`}${path}`,
     ...(protocol === 'http' ? [] : [`protocol=${protocol}`]),
     ...(redirect === '' ? [] : [`redirect=${redirect}`]),
     ...(secret_name === '' ? [] : [`certificate=${secret_name}`]),
     ...(tls === usualTls(host, secret_name) ? [] : [`tls=${tls}`]),
+    ...(idle_timeout === 0 ? [] : [`timeout=${formatDuration(idle_timeout).replace(/(?<=[hm])(0[ms])+$/, '')}`]),
   ].join(',');
 }

@@ -74,7 +74,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "Secret": () => ({ id: "", version: null, created_at: "", updated_at: "", spec: null }),
   "ConfigSpec": () => ({ labels: {}, name: "", data: Buffer.alloc(0), templating: null }),
   "Config": () => ({ id: "", version: null, created_at: "", updated_at: "", spec: null }),
-  "Route": () => ({ host: "", path: "", port: 0, protocol: "http", redirect: "", tls: "acme", secret_id: "", secret_name: "", from_label: false }),
+  "Route": () => ({ host: "", path: "", port: 0, protocol: "http", redirect: "", tls: "acme", secret_id: "", secret_name: "", from_label: false, idle_timeout: 0 }),
   "ProxySettings": () => ({ trusted_networks: [], image: "" }),
   "AcmeSettings": () => ({ directory: "", ca_certificate: "", email: "", profile: "", eab_id: "", eab_key: "" }),
   "SiteCertificate": () => ({ node_addresses: [], validations: [], issuances: [], id: "", version: null, created_at: "", updated_at: "", host: "", issued: null, order: null, setback: null, obstacle: "" }),

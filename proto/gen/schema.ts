@@ -2268,6 +2268,10 @@ export const schema: object = {
         "from_label": {
          "type": "bool",
          "id": 9
+        },
+        "idle_timeout": {
+         "type": "int64",
+         "id": 10
         }
        },
        "nested": {

@@ -24,8 +24,8 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   );
   const skips_jobs = plan.restores !== undefined;
   const forecast = await forecastOf({ specs, remove_services: removed, networks, skips_jobs }, access);
-  if (specs.some(({ routes }) => routes.length > 0))
-    checkRoutesAvailable(await access.cluster.getCluster({}, access.call));
+  const routes = specs.flatMap((spec) => spec.routes);
+  if (routes.length > 0) checkRoutesAvailable(await access.cluster.getCluster({}, access.call), routes);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
   const warnings = await warningsAbout({ services, removed, networks, forecast }, access);
   return {

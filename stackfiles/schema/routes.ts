@@ -17,6 +17,10 @@ const keys = record({
     oneOf(...TLS_WORDS),
     'Where the certificate comes from. `none` serves plain HTTP. Default: `acme`, but `internal` for private names.',
   ),
+  timeout: field(
+    text,
+    'How long a request or a WebSocket may be quiet, such as `15m`. Default: 5 minutes for an answer, and an hour for WebSockets and `h2c`.',
+  ),
 });
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');

@@ -83,6 +83,26 @@ test('routes are not sent to an older manager, which would drop them', async (t)
   for (const { err } of results) assert.match(err, /cannot use routes: that needs feature level 7/);
 });
 
+test("a route's timeout is shown, and is not sent to a manager that would drop it", async (t) => {
+  const { fake, swarm } = await start(t);
+  const create =
+    'service create -d --name api --route c.example:80,timeout=15m -l swarm-ts.route=d.example,timeout=2h a';
+  fake.cluster.feature_level = 8;
+  assert.match((await swarm(create)).err, /cannot use the timeout of a route: that needs feature level 9/);
+  fake.cluster.feature_level = 9;
+  await swarm(create);
+  assert.match(
+    (await swarm('service inspect --pretty api')).out,
+    /c\.example:80,timeout=15m\n d\.example:80,timeout=2h/,
+  );
+  assert.match((await swarm('service inspect api')).out, /"IdleTimeout": 900000000000/);
+  const files = {
+    'a.yml': 'services: {web: {image: a, deploy: {x-route: {host: e.example, port: 80, timeout: 90s}}}}',
+  };
+  const plan = await runStack(fake, files, ['plan', '--verbose', '-c', 'a.yml', 'shop']);
+  assert.match(plan.out, /e\.example:80,timeout=1m30s/);
+});
+
 test('--route, --route-add and --route-rm', async (t) => {
   const { fake, swarm } = await start(t);
   const routes = () => [...fake.services.values()].flatMap(({ spec }) => spec.routes.map(formatRoute));
@@ -104,7 +124,7 @@ test('swarm update: the settings of routes, with the key from stdin', async (t) 
   const flags = '--proxy-trusted 10.1.0.0/16,::1 --acme-ca ca.pem --acme-eab-id me --acme-eab-key -'.split(' ');
   const update = (key: string) =>
     fake.swarm(['update', ...flags], { readFile: () => 'a\nb\n', readSecret: () => Promise.resolve(key) });
-  await update('a2V5\r\n');
+  assert.match((await update('a2V5\r\n')).err, /^Warning: .*--acme-email/);
   const { proxy, acme } = (fake.sent('UpdateCluster')[0] as UpdateClusterRequest).spec!;
   assert.deepEqual(proxy?.trusted_networks, ['10.1.0.0/16', '::1/128']);
   assert.deepEqual([acme?.ca_certificate, acme?.eab_id, acme?.eab_key], ['a\nb', 'me', 'a2V5']);

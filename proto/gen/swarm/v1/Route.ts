@@ -1,5 +1,6 @@
 // Original file: proto/route.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/route.proto
 
@@ -47,6 +48,7 @@ export interface RouteInput {
   'secret_id'?: (string);
   'secret_name'?: (string);
   'from_label'?: (boolean);
+  'idle_timeout'?: (number | string | Long);
 }
 
 export interface Route {
@@ -59,4 +61,5 @@ export interface Route {
   'secret_id': (string);
   'secret_name': (string);
   'from_label': (boolean);
+  'idle_timeout': (number);
 }
