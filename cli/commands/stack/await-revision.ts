@@ -1,4 +1,5 @@
 /** Waits until the leader has ended a revision of a stack, and its rollback if one follows. */
+import { parseTime } from '../../../lib/clock.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
@@ -8,7 +9,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { VerdictView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
-import { showJobLogs } from './job-logs.js';
+import { showLastLines } from './last-lines.js';
 
 /** `deployed`: the specifications that the revision wants, if they are known. */
 export async function awaitRevision(
@@ -46,7 +47,7 @@ export async function awaitRevision(
   if (revision.state === 'superseded') return fail(`${name} was superseded: ${revision.message}`);
   if (rollback) {
     fail(`${name} has failed: ${revision.message}`);
-    await showJobLogs(app, deployed);
+    await showLastLines(app, deployed, parseTime(started.created_at));
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
     const code = await awaitRevision(app, rollback, [], flags);
@@ -55,7 +56,7 @@ export async function awaitRevision(
   const code = view.conclude(end);
   if (isUnderWay(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
-    await showJobLogs(app, deployed);
+    await showLastLines(app, deployed, parseTime(started.created_at));
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(
         `Nothing is rolled back, and this release may still start. To end it: swarm stack rollback ${shellQuote(stack)}\n`,

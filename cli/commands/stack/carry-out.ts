@@ -9,7 +9,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { awaitRevision } from './await-revision.js';
-import { showJobLogs } from './job-logs.js';
+import { showLastLines } from './last-lines.js';
 
 export interface DeployFlags extends WaitFlags {
   rollbackOnFailure?: boolean;
@@ -23,6 +23,7 @@ export const addDeployOptions = (command: Command): Command =>
 export async function carryOut(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
   const { io } = app;
   const { stack, restores } = planned.plan;
+  const began = io.clock.now();
   const deployed = await deploy(contextOf(app), planned, flags, printProgress(io));
   const { revision, interrupted, specs } = deployed;
   if (interrupted) {
@@ -40,7 +41,7 @@ export async function carryOut(app: App, planned: Planned, flags: DeployFlags): 
       { services: deployed.services, hint, rollback: restores !== undefined, deployed: specs },
       flags,
     );
-    if (code === exitCodes.failed) await showJobLogs(app, specs);
+    if (code === exitCodes.failed) await showLastLines(app, specs, began);
     return code;
   }
   if (!flags.detach || !deployed.isStored) return awaitRevision(app, deployed.revision, specs, flags);

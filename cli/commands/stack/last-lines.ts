@@ -1,5 +1,5 @@
-/** Shows why a job has failed a deploy. Often nobody can ask later: a rollback removes the job, and CI has only this. */
-import { parseTime } from '../../../lib/clock.js';
+/** Shows why tasks have failed a deploy. Often nobody can ask later: a rollback removes them, and CI has only this. */
+import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { isOneOffJob } from '../../../model/service/mode.js';
@@ -16,11 +16,16 @@ const LINES = 20;
 /** The deploy has ended, and a node that does not answer must not delay its result for long. */
 const TIMEOUT_MS = 10_000;
 
-/** Writes the last lines of each job among `specs` that has failed or still runs. Leaves out those that cannot be read. */
-export async function showJobLogs(app: App, specs: readonly ServiceSpec[]): Promise<void> {
-  for (const job of specs.filter(isOneOffJob)) {
+/**
+ * Writes the last lines of each job among `specs` that has failed or still runs, and of each service with a task that
+ * has failed since the deploy began. Leaves out those that cannot be read.
+ */
+export async function showLastLines(app: App, specs: readonly ServiceSpec[], since: Millis): Promise<void> {
+  const hasCrashed = (task: Task): boolean => task.status.state === 'failed' && parseTime(task.updated_at) >= since;
+  for (const spec of specs.filter(({ schedule }) => schedule === '')) {
     try {
-      const task = lastRun(await listTasks(app, listRequest({}, { name: [job.name] })), job);
+      const tasks = await listTasks(app, listRequest({}, { name: [spec.name] }));
+      const task = lastRun(isOneOffJob(spec) ? tasks : tasks.filter(hasCrashed), spec);
       const lines = task && task.status.state !== 'complete' ? await lastLines(app, task) : [];
       if (task && lines.length > 0)
         app.io.err(asLines([`Last lines of ${taskName(task)}:`, ...lines.map((line) => `  ${line}`)]));

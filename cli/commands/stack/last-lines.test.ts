@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SystemClock } from '../../../lib/clock.js';
+import { rfc3339, SystemClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
@@ -19,4 +19,16 @@ test('a deploy shows the last lines of a job that has failed, if they can be rea
   assert.match(err, /\nLast lines of shop_job\.1:\n {2}no such table \\x1b\[2J\n$/);
   fake.breaksLogs = swarmError('NOT_FOUND', { kind: 'task', ref: 'its id' });
   assert.match((await deploy('b')).err, /\nError: shop_job: a task failed .*\n$/);
+});
+
+test('a deploy shows the last lines of a service whose task has crashed', async (t) => {
+  const fake = await FakeSwarm.start();
+  t.after(() => fake.stop());
+  const clock = new SystemClock();
+  const status = { state: 'failed', err: 'exit 1', final: true, container_status: {} } as const;
+  fake.runs = () => ({ status, updated_at: rfc3339(clock.now()) });
+  fake.logs = [{ lines: [{ data: Buffer.from('no queue') }] }];
+  const readFile = (): string => 'services: {worker: {image: a}}';
+  const { err } = await fake.swarm(['stack', 'deploy', '-c', 'shop.yml', 'shop'], { readFile, clock });
+  assert.match(err, /\nLast lines of shop_worker\.1:\n {2}no queue\n$/);
 });
