@@ -1,4 +1,5 @@
 /** Shows the verdicts on services: while a command waits for them, and at its end. */
+import type { Millis } from '../../lib/clock.js';
 import { slotErrors } from '../../model/convergence/converge.js';
 import { hasSucceeded } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
@@ -14,12 +15,17 @@ export interface Named {
   verdicts: readonly Verdict[];
 }
 
+/** The usual steps of a task are over before a user wonders what the command waits for. */
+const PATIENCE: Millis = 10_000;
+
 export class VerdictView {
   readonly #io: Io;
   readonly #display: Display;
   readonly #isQuiet: boolean;
   /** Command that shows the progress after this one has ended. */
   readonly #hint: string;
+  /** By the names of services: how many tasks are counted, and since when. */
+  readonly #counts = new Map<string, { running: number; since: Millis }>();
   #shown: string[] = [];
 
   constructor(io: Io, display: Display, options: { quiet?: boolean | undefined; hint: string }) {
@@ -29,12 +35,23 @@ export class VerdictView {
     this.#hint = options.hint;
   }
 
-  show({ names, verdicts }: Named): void {
+  show({ names, verdicts: all }: Named): void {
+    const verdicts = all.map((verdict, i) => this.#withPatience(names[i] ?? '', verdict));
     const { terminalSize } = this.#io;
     const [only] = verdicts.length === 1 ? verdicts : [];
     if (!terminalSize) this.#shown = verdicts.flatMap((verdict, i) => plainLines(names[i] ?? '', verdict));
     else this.#shown = only ? serviceLines(only) : summaries(names, verdicts, terminalSize().rows);
     this.#display.show(this.#shown);
+  }
+
+  /** Leaves out what the service waits for, as long as it makes progress. */
+  #withPatience(name: string, verdict: Verdict): Verdict {
+    const { awaited: _, ...rest } = verdict;
+    const now = this.#io.clock.monotonic();
+    const known = this.#counts.get(name);
+    const since = known?.running === verdict.running ? known.since : now;
+    this.#counts.set(name, { running: verdict.running, since });
+    return now - since < PATIENCE ? rest : verdict;
   }
 
   showObstacle(obstacle: Obstacle): void {

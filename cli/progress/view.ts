@@ -52,7 +52,7 @@ export function plainLines(name: string, verdict: Verdict): string[] {
   return lines.map((line) => `${name}: ${line}`);
 }
 
-const pauseLines = ({ pause }: Verdict): string[] => (pause === undefined ? [] : [pause]);
+const pauseLines = ({ pause, awaited }: Verdict): string[] => [pause, awaited].flatMap((line) => line ?? []);
 
 const errors = (verdict: Verdict, width = ERROR_WIDTH): string[] => hindrances(verdict).map((err) => shown(err, width));
 

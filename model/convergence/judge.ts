@@ -3,6 +3,7 @@ import type { Clock, Millis, Nanos } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { hasVersion } from '../revision/stack-history.js';
+import { awaitedBy } from './awaited.js';
 import { failLooping } from './blocked.js';
 import { assess, slotErrors } from './converge.js';
 import { assessSchedule } from './job.js';
@@ -11,6 +12,7 @@ import { watchPauseOf } from './pause.js';
 import { Probation } from './probation.js';
 import { assessStart } from './start.js';
 import { LEAST_MS, Steadiness } from './steadiness.js';
+import { hindrances } from './words.js';
 
 export interface Case {
   serviceIds: readonly string[];
@@ -56,7 +58,7 @@ export class Judge {
       seen,
       serviceIds,
       each.map(({ verdict }) => verdict),
-    );
+    ).map((verdict, i) => withAwaited(verdict, seen, serviceIds[i] ?? ''));
     verdicts.forEach((verdict, i) => {
       if (verdict.phase === 'failed' && each[i]?.hasRelapsed) this.#givenUp.set(serviceIds[i] ?? '', verdict);
     });
@@ -89,15 +91,21 @@ export class Judge {
   }
 }
 
+function withAwaited(verdict: Verdict, seen: Observed, id: string): Verdict {
+  const service = seen.services.get(id);
+  const isSilent = verdict.phase === 'waiting' && verdict.pause === undefined && hindrances(verdict).length === 0;
+  return service && isSilent ? { ...verdict, awaited: awaitedBy(seen, service) } : verdict;
+}
+
 export const timeoutText = (timeout: Nanos): string => `it is not done after ${formatDuration(timeout)} (--timeout)`;
 
 /** Returns the verdicts when no time is left: a service that waits, or is still watched, has failed. */
 export function failLate(verdicts: readonly Verdict[], why: string): Verdict[] {
   return verdicts.map((verdict) => {
     if (verdict.phase !== 'waiting' && !(verdict.phase === 'converged' && verdict.pause)) return verdict;
-    const { running, wanted, active, pause } = verdict;
-    const state =
-      slotErrors(verdict)[0] ?? pause ?? `${running} out of ${wanted} tasks ${active ? 'are complete' : 'run'}`;
+    const { running, wanted, active, pause, awaited } = verdict;
+    const count = `${running} out of ${wanted} tasks ${active ? 'are complete' : 'run'}`;
+    const state = slotErrors(verdict)[0] ?? pause ?? (awaited ? `${count}; ${awaited}` : count);
     return { ...verdict, phase: 'failed', message: `${why}: ${state}` };
   });
 }

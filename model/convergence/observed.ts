@@ -53,6 +53,8 @@ export interface Verdict {
   noNode?: true;
   /** What an update waits for by its own settings: a delay, or the time for which it monitors tasks. */
   pause?: string;
+  /** Set in a wait, if neither an error nor a pause tells what the service waits for. */
+  awaited?: string;
   /** Set if the service only waits for tasks that fail each time: the message for the user. */
   loop?: string;
   /** Why the service failed, or the message of an update or rollback. */

@@ -9,6 +9,8 @@ import { obstacleOf, type Obstacle } from './obstacle.js';
 
 /** Events come in bursts, so the observed state is judged at most this often. */
 const JUDGE_MS = 50;
+/** Without events, it is judged this often, so that callers can report a wait that lasts. */
+const QUIET_MS = 5_000;
 /** A daemon that restarts is back within seconds. After this many failed connections in a row, the wait ends. */
 const TRIES_MAX = 12;
 
@@ -91,10 +93,12 @@ function watchOnce(
     const seen = emptyObserved();
     const over = new AbortController();
     let pending: Cancel | undefined;
+    let quiet: Cancel | undefined;
     let verify: { at: Millis; cancel: Cancel } | undefined;
     const finish = (settle: () => void): void => {
       signal.removeEventListener('abort', abort);
       pending?.();
+      quiet?.();
       verify?.cancel();
       over.abort();
       settle();
@@ -102,8 +106,11 @@ function watchOnce(
     const fail = (error: Error): void => finish(() => reject(error));
     const abort = (): void => fail(signal.reason as Error);
     const judgeNow = (): void => {
+      pending?.();
       pending = undefined;
+      quiet?.();
       const holdMs = judge(seen);
+      if (holdMs === undefined && !over.signal.aborted) quiet = clock.after(QUIET_MS, judgeNow);
       const at = clock.monotonic() + (holdMs ?? 0);
       if (holdMs !== undefined && verify && verify.at <= at) return;
       verify?.cancel();

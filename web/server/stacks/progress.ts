@@ -71,7 +71,8 @@ function progressOf(revision: StackRevision, { rollback, names, verdicts }: Stan
 }
 
 function worded(verdict: Verdict): Omit<ServiceProgress, 'name'> {
-  const { phase, running, wanted, pause, message } = verdict;
+  const { phase, running, wanted, message } = verdict;
+  const pause = verdict.pause ?? verdict.awaited;
   const text = overall(verdict);
   if (hasSucceeded(verdict)) return { phase: 'done', text, share: 1, remarks: [] };
   const share = wanted === 0 ? 0 : running / wanted;

@@ -1,0 +1,36 @@
+/** Says what a service waits for while none of its tasks has an error. */
+import type { Service, Task } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
+import { isJob } from '../service/mode.js';
+import { isPutOff, isUpdating } from '../service/update-state.js';
+import { isTerminal, isWanted } from '../task/state.js';
+import { isUpToDate } from '../task/up-to-date.js';
+import { isLost, type Observed } from './observed.js';
+
+export function awaitedBy(seen: Observed, service: Service): string {
+  if (isPutOff(service) && !service.stopped) return `the ${service.update_status?.message}`;
+  const open = [...(seen.tasks.get(service.id)?.values() ?? [])].filter(({ status }) => !isTerminal(status.state));
+  const where = ({ node_id }: Task): string => {
+    const node = seen.nodes.get(node_id);
+    return node ? ` on ${nodeName(node)}` : '';
+  };
+  const wanted = open.filter(isWanted);
+  const lost = wanted.find((task) => isLost(seen, task));
+  if (lost) return `waiting for a task${where(lost)}, which is down`;
+  const stopping = open.find((task) => !isWanted(task) && task.status.state === 'running' && !isLost(seen, task));
+  if (stopping) return `waiting for an old task${where(stopping)} to stop`;
+  const present = wanted.filter((task) => isUpToDate(task, service, seen.nodes));
+  const coming = present.find(({ status }) => status.state !== 'running');
+  if (coming) return `waiting for a task${where(coming)} ${nextStepOf(coming)}`;
+  if (isJob(service.spec) && present[0]) return `waiting for a task${where(present[0])} to complete`;
+  if (isUpdating(service) && present.length > 0) return 'watching the new tasks before the update continues';
+  return `waiting for the leader to ${service.stopped ? 'stop' : 'create or replace'} tasks`;
+}
+
+function nextStepOf({ status: { state }, desired_state, start_after }: Task): string {
+  if (state === 'new') return 'to get its addresses';
+  if (state === 'pending') return 'to get a node';
+  if (state === 'starting') return 'to start and pass its checks';
+  if (state !== 'ready') return 'to get its image and its container';
+  return desired_state === 'ready' && start_after !== '' ? 'to start after its restart delay' : 'to start';
+}
