@@ -90,7 +90,7 @@ export const OLDEST_NODE = [20, 19] as const;
 export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Finding {
   const subject = 'node.js';
   const found = `Node.js ${version}`;
-  const fix = `install Node.js ${ADVISED_NODES} from https://nodejs.org/en/download, then install swarm-ts again`;
+  const fix = `install Node.js ${ADVISED_NODES} for the whole system, from https://nodejs.org/en/download, then install swarm-ts again`;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const [oldest, least] = OLDEST_NODE;
   if (major < oldest || (major === oldest && minor < least))
