@@ -88,3 +88,13 @@ test('proxy plan: until the reload, routes that move apart never get the tasks a
   const serversFor = (wanted: Setup) => [...fit(wanted, at(80, 80)).backends.get('web:80:http:turns')!.keys()];
   assert.deepEqual([serversFor(at(81, 81)), serversFor(at(81, 82))], [['t1:10.0.0.1:81:http'], []]);
 });
+
+test('proxy plan: gRPC may be quiet for an hour under the name that older agents gave its backend', () => {
+  const routes = ['a.test:81,protocol=h2c', 'b.test:81,protocol=h2c,timeout=2s', 'c.test:80'];
+  const text = [...setupFiles(setupOf({ update_routes: [service('web', ...routes)] }), new Map()).values()].join('');
+  assert.deepEqual(text.match(/^backend .*|timeout server .*/gm), [
+    ...['backend web:81:h2c:turns', 'timeout server 3600000ms'],
+    ...['backend web:81:h2c:turns:2000', 'timeout server 2000ms'],
+    'backend web:80:http:turns',
+  ]);
+});
