@@ -4,6 +4,7 @@ import type { AgentSide } from './agent-side.js';
 import type { Contact } from './alerts/contact.js';
 import { IncidentLoop } from './alerts/incident-loop.js';
 import { OutageLoop } from './alerts/outage-loop.js';
+import type { Sightings } from './alerts/sightings.js';
 import { AutoUpdater } from './auto-update/auto-update.js';
 import { digestOnHub } from './auto-update/docker-hub.js';
 import { Autoscaler } from './autoscale/autoscaler.js';
@@ -37,13 +38,14 @@ interface Parts {
   term: LeaderTerm;
   callNode: CallNode;
   contact: Contact;
+  seen: Sightings;
   backup: () => Promise<Pieces>;
 }
 
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, contact, backup } = parts;
+  const { foundation, agents, asLeader, term, callNode, contact, seen, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
@@ -57,7 +59,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
-    new IncidentLoop({ ...asLeader, measured: recentUse }),
+    new IncidentLoop({ ...asLeader, measured: recentUse, seen }),
     new OutageLoop({ ...asLeader, contact }),
     new NewLeader({ ...asLeader, nodeId }),
     new LastLines({ ...asLeader, lines }),

@@ -17,6 +17,7 @@ import { PageCertificates } from './access/page-certificates.js';
 import { StoredSignIns } from './access/stored-sign-ins.js';
 import { serveAgents, type AgentSide } from './agent-side.js';
 import { Contact } from './alerts/contact.js';
+import { Sightings } from './alerts/sightings.js';
 import { Autolock } from './autolock.js';
 import { rootsOf } from './ca/cluster.js';
 import { nodeCaHandlers, renewOwnCertificate } from './ca/node-ca.js';
@@ -116,8 +117,9 @@ export class Manager {
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
     const callNode = options.callNode ?? nodeCalls({ dial, view, clock });
     const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
+    const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();
-    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, contact, backup });
+    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, contact, seen, backup });
     this.#contact = contact;
     this.#options = options;
     this.#foundation = foundation;
@@ -139,6 +141,7 @@ export class Manager {
       getUsage: usage.getUsage,
       group: raft,
       measured: recentUse,
+      sinceOf: seen.sinceOf,
     });
     this.control = controlHandlers(this.api);
     this.signIns = new StoredSignIns(ca);

@@ -4,6 +4,7 @@ import { silencedText } from '../../model/health/muting.js';
 import { counted, spanText } from '../../model/health/times.js';
 import { errorsText, latencyText } from '../../model/usage/answer-words.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
+import { beyondTitle, lastingText } from '../../model/health/trouble-words.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Silence } from '../../proto/gen/swarm/v1/Silence.js';
 import type { Trial } from '../../proto/gen/swarm/v1/Trial.js';
@@ -25,17 +26,17 @@ export function renderStatus(health: Health, trunc: boolean): string {
   };
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length > 0 ? ['', title, ...some(lines, LINES_MAX, (line) => [`  ${line}`])] : [];
-  const troubleLines = ({ title, severity, since, is_muted, problems, before, advice }: Trouble): string[] => {
+  const troubleLines = ({ title, severity, since, until, is_muted, problems, before, advice }: Trouble): string[] => {
     const [lead, ...others] = problems;
     const marks = [
       severity,
-      ...(since ? [`for ${spanText(now - parseTime(since))}`] : []),
+      ...(since ? [lastingText({ since, until }, now)] : []),
       ...(is_muted ? ['no alerts'] : []),
     ];
     return [
       '',
       `${title} (${marks.join(', ')})`,
-      ...[lead?.text === title ? '' : lead?.text, lead?.detail, before].flatMap((line) => (line ? [`  ${line}`] : [])),
+      ...[lead && beyondTitle(title, lead.text), lead?.detail, before].flatMap((line) => (line ? [`  ${line}`] : [])),
       ...some(others, LINES_MAX, ({ text }) => [`  - ${text}`]),
       `  What to do: ${advice}`,
     ];

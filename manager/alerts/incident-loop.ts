@@ -20,21 +20,23 @@ import { clusterLevel } from '../features/levels.js';
 import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
 import { decide } from './incidents.js';
-import { Sightings } from './sightings.js';
+import type { Sightings } from './sightings.js';
 
 const KEY = 'cluster';
 const LOOKS_PER_DELAY = 6;
 const PAUSE = { least: 500, most: 5_000 };
 
-export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'>> {
+export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'> & { seen: Sightings }> {
   readonly name = 'incidents';
-  #seen = new Sightings();
   #leadsSince: Millis = 0;
 
   override start(): void {
-    this.#seen = new Sightings();
     this.#leadsSince = this.options.clock.monotonic();
     super.start();
+  }
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.options.seen.forget();
   }
   protected markAll(): void {
     this.mark(KEY);
@@ -44,14 +46,16 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
   }
 
   protected async reconcile(): Promise<void> {
-    const { store, clock } = this.options;
+    const { store, clock, measured, seen } = this.options;
     if (clusterLevel(store.view) < MONITORING_LEVEL) return;
     const times = timesOf(store.view.cluster());
     const { settle, delay } = times;
     const early = this.#leadsSince + settle - clock.monotonic();
-    if (early > 0) return this.markAfter(KEY, early);
+    // Until then, it only looks for the ends of open incidents.
+    if (early > 0 && store.view.incidents.size === 0) return this.markAfter(KEY, early);
+    seen.countFrom(this.#leadsSince + settle);
     this.markAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
-    const facts = { view: store.view, now: clock.now(), times, measured: this.options.measured };
+    const facts = { view: store.view, now: clock.now(), times, measured, sinceOf: seen.sinceOf };
     try {
       const traced = await inSlices(this.#look(facts), clock);
       await store.update((view) => this.#decide(traced, { ...facts, view }));
@@ -69,12 +73,12 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
       .map(({ service: { id } }) => keyOf({ kind: 'service', id }, 'tasks'));
     const kept = [...facts.view.incidents.values()].flatMap(({ problems }) => problems);
-    this.#seen.note(this.options.clock.monotonic(), found.problems, kept, new Set(starting));
+    this.options.seen.note(this.options.clock.monotonic(), found.problems, kept, new Set(starting));
     return yield* trace(found, facts);
   }
 
   #decide(traced: readonly Traced[], facts: Facts & { view: StoreView }): StoreChange[] {
-    const { random } = this.options;
-    return decide(troublesOf(traced, facts), { ...facts, seen: this.#seen, newId: () => newId(random) });
+    const { random, seen } = this.options;
+    return decide(troublesOf(traced, facts), { ...facts, seen, newId: () => newId(random) });
   }
 }

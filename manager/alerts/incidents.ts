@@ -6,7 +6,16 @@ import type { Traced, Trouble } from '../../model/health/causes.js';
 import { alertSettingsOf } from '../../model/health/labels.js';
 import { activeSilences, isSilenced, isTurnedOff, ownersOf } from '../../model/health/muting.js';
 import type { Facts, Problem } from '../../model/health/problem.js';
-import { afterwardsOf, allClearOf, labelsOf, storyOf, textOf, type Story } from '../../model/health/story.js';
+import {
+  afterwardsOf,
+  allClearOf,
+  beginningOf,
+  endOf,
+  labelsOf,
+  storyOf,
+  textOf,
+  type Story,
+} from '../../model/health/story.js';
 import { makeIncident, makeNotice } from '../../proto/alert-objects.js';
 import type { Incident, Notice } from '../../proto/types.js';
 import { takesMessages } from '../channels/queue.js';
@@ -15,7 +24,7 @@ import type { Sightings } from './sightings.js';
 
 export interface Occasion extends Facts {
   view: StoreView;
-  seen: Pick<Sightings, 'presentFor' | 'goneFor'>;
+  seen: Pick<Sightings, 'presentFor' | 'goneFor' | 'isUnsettled'>;
   newId: () => string;
 }
 
@@ -63,10 +72,13 @@ function stepOf({ incident: old, problems: all }: Trouble, occasion: Occasion): 
   const untold = channelsFor(loud, occasion).filter((id) => isWorse || !told.includes(id));
   const afterwards = afterwardsOf(problems) ?? old?.afterwards ?? '';
   const isNews = !old || isWorse || untold.length > 0;
-  if (!isNews && afterwards === old.afterwards && keys.join() === old.problems.join()) return [];
+  if (!isNews) {
+    const isSame = afterwards === old.afterwards && keys.join() === old.problems.join();
+    if (isSame && untilOf(old, problems, occasion) === old.until) return [];
+  }
 
   const story = isNews ? storyOf(loud.length > 0 ? problems.filter(isHeard) : problems, occasion) : undefined;
-  const incident = makeIncident({
+  const changed = makeIncident({
     ...(old ?? { id: occasion.newId() }),
     ...(story && described(story, old, occasion)),
     // Later problems add no cause. Otherwise an incident that lasts would hide all that happens to their services.
@@ -75,27 +87,40 @@ function stepOf({ incident: old, problems: all }: Trouble, occasion: Occasion): 
     channel_ids: union(told, untold),
     afterwards,
   });
+  const incident = { ...changed, until: untilOf(changed, problems, occasion) };
   return [
     { action: old ? 'update' : 'create', kind: 'incident', object: incident },
     ...notices({ ...incident, kind: 'firing' }, untold, occasion),
   ];
 }
 
-/** Receivers know an incident by its rule and labels, so these stay once they were sent. */
 function described(story: Story, old: Incident | undefined, facts: Facts): Partial<Incident> {
-  const { lead, severity, since, title } = story;
+  const { lead, severity, title, titled } = story;
   return {
-    ...(!old?.channel_ids.length && { rule: lead.rule.code, labels: labelsOf(lead.subject, facts) }),
+    rule: lead.rule.code,
+    labels: labelsOf(lead.subject, facts),
+    titled: union(titled.map(({ key }) => key)).slice(0, limits.incident_problems_max),
     severity: old?.severity === 'critical' ? 'critical' : severity,
-    since: old?.since ?? rfc3339(since),
+    since: rfc3339(beginningOf(story, old)),
     title: cut(title, limits.notice_title_bytes_max),
     text: textOf(story),
   };
 }
 
+/** Returns when the problems of the title have ended, or "". It is stored, since the all-clear may be another leader's. */
+function untilOf(incident: Incident, problems: readonly Problem[], { seen, now }: Occasion): string {
+  // An older leader has stored no title's keys.
+  const keys = incident.titled.length > 0 ? incident.titled : incident.problems;
+  const present = problems.filter(({ key }) => keys.includes(key));
+  if (present.length === 0) return incident.until || (keys.some((key) => seen.isUnsettled(key)) ? '' : rfc3339(now));
+  const end = endOf(present);
+  return end === undefined ? '' : rfc3339(end);
+}
+
 function ending(incident: Incident, occasion: Occasion): StoreChange[] {
   const { view, now, times } = occasion;
-  const words = allClearOf(incident, now - times.calm - parseTime(incident.since));
+  const until = incident.until === '' ? now - times.calm : parseTime(incident.until);
+  const words = allClearOf(incident, until - parseTime(incident.since));
   const told = incident.channel_ids.filter((id) => view.alertChannels.get(id));
   return [
     { action: 'remove', kind: 'incident', object: incident },

@@ -5,6 +5,8 @@ import { NO_ERROR } from '../../model/reasons.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
 import type { Notice, Task } from '../../proto/types.js';
 import { IncidentLoop } from '../alerts/incident-loop.js';
+import { Sightings } from '../alerts/sightings.js';
+import { apiWith } from './api.js';
 import { DeployWorld } from './deploys.js';
 
 /** Tasks with a lower memory limit are killed as soon as they run. */
@@ -14,6 +16,7 @@ const MEMORY_NEEDED = 256 * 2 ** 20;
 export class AlertWorld extends DeployWorld {
   /** Every notice that was ever stored. */
   readonly notices: Notice[] = [];
+  readonly #seen = new Sightings();
   #loop: IncidentLoop | undefined;
 
   static override async start(): Promise<AlertWorld> {
@@ -57,6 +60,10 @@ export class AlertWorld extends DeployWorld {
     await this.write({ action: 'update', kind: 'task', object });
   }
 
+  override api(): ReturnType<DeployWorld['api']> {
+    const { store, clock, random, measured } = this;
+    return apiWith({ store, clock, random, measured, sinceOf: this.#seen.sinceOf });
+  }
   override async stopLeader(): Promise<void> {
     await Promise.all([super.stopLeader(), this.#loop?.stop()]);
   }
@@ -64,7 +71,15 @@ export class AlertWorld extends DeployWorld {
     await super.changeLeader();
     const { store, clock, random, measured } = this;
     const log = { ...silentLog, error: (fields: object) => assert.fail(String(Object.values(fields))) };
-    this.#loop = new IncidentLoop({ store, clock, random, log, measured, onFatal: (error) => assert.ifError(error) });
+    this.#loop = new IncidentLoop({
+      store,
+      clock,
+      random,
+      log,
+      measured,
+      seen: this.#seen,
+      onFatal: (error) => assert.ifError(error),
+    });
     this.#loop.start();
   }
   override async tick(ms?: Millis): Promise<void> {

@@ -7,6 +7,7 @@ import { STACK_LABEL } from '../labels.js';
 import { isUnderWay } from '../revision/stack-history.js';
 import { volumeNamesOf } from '../volume/names.js';
 import { tasksLostWith } from './nodes.js';
+import { changeKeyOf, isOutcome } from './occasions.js';
 import { keyOf, type Facts, type Problem } from './problem.js';
 import type { Survey } from './rules.js';
 import { isOnLostNode, type ServiceState } from './slots.js';
@@ -16,11 +17,13 @@ const TOGETHER: Millis = 30_000;
 /** What begins to fail within these times belongs to the loss of a node that it can have needed, or to a deploy. */
 const AFTER_LOSS: Millis = 2 * 60_000;
 const AFTER_DEPLOY: Millis = 15 * 60_000;
+/** A service that lacks tasks, and whose tasks fail, has one failure in two stages. */
+const STAGES = ['tasks', 'failures'];
 
 export interface Traced extends Problem {
   /** The problem that explains it, and the one that explains that, and so on. */
   behind: readonly Problem[];
-  /** The key of a problem of a node or a backup, or that of a service or stack. */
+  /** The key of a problem of a node or a backup, or that of the last change of a service or stack. */
   cause: string;
 }
 
@@ -46,20 +49,35 @@ export function* trace(found: Survey, facts: Facts): Steps<Traced[]> {
 export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
   const incidents = [...facts.view.incidents.values()];
   const byProblem = new Map(incidents.flatMap((one) => one.problems.map((key) => [key, one] as const)));
-  const byCause = new Map(incidents.flatMap((one) => one.causes.map((key) => [key, one] as const)));
+  const byCause = groupBy(
+    incidents.flatMap((incident) => incident.causes.map((cause) => ({ cause, incident }))),
+    ({ cause }) => cause,
+  );
   // The problems of a service without another cause belong together, also when the deploy before them is long past.
+  const byService = new Map<string, Incident>();
   for (const { subject, key, cause } of traced) {
     const incident = byProblem.get(key);
-    if (incident && subject.kind === 'service' && cause === keyOf(subject)) byCause.set(cause, incident);
+    if (incident && subject.kind === 'service' && cause === changeKeyOf(subject, facts)) byService.set(cause, incident);
   }
   const groups = groupBy(traced, (problem) => {
     const known = [problem, ...problem.behind].find(({ key }) => byProblem.has(key));
-    return (known ? byProblem.get(known.key) : byCause.get(problem.cause)) ?? problem.cause;
+    if (known) return byProblem.get(known.key) ?? problem.cause;
+    const root = problem.behind.at(-1) ?? problem;
+    const ofCause = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
+    if (isOutcome(root)) return ofCause.at(-1) ?? problem.cause;
+    const related = [...ofCause, byService.get(problem.cause) ?? []].flat();
+    return related.find((incident) => isPartOf(incident, root, facts)) ?? problem.cause;
   });
   return [
     ...incidents.map((incident) => ({ incident, problems: groups.get(incident) ?? [] })),
     ...[...groups].flatMap(([key, problems]) => (typeof key === 'string' ? [{ incident: undefined, problems }] : [])),
   ];
+}
+
+/** What begins after an incident was told, and is not explained by it, is a new failure. It needs its own message. */
+function isPartOf({ problems, created_at }: Incident, { subject, rule, since }: Problem, { times }: Facts): boolean {
+  if (since <= parseTime(created_at) + times.delay) return true;
+  return STAGES.includes(rule.topic) && STAGES.some((topic) => problems.includes(keyOf(subject, topic)));
 }
 
 class Tracer {
@@ -195,15 +213,15 @@ class Tracer {
   #ownCauseOf(problem: Problem): string {
     const { subject, key } = problem;
     if (isOfCertificate(problem)) return key;
-    if (subject.kind !== 'service') return subject.kind === 'stack' ? keyOf(subject) : key;
+    if (subject.kind !== 'service') return subject.kind === 'stack' ? changeKeyOf(subject, this.#facts) : key;
     const { spec, stack_revision: madeBy = 0 } = this.#found.services.get(subject.id)?.service ?? {};
     const stack = this.#found.stacks.get(spec?.labels[STACK_LABEL] ?? '');
     const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');
-    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return keyOf(subject);
+    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return changeKeyOf(subject, this.#facts);
     const since = Math.min(...this.#problemsOf(subject.id).map((one) => one.since));
     const hasFailed = deploy.state === 'failed' && deploy.number === madeBy;
     const isOfDeploy = hasFailed || isUnderWay(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY;
-    return keyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject);
+    return changeKeyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject, this.#facts);
   }
 
   /** Whether the service has got a version in another way than by a deploy. Rollbacks may be part of one. */

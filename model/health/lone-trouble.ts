@@ -5,6 +5,7 @@ export const loneTrouble = (rule: string, title: string, advice: string, detail 
   title,
   severity: 'critical',
   since: '',
+  until: '',
   problems: [{ rule, labels: {}, text: title, detail }],
   before: '',
   advice,

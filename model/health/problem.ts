@@ -55,6 +55,8 @@ export interface Facts {
   now: Millis;
   times: Times;
   measured: Measured;
+  /** The earliest beginning that the leader has found for a problem, which it has seen ever since. */
+  sinceOf?: ((problem: Pick<Problem, 'key' | 'rule'>) => Millis | undefined) | undefined;
 }
 
 export interface Subject {
@@ -73,6 +75,8 @@ export interface Finding {
   detail?: string;
   /** As far as the stored objects tell. */
   since: Millis;
+  /** When it has ended, if its rule only remembers it. */
+  until?: Millis | undefined;
   advice: string;
   /** What remains to be said when it is over. */
   afterwards?: string;
@@ -92,7 +96,7 @@ export interface Rule<About> {
 export interface Problem extends Finding {
   rule: Omit<Rule<never>, 'find'>;
   subject: Subject;
-  /** Of its subject and topic, such as "node/ID/disk". */
+  /** Of its subject and topic, such as "node/ID/disk". That of a deploy or an update ends with its number. */
   key: string;
 }
 

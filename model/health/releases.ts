@@ -55,6 +55,7 @@ export function updateRolledBack({ service }: ServiceState, facts: Facts): Findi
     title,
     text: withFailure(title, [service], rollback.failed.created_at, facts),
     since: parseTime(rollback.at),
+    until: isOver ? parseTime(status.completed_at) : undefined,
     advice: seeWhy(service),
     afterwards: NOT_IN_FORCE,
   };
@@ -98,6 +99,7 @@ export function deployRolledBack({ name, history, services }: StackState, facts:
     text: withFailure(title, services, failed.created_at, facts),
     detail: failed.message,
     since: parseTime(failed.ended_at),
+    until: isUnderWay(last) ? undefined : parseTime(last.ended_at),
     advice: seeHistory(name),
     afterwards: NOT_IN_FORCE,
   };

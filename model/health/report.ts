@@ -1,5 +1,5 @@
 /** The verdict for `swarm status`: the problems of the alerts, without their waiting times. */
-import { parseTime, rfc3339 } from '../../lib/clock.js';
+import { rfc3339 } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
@@ -13,7 +13,7 @@ import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
 import { recentOutage } from './outage.js';
 import type { Facts } from './problem.js';
 import { survey, type Survey } from './rules.js';
-import { labelsOf, storyOf } from './story.js';
+import { beginningOf, endOf, labelsOf, storyOf } from './story.js';
 import { trafficOf, trialOf } from './traffic.js';
 import { underWay } from './under-way.js';
 import { wayBackFrom } from './way-back.js';
@@ -49,12 +49,13 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
 function reported({ incident, problems }: Trouble, silences: readonly Silence[], facts: Facts): Reported | undefined {
   const story = storyOf(problems, facts);
   if (!story) return undefined;
-  const { lead, others, title, severity, since, before = '' } = story;
+  const { lead, others, title, severity, before = '' } = story;
+  const until = endOf(problems) && endOf(story.titled);
   return {
     title,
     severity,
-    // The tasks that have shown its beginning may be gone.
-    since: rfc3339(incident ? Math.min(since, parseTime(incident.since)) : since),
+    since: rfc3339(beginningOf(story, incident)),
+    until: until === undefined ? '' : rfc3339(until),
     problems: [lead, ...others].map(({ rule, subject, text, detail = '' }) => ({
       rule: rule.code,
       labels: labelsOf(subject, facts),

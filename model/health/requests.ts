@@ -29,13 +29,14 @@ export const requestsFail =
     const title = `${least < MOST_FAIL ? 'some' : 'most'} requests to ${name} fail`;
     const figures = `${percent(errorShare(tally))} of ${Math.round(tally.requests)}`;
     const text = `${title}: in the last ${spanText(now - from)}, ${figures} got an answer from 500 to 599`;
-    const since = beginningOf(periods, from);
+    const [since, until] = [beginningOf(periods, from), endOf(periods)];
     if (tally.timed > 0 || up === 0)
-      return { title, text, since, advice: `Use "swarm service logs ${name}" to see why` };
+      return { title, text, since, until, advice: `Use "swarm service logs ${name}" to see why` };
     return {
       title,
       text: `${text}. No task has answered at port ${routePortsOf(service.spec).join(' or ')}`,
       since,
+      until,
       advice:
         'Check the port and the protocol of the route, and that the tasks listen at 0.0.0.0, not only at localhost',
     };
@@ -56,4 +57,10 @@ function beginningOf(periods: readonly Period[], from: Millis): Millis {
   const shareIn = (period: Period): number => errorShare(bothSides(period));
   const good = periods.findLastIndex((period) => period.at <= from && shareIn(period) < SOME_FAIL);
   return periods.slice(good + 1).find((period) => shareIn(period) >= SOME_FAIL)?.at ?? from;
+}
+
+/** Returns when the errors ended, once two periods with requests have had nearly none. */
+function endOf(periods: readonly Period[]): Millis | undefined {
+  const after = periods.slice(periods.findLastIndex((period) => errorShare(bothSides(period)) >= SOME_FAIL) + 1);
+  return after.filter((period) => bothSides(period).requests > 0).length >= 2 ? after[0]?.at : undefined;
 }

@@ -12,7 +12,8 @@ import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown, nodeNotice } from './nodes.js';
-import { keyOf, type Facts, type Problem, type Rule, type Subject } from './problem.js';
+import { problemKeyOf } from './occasions.js';
+import type { Facts, Problem, Rule, Subject } from './problem.js';
 import { proxyRule } from './proxies.js';
 import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type StackState } from './releases.js';
 import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
@@ -132,13 +133,9 @@ export function* survey(facts: Facts): Steps<Survey> {
         const finding = rule.find(about, facts);
         if (!finding) return;
         const subject = subjectOf(about);
-        problems.push({
-          ...finding,
-          since: Math.min(finding.since, now),
-          rule,
-          subject,
-          key: keyOf(subject, rule.topic),
-        });
+        const key = problemKeyOf(subject, rule, facts);
+        const since = Math.min(finding.since, facts.sinceOf?.({ key, rule }) ?? now, now);
+        problems.push({ ...finding, since, rule, subject, key });
       });
     }
   }

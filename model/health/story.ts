@@ -1,5 +1,5 @@
 /** The words about one cause, which alerts and `swarm status` share. */
-import type { Millis } from '../../lib/clock.js';
+import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -15,8 +15,9 @@ export interface Story {
   /** The problem that tells most. */
   lead: Problem;
   severity: Incident['severity'];
-  since: Millis;
   title: string;
+  /** The problems that the title names. */
+  titled: Problem[];
   /** What was changed before. */
   before: string | undefined;
   /** What else is wrong for the same cause. */
@@ -34,11 +35,24 @@ export function storyOf(problems: readonly Problem[], facts: Facts): Story | und
   return {
     lead,
     severity: problems.some(({ rule }) => rule.severity === 'critical') ? 'critical' : 'warning',
-    since: earliest(problems.map(({ since }) => since)),
+    titled: lead.rule.topic === 'lost' ? problems.filter(({ rule }) => rule.topic === 'lost') : [lead],
     title: lost.length > 1 ? `${lost.length} nodes are lost: ${someOf(lost.sort())}` : lead.title,
     before: changeBefore(lead, facts),
     others,
   };
+}
+
+/** Returns when the problems of the title began. The incident may know more: the tasks that showed it may be gone. */
+export function beginningOf({ lead, titled }: Story, incident: Incident | undefined): Millis {
+  const isSame =
+    incident?.titled.includes(lead.key) && (incident.rule === lead.rule.code || lead.rule.topic === 'lost');
+  return earliest([...titled.map(({ since }) => since), ...(incident && isSame ? [parseTime(incident.since)] : [])]);
+}
+
+/** Returns when the last of these problems has ended. Undefined: one of them lasts, or there are none. */
+export function endOf(problems: readonly Problem[]): Millis | undefined {
+  const ends = problems.flatMap(({ until }) => until ?? []);
+  return ends.length > 0 && ends.length === problems.length ? Math.max(...ends) : undefined;
 }
 
 /** Returns the text of an alert. Of the other problems, it tells as many as fit. */

@@ -42,6 +42,7 @@ export function outOfMemory(state: ServiceState, facts: Facts): Finding | undefi
     title: `${name} is out of memory`,
     text: `${runs(state)}: ${hurt.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,
     since: earliest(killed.map(endOf)),
+    until: hurt.length > 0 || state.up < state.wanted ? undefined : Math.max(...killed.map(endOf)),
     advice: back ? `${remedy}, or use ${back}` : remedy,
   };
 }

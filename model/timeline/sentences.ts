@@ -124,7 +124,8 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'cluster.outage': (e) => `the swarm was down for ${between(fact(e, 'from'), fact(e, 'to'))}: it had no leader`,
 
   'incident.opened': (e) => `an incident began: ${fact(e, 'title')}`,
-  'incident.closed': (e) => `an incident ended${after(fact(e, 'since'), e.time)}: ${fact(e, 'title')}`,
+  'incident.closed': (e) =>
+    `an incident ended${after(fact(e, 'since'), fact(e, 'until') || e.time)}: ${fact(e, 'title')}`,
   'silence.created': (e) =>
     `${did(e, 'added', `a silence of ${alertsOf(e)}`)}, until ${fact(e, 'until')}${fact(e, 'comment') && `: ${fact(e, 'comment')}`}`,
   'silence.removed': (e) =>

@@ -63,7 +63,7 @@ type Change =
   | 'cluster.recovered' // from a backup, or with --force-new-cluster
   | 'cluster.outage' // it had no leader. from, to: times
   | 'incident.opened' // rule, severity, title, since
-  | 'incident.closed' // the same
+  | 'incident.closed' // the same, and until
   | 'silence.created' // until, comment; what it silences is the entry's stack, service or node, or else the cluster
   | 'silence.removed'
   | 'alert_channel.created'

@@ -4504,6 +4504,15 @@ export const schema: object = {
         "afterwards": {
          "type": "string",
          "id": 14
+        },
+        "titled": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 15
+        },
+        "until": {
+         "type": "string",
+         "id": 16
         }
        }
       },
@@ -4988,6 +4997,10 @@ export const schema: object = {
         "way_back": {
          "type": "WayBack",
          "id": 9
+        },
+        "until": {
+         "type": "string",
+         "id": 10
         }
        }
       },

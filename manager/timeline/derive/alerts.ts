@@ -4,7 +4,7 @@ import type { EventOf, Told } from './told.js';
 
 export function ofIncident({ action, object }: EventOf<'incident'>): Told[] {
   if (action === 'update') return [];
-  const { id, rule, severity, title, since, labels } = object;
+  const { id, rule, severity, title, since, until, labels } = object;
   const { stack = '', service = '', node = '' } = labels;
   const type = action === 'create' ? 'incident.opened' : 'incident.closed';
   return [
@@ -14,7 +14,7 @@ export function ofIncident({ action, object }: EventOf<'incident'>): Told[] {
       stack,
       service,
       node,
-      facts: { rule, severity, title, since },
+      facts: { rule, severity, title, since, until: action === 'remove' && until },
     },
   ];
 }

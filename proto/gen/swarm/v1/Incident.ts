@@ -18,6 +18,8 @@ export interface IncidentInput {
   'problems'?: (string)[];
   'channel_ids'?: (string)[];
   'afterwards'?: (string);
+  'titled'?: (string)[];
+  'until'?: (string);
 }
 
 export interface Incident {
@@ -35,4 +37,6 @@ export interface Incident {
   'problems': (string)[];
   'channel_ids': (string)[];
   'afterwards': (string);
+  'titled': (string)[];
+  'until': (string);
 }

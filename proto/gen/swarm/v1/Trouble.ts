@@ -14,6 +14,7 @@ export interface TroubleInput {
   'incident_id'?: (string);
   'is_muted'?: (boolean);
   'way_back'?: (_swarm_v1_WayBackInput | null);
+  'until'?: (string);
 }
 
 export interface Trouble {
@@ -26,4 +27,5 @@ export interface Trouble {
   'incident_id': (string);
   'is_muted': (boolean);
   'way_back': (_swarm_v1_WayBack | null);
+  'until': (string);
 }

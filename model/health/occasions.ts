@@ -1,0 +1,22 @@
+/** The failures of two deploys, or of two updates, are two problems with two causes. A rollback belongs to what it undoes. */
+import { keyOf, type Facts, type Problem, type Subject } from './problem.js';
+
+/** Returns a key such as "stack/shop/7", for the last change of a stack or service. */
+export function changeKeyOf(subject: Pick<Subject, 'kind' | 'id'>, { view }: Facts): string {
+  return `${keyOf(subject)}/${lastChangeOf(subject, view)}`;
+}
+
+/** Whether it tells how a deploy or an update has ended. */
+export const isOutcome = ({ rule }: Pick<Problem, 'rule'>): boolean =>
+  rule.topic === 'deploy' || rule.topic === 'update';
+
+export function problemKeyOf(subject: Subject, rule: Problem['rule'], { view }: Facts): string {
+  const key = keyOf(subject, rule.topic);
+  return isOutcome({ rule }) ? `${key}/${lastChangeOf(subject, view)}` : key;
+}
+
+function lastChangeOf({ kind, id }: Pick<Subject, 'kind' | 'id'>, view: Facts['view']): number {
+  const history: readonly { cause: string; number: number }[] =
+    kind === 'stack' ? view.stackRevisions.byStack(id) : view.serviceRevisions.byService(id);
+  return history.findLast(({ cause }) => cause !== 'rolled_back' && cause !== 'found')?.number ?? 0;
+}

@@ -1,0 +1,21 @@
+/** The words about a trouble that `swarm status` and the page share. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
+import { spanText } from './times.js';
+
+/** Returns what a problem's text adds to the title above it. An alert has the whole text, which must stand alone. */
+export function beyondTitle(title: string, text: string): string {
+  if (!text.startsWith(title)) return text;
+  const rest = text.slice(title.length);
+  if (!/^($|[:.] |, which | \()/.test(rest)) return text;
+  return rest
+    .replace(/^[:.] /, '')
+    .replace(/^, which /, 'it ')
+    .replace(/^ \((.*)\)(?=$|\. )/, '$1');
+}
+
+/** Returns "for 5 minutes", or "for 70 seconds, until 2 minutes ago". Its `since` must be known. */
+export function lastingText({ since, until }: Pick<Trouble, 'since' | 'until'>, now: Millis): string {
+  if (until === '') return `for ${spanText(now - parseTime(since))}`;
+  return `for ${spanText(parseTime(until) - parseTime(since))}, until ${spanText(now - parseTime(until))} ago`;
+}
