@@ -50,12 +50,11 @@ test('status: tells what is wrong after a bad deploy, without a node or a majori
   await Promise.all(hosts.map((host) => lab.boot(host)));
   await Promise.all(hosts.map((host) => lab.startSwarmd(host)));
   await shows('h2', 0, /^All is well.*The swarm was down from .* UTC: it had no leader for \d+ (second|minute)s/s);
-  const told = await cluster.swarm('timeline', '--problems', 'shop_web');
+  const problems = (): Promise<string> => cluster.swarm('timeline', '--problems', 'shop_web');
+  await until('the node has reported its task', async () => /shop_web.1 was killed on h/.test(await problems()));
+  const told = await problems();
   t.diagnostic(told);
-  assert.match(
-    told,
-    /! the swarm was down for \S+: it had no leader \(from .* to .*\)\n[^]*! shop_web.1 was killed on h/,
-  );
+  assert.match(told, /! the swarm was down for \S+: it had no leader \(from .* to .*\)/);
   const spans = (await cluster.swarm('timeline', '--format', 'json'))
     .trim()
     .split('\n')

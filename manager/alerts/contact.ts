@@ -11,7 +11,7 @@ import { hasCode } from '../../lib/errors.js';
 import type { HistoryDb, OpenDb } from '../sealed-db.js';
 
 /** After a crash, an outage seems to begin up to this much too early. */
-const NOTE_EVERY: Millis = 10_000;
+export const NOTE_EVERY: Millis = 10_000;
 const KEY = 'last';
 
 export interface ContactOptions {

@@ -61,12 +61,13 @@ async function start() {
 
 test('outage: a power cut is one entry, one message, and a note of status for a day', async () => {
   const { world, spans, boot, first, notes } = await start();
+  await world.setNode('n2', { status: { state: 'ready', message: 'after the last note' } });
   await first.cutPower(130_000);
   const second = boot();
   await second.follow('n1', 5_000);
   await second.follow(undefined, 1_000);
   await second.follow('n1', 10 * MINUTE);
-  assert.deepEqual(spans, [134_000]);
+  assert.deepEqual(spans, [130_000]);
   assert.deepEqual(world.messages, ['resolved: The swarm was down for 2 minutes']);
   const span = /he swarm was down from \S+ \S+ to \S+ UTC: it had no leader for 2 minutes/;
   assert.match(world.notices[0]!.text, span);

@@ -18,7 +18,7 @@ import { takesMessages } from '../channels/queue.js';
 import { clusterLevel } from '../features/levels.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
-import type { Contact, Gap } from './contact.js';
+import { NOTE_EVERY, type Contact, type Gap } from './contact.js';
 
 const KEY = 'cluster';
 /** Longer than an election, and than a restart of the only manager, even if that has crashed just before a note. */
@@ -77,7 +77,16 @@ function recording(view: StoreView, gap: Gap): StoreChange[] {
   const last = view.cluster()?.last_outage;
   if (clusterLevel(view) < OUTAGES_LEVEL || last?.to === rfc3339(gap.to)) return [];
   const isSame = last?.is_told === false && gap.from - parseTime(last.to) < 2 * TELL_AFTER;
-  return storing(view, { from: isSame ? last.from : rfc3339(gap.from), to: rfc3339(gap.to), is_told: false });
+  return storing(view, { from: isSame ? last.from : lastSignOfLife(view, gap), to: rfc3339(gap.to), is_told: false });
+}
+
+/** The timeline must not show a change in the outage that was made just after the last note. */
+function lastSignOfLife({ nodes, services, tasks }: StoreView, { from }: Gap): string {
+  const nextNote = rfc3339(from + NOTE_EVERY);
+  let last = rfc3339(from);
+  for (const table of [nodes, services, tasks])
+    for (const { updated_at } of table.values()) if (updated_at > last && updated_at < nextNote) last = updated_at;
+  return last;
 }
 
 function storing(view: StoreView, last_outage: Downtime): StoreChange[] {

@@ -15,7 +15,8 @@ export function beyondTitle(title: string, text: string): string {
 }
 
 /** Returns "for 5 minutes", or "for 70 seconds, until 2 minutes ago". Its `since` must be known. */
-export function lastingText({ since, until }: Pick<Trouble, 'since' | 'until'>, now: Millis): string {
-  if (until === '') return `for ${spanText(now - parseTime(since))}`;
-  return `for ${spanText(parseTime(until) - parseTime(since))}, until ${spanText(now - parseTime(until))} ago`;
+export function lastingText({ since, until }: Pick<Trouble, 'since' | 'until'>, now: Millis, words = spanText): string {
+  const between = (from: string, to: Millis): string => words(Math.max(1_000, to - parseTime(from)));
+  if (until === '') return `for ${between(since, now)}`;
+  return `for ${between(since, parseTime(until))}, until ${between(until, now)} ago`;
 }

@@ -2,7 +2,7 @@
 import './troubles.css';
 import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { parseTime } from '../../../lib/clock.js';
+import { beyondTitle, lastingText } from '../../../model/health/trouble-words.js';
 import { ActionButton } from '../actions/act.js';
 import { actionOf } from '../actions/way-back.js';
 import { to } from '../address.js';
@@ -46,6 +46,7 @@ function subjectOf(labels: Record<string, string> = {}): { kind: Subject; name: 
 function TroubleCard({ trouble }: { trouble: Trouble }) {
   const { title, since, problems, before, advice, is_muted } = trouble;
   const [lead, ...others] = problems;
+  const more = beyondTitle(title, lead?.text ?? '');
   const subject = subjectOf(lead?.labels);
   const tone = toneOfTrouble(trouble);
   return (
@@ -54,12 +55,12 @@ function TroubleCard({ trouble }: { trouble: Trouble }) {
       <div class="trouble-head">
         <h2>{subject ? <a href={to[subject.kind](subject.name)}>{sentenceCase(title)}</a> : sentenceCase(title)}</h2>
         {is_muted && <Tag>No alerts</Tag>}
-        {since && <Age since={since} />}
+        {since && <Age trouble={trouble} />}
       </div>
       <div class="trouble-body">
-        {lead && lead.text !== title && (
+        {more && (
           <p>
-            <Sentence text={lead.text} />
+            <Sentence text={more} />
           </p>
         )}
         {lead?.detail && <pre class="output">{lead.detail}</pre>}
@@ -86,8 +87,8 @@ function TroubleCard({ trouble }: { trouble: Trouble }) {
   );
 }
 
-const Age = ({ since }: { since: string }) => (
-  <span class="push soft small">for {spanText(Math.max(1_000, now.value - parseTime(since)))}</span>
+const Age = ({ trouble }: { trouble: Trouble }) => (
+  <span class="push soft small">{lastingText(trouble, now.value, spanText)}</span>
 );
 
 function Others({ problems }: { problems: Trouble['problems'] }) {
