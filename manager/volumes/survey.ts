@@ -69,7 +69,9 @@ const isNews = ({ state, cause, name, since }: VolumeCopy, time: string): boolea
  */
 function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy[], round: Round): string[] {
   const isStrict = isFollowed(volume) && onLossOf(volume, view.cluster()) !== 'empty';
-  const unsurveyed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...news.map(({ node_id }) => node_id)];
+  // The node surveyor takes a node off the cluster's list, but leaves a record that waits to this survey.
+  const listed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
+  const unsurveyed = [...listed, ...news.map(({ node_id }) => node_id)];
   const isNeeded = ({ id, status, description }: Node): boolean => {
     if (description?.tunnels === false && status.state === 'ready') return false; // it is too old to answer
     if (volume.survey !== 'after_recovery') return isStrict && volume.node_id === '' && unsurveyed.includes(id);

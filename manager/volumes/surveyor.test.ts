@@ -95,3 +95,13 @@ test('survey: after a recovery, a copy that a restore of older data has replaced
   await world.clock.advance(limits.volume_recovery_ms + 20_000);
   assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h1 for db; stale on h2']]);
 });
+
+test('survey: an awaited node must answer this survey, although it has answered another one since', async () => {
+  const disks: Disks = { h2: 'silent' };
+  const world = await surveying(disks, { awaited_nodes: ['h2'], policy: { on_loss: 'wait' } });
+  await world.clock.advance(limits.volume_survey_ms);
+  assert.deepEqual([world.volume().survey, world.volume().awaited_nodes], ['due', ['h2']]);
+  disks['h2'] = { mark: 'm' };
+  await world.clock.advance(limits.volume_survey_ms + 5_000);
+  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h2 for db']]);
+});
