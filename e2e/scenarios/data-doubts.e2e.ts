@@ -100,7 +100,7 @@ const cutOff: Story = async (db, cluster) => {
     (await cluster.containers('h3', db.name)).every(({ running }) => !running),
   );
   await isKept(db, cluster, 'h3', 'h2');
-  assert.match(await db.status(), /is split: h3:cut_db \(a backup was restored while its node was away\)/);
+  assert.match(await db.status(), /is split: h3:cut_db \(a backup was restored in place of newer data\)/);
   await cluster.swarm('volume', 'backup', db.name);
 
   // A stale copy is looked at again before it is removed.

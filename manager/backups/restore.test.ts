@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { copyOn, stale, withCopy } from '../../model/volume/copies.js';
 import { makeSecret, makeService } from '../../proto/objects.js';
 import { BackupWorld, DAY, HOUR, NEVER } from './testing/backup-world.js';
 
@@ -158,4 +160,20 @@ test('restore: the second volume of a task goes where the first one is', async (
   assert.match(await world.restore({ node: 'h3' }), /also need logs there: use "swarm volume restore logs --node h3"$/);
   await world.restore({ ref: 'logs' });
   assert.equal(world.runsOn, 'h3');
+});
+
+test('restore: in place of a lost true copy, it splits a stale copy only if that is newer than the backup', async () => {
+  for (const [shift, state] of [
+    [HOUR, 'split'],
+    [-HOUR, 'stale'],
+  ] as const) {
+    const world = await backedUp();
+    const volume = world.cluster.volume();
+    const since = rfc3339(parseTime(volume.backup_status.last_good_at) + shift);
+    await world.pass(2 * HOUR);
+    await world.cluster.putVolume(withCopy(world.cluster.volume(), { node_id: 'h3', since, ...stale(since) }));
+    await world.cluster.setNode('h1', 'down');
+    assert.match(await world.restore({ node: 'h2' }), /^succeeded/);
+    assert.equal(copyOn(world.cluster.volume(), 'h3')?.state, state);
+  }
 });

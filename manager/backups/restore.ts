@@ -13,7 +13,7 @@ import { copyOn, split, stale, withCopy, withFilledCopy } from '../../model/volu
 import { lastingName } from '../../model/volume/names.js';
 import { shortSnapshot } from '../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../proto/blank.js';
-import type { BackupChoice, Volume } from '../../proto/types.js';
+import type { BackupChoice, Volume, VolumeCopy } from '../../proto/types.js';
 import { resolveNode } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
 import { refOf, shownNode } from '../volumes/find.js';
@@ -91,10 +91,24 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
       // A lost node has what was written since the backup, and its task may still be writing. If it has returned
       // meanwhile, nobody has agreed to give that up.
       const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
-      const filled = withFilledCopy(stored, { nodeId, mark, setAside, leaves, now });
+      const filled = withFilledCopy(withNewerCopiesSplit(view, stored, backup), {
+        nodeId,
+        mark,
+        setAside,
+        leaves,
+        now,
+      });
       return withStatus(filled, { restored: choice, restore_failure: '' });
     },
   };
+}
+
+/** A copy is stale because the true one has its writes. If that one is lost, a backup from before may lack them. */
+function withNewerCopiesSplit(view: StoreView, volume: Volume, { time }: StoredBackup): Volume {
+  if (volume.missing === 'present' && !isGone(view, volume.node_id)) return volume;
+  const isNewer = ({ state, settled_at, since }: VolumeCopy): boolean =>
+    state !== 'split' && parseTime(settled_at || since) > parseTime(time);
+  return { ...volume, copies: volume.copies.map((copy) => (isNewer(copy) ? { ...copy, ...split('lost') } : copy)) };
 }
 
 /** Fills a staging volume on the operation's node. The volume and its tasks notice nothing. */

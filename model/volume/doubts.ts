@@ -60,7 +60,7 @@ export const waysWithout = (volume: Volume, view: DoubtView): string[] => new Ph
 const CAUSES: Record<VolumeCopy['cause'], string> = {
   forked: 'tasks went on without it',
   guessed: 'the other copy had changed later',
-  lost: 'a backup was restored while its node was away',
+  lost: 'a backup was restored in place of newer data',
   written: 'it was written after it had been replaced',
   replica: 'another replica has used it',
   found: 'the managers did not know it',
