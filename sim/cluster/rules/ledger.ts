@@ -102,9 +102,9 @@ export class Ledger implements DiskObserver {
    * join at the moment when a task starts without its data. In both cases `status` must report what the task lacks.
    */
   noteCommit({ events }: Commit): void {
-    const joined = events.flatMap(({ kind, action, object }) =>
-      kind === 'node' && action === 'create' ? this.#cluster.hosts.filter(({ id }) => id === object.id) : [],
-    );
+    const joins = events.some(({ kind, action }) => kind === 'node' && action === 'create');
+    // A host learns its new id only after this commit.
+    const joined = joins ? this.#cluster.hosts.filter(({ hasLeft }) => hasLeft) : [];
     if (joined.length === 0 && !events.some(({ kind }) => kind === 'service')) return;
     for (const account of this.#accounts.values())
       if (writesOn(joined, account.name) !== 0n || this.#isSpread(account.name)) account.unsettle();
