@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { endWell, NODES, OUTSIDE, Site } from '../routes/site.js';
 import { chapters } from './chapters.js';
+import { folder } from './folder.js';
 
 test('https: one line serves a website at every node', async (t) => {
   const site = await Site.prepare(t);
@@ -25,5 +26,33 @@ test('https: one line serves a website at every node', async (t) => {
       assert.deepEqual(Object.keys(clients), [cluster.lab.address(OUTSIDE)]);
       assert.ok(versions['2']);
     }
+  });
+
+  const write = folder(t);
+  const deploy = (version: number, ports: string) => {
+    const common = `image: busybox, init: true, environment: {V: ${version}}`;
+    const path = write(
+      'app.yml',
+      'services:',
+      `  web: {${common}, command: sleep 1d, ports: [${ports}], x-pre-deploy: [sh, -c, 'sleep 1; test $$V != 3'],`,
+      '    deploy: {x-route: "app.internal:80", update_config: {monitor: 1s}}}',
+      `  worker: {${common}, command: sleep 1d, depends_on: [web], deploy: {update_config: {monitor: 1s}}}`,
+      `  init: {${common}, command: 'true', restart: on-failure, deploy: {update_config: {monitor: 2s}}}`,
+    );
+    return cluster.swarm('stack', 'deploy', '-c', path, '--timeout', '5m', 'app');
+  };
+
+  await chapter('a route takes the place of a published port, and no task restarts', async () => {
+    await deploy(1, '"8100:80"');
+    const ids = (): string[] => cluster.running('app_web').map(({ id }) => id);
+    const before = ids();
+    await deploy(1, '');
+    assert.deepEqual([ids(), cluster.service('app_web').endpoint?.ports ?? []], [before, []]);
+  });
+
+  await chapter('a changed service that exits with 0 is deployed, and workers wait for the migration', async () => {
+    await deploy(2, '');
+    await assert.rejects(deploy(3, ''), /app_worker: it waits for service app_web-pre-deploy, which has failed/);
+    assert.match(await cluster.swarm('exec', 'app_worker', 'env'), /^V=2$/m);
   });
 });
