@@ -29,7 +29,8 @@ export class Cluster {
   #latest: { view: StoreView; index: number } | undefined;
   #restores = 0;
 
-  constructor(around: Surroundings, observer: Observer) {
+  /** Without a `size`, the seed chooses one. */
+  constructor(around: Surroundings, observer: Observer, size?: { managers: number; hosts: number }) {
     const { dice, trace } = around;
     this.#around = around;
     this.network = new Network(around);
@@ -51,8 +52,8 @@ export class Cluster {
         });
       },
     };
-    const managers = dice.pick([1, 3, 3]);
-    const length = dice.between(managers, managers === 1 ? 4 : 5);
+    const managers = size?.managers ?? dice.pick([1, 3, 3]);
+    const length = size?.hosts ?? dice.between(managers, managers === 1 ? 4 : 5);
     this.hosts = Array.from({ length }, (_, i) => new Host(i + 1, i < managers ? 'manager' : 'worker', world));
   }
 

@@ -1,0 +1,135 @@
+/** A cluster without faults, and a user who deploys to it with the code of `swarm stack`. */
+import { TASK_LABEL } from '../../../engine/labels.js';
+import { must } from '../../../lib/assert.js';
+import { millisToNanos, type Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
+import type { Verdict } from '../../../model/convergence/observed.js';
+import { hindrances, overall } from '../../../model/convergence/words.js';
+import { awaitsPromotion } from '../../../model/service/canary.js';
+import type { Context } from '../../../stackfiles/deploy/context.js';
+import { deploy } from '../../../stackfiles/deploy/deploy.js';
+import { followRevision } from '../../../stackfiles/deploy/follow.js';
+import { makePlan, type Planned } from '../../../stackfiles/deploy/make-plan.js';
+import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
+import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
+import { rule } from '../../context.js';
+import { Dice } from '../../dice.js';
+import { ClusterClock } from '../clock.js';
+import { Cluster } from '../cluster.js';
+import { NodeCalls } from '../host/node-calls.js';
+import { Ledger } from '../rules/ledger.js';
+import { checkRoutes } from '../rules/routes.js';
+import type { Surroundings } from '../surroundings.js';
+import { ask } from '../users/ask.js';
+import { ONCE, STACK } from './shop.js';
+import { IMAGES } from './values.js';
+
+export interface Result {
+  /** `refused`: before any change of a service. `unchanged`: there was nothing to do. */
+  end: 'succeeded' | 'failed' | 'refused' | 'unchanged';
+  message: string;
+}
+
+/** A deploy that takes longer has failed. It is far more than the slowest settings in `values.ts` need. */
+const TIMEOUT: Millis = 90_000;
+const TICK: Millis = 500;
+const credentials = (): Promise<string> => Promise.resolve('');
+const ignore = (): void => undefined;
+
+export class Site {
+  readonly cluster: Cluster;
+  readonly #clock = new ClusterClock();
+  readonly #around: Surroundings;
+  #fatal: Error | undefined;
+
+  static async found(seed: number): Promise<Site> {
+    const site = new Site(seed);
+    site.cluster.found();
+    await site.#pass(1_500);
+    return site;
+  }
+  private constructor(seed: number) {
+    const onFatal = (where: string, cause: unknown): void => void (this.#fatal ??= new Error(where, { cause }));
+    const around = { clock: this.#clock, dice: new Dice(seed), trace: ignore, showsLogs: false, onFatal };
+    const hooks = { onStart: ignore, onCommit: ignore, onAssignments: ignore };
+    this.#around = around;
+    this.cluster = new Cluster(
+      around,
+      { ...hooks, nodeCalls: (host, caller) => calls.from(host, caller) },
+      { managers: 1, hosts: 2 },
+    );
+    const calls: NodeCalls = new NodeCalls(this.cluster, around, new Ledger(this.cluster, around));
+    for (const { engine } of this.cluster.hosts)
+      for (const image of IMAGES) engine.images.set(image, { healthyAfter: TICK });
+  }
+
+  /** The number of the stack's last revision. */
+  get revision(): number {
+    return this.cluster.view.stackRevisions.byStack(STACK).at(-1)?.number ?? 0;
+  }
+
+  deploy(wanted: StackSpecs): Promise<Result> {
+    const request = { stack: STACK, wanted, prune: true, resolveImage: 'never', credentials } as const;
+    return this.#command((context) => makePlan(context, request, ignore));
+  }
+  rollBack(to: number): Promise<Result> {
+    return this.#command((context) => makeRollbackPlan(context, { stack: STACK, to, credentials }));
+  }
+
+  /** Lets time pass until the command has ended, and checks that the nodes have the stored routes by then. */
+  async #command(plan: (context: Context) => Promise<Planned>): Promise<Result> {
+    const running = this.#carryOut(plan);
+    const state = { isOver: false };
+    const end = (): void => void (state.isOver = true);
+    running.then(end, end);
+    for (let waited = 0; !state.isOver; waited += TICK) {
+      rule(waited < 2 * TIMEOUT, 'deploys end', () => 'the command outlasts its time limit');
+      await this.#pass(TICK);
+    }
+    const result = await running;
+    await this.#pass(2 * TICK);
+    for (const host of result.end === 'succeeded' ? this.cluster.hosts : []) {
+      checkRoutes(host, this.cluster.view);
+    }
+    return result;
+  }
+
+  async #carryOut(plan: (context: Context) => Promise<Planned>): Promise<Result> {
+    const { api } = must(this.cluster.managers[0], 'the manager');
+    const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
+    const context = { cluster: api, call, clock: this.#clock, random: this.#around.dice };
+    const before = this.revision;
+    try {
+      const options = { timeout: millisToNanos(TIMEOUT) };
+      const { revision, specs } = await deploy(context, await plan(context), options, ignore);
+      if (!revision) return { end: 'unchanged', message: '' };
+      const ended = await followRevision(context, { revision, until: 'over', deployed: specs }, (progress) => {
+        if (progress.type === 'standing') progress.verdicts.forEach((verdict) => this.#checkSaysWhy(verdict));
+      });
+      const { state, message } = must(ended.revision, 'the revision');
+      return { end: state === 'succeeded' ? state : 'failed', message };
+    } catch (error) {
+      if (!(error instanceof SwarmError) || this.revision !== before) throw error;
+      return { end: 'refused', message: error.message };
+    }
+  }
+
+  #checkSaysWhy(verdict: Verdict): void {
+    if (verdict.phase !== 'waiting' || hindrances(verdict).length > 0 || (verdict.pause ?? verdict.awaited)) return;
+    this.#fatal ??= new Error(`a deploy waits at "${overall(verdict)}", and does not say for what`);
+  }
+
+  async #pass(ms: Millis): Promise<void> {
+    await this.#clock.advance(ms, () => !this.#fatal);
+    if (this.#fatal) throw this.#fatal;
+    const { view, hosts, managers } = this.cluster;
+    for (const { engine } of hosts) {
+      for (const { id, config, labels } of engine.containers)
+        if (config.Cmd?.[0] === ONCE || view.tasks.get(labels[TASK_LABEL] ?? '')?.job_iteration) engine.exit(id, 0);
+    }
+    for (const { id, version } of [...view.services.values()].filter(awaitsPromotion)) {
+      const promotions = [{ ref: id, version: version.index }];
+      ask(this.#around, 'promote', (call) => must(managers[0], 'the manager').api.promote({ promotions }, call));
+    }
+  }
+}
