@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { rfc3339 } from '../../lib/clock.js';
+import { OUTAGES_LEVEL } from '../../model/features/table.js';
+import { makeCluster } from '../../proto/objects.js';
+import type { Cluster } from '../../proto/types.js';
 import { Announced } from '../../raft/announced.js';
 import { NoLeaderAlert } from './no-leader.js';
 import { ChannelWorld } from './testing/world.js';
@@ -93,4 +97,23 @@ test('no leader: Alertmanager gets it again every minute', async () => {
     world.attemptsAt('am').map(({ second }) => second),
     [60, 120, 180],
   );
+});
+
+test('no leader: the all-clear has the span that the new leader has recorded', async () => {
+  const { world, leader } = await outage('a');
+  const store = (more: Partial<Cluster>): Promise<void> =>
+    world.store.update((view) => {
+      const stored = view.cluster();
+      const object = { ...(stored ?? makeCluster({ id: 'c' })), ...more };
+      return [{ action: stored ? 'update' : 'create', kind: 'cluster', object }];
+    });
+  await store({ feature_level: OUTAGES_LEVEL });
+  const from = rfc3339(world.clock.now() - 600_000);
+  await world.pass(120_000);
+  leader.set('a');
+  world.lead();
+  await world.pass(1_000);
+  await store({ last_outage: { from, to: rfc3339(world.clock.now()), is_told: false } });
+  await world.pass(10_000);
+  assert.match(world.attemptsAt('ops').at(-1)?.message.text ?? '', /again\. The swarm was down from .* 12 minutes\.$/);
 });
