@@ -51,6 +51,33 @@ test('networks: a task receives its stop order once every node confirms that it 
   await dispatcher.stop();
 });
 
+test('networks: a node that leaves a network is waited for until it confirms that, and no longer', async () => {
+  const { dispatcher, store, join, clock } = await cluster(network('7', 7), network('8', 8));
+  const [one, two] = [new Told(await join('n1')), new Told(await join('n2'))];
+  const isStopped = (id: string): boolean => one.agent.assignments.some((each) => each.endsWith(`+${id}:shutdown`));
+  await store.update(() => [
+    inNetwork('a', 'n1', 'running', ['10.0.7.2']),
+    inNetwork('b', 'n1', 'running', ['10.0.7.3']),
+    inNetwork('c', 'n2', 'running', ['10.0.7.4']),
+  ]);
+  two.acknowledge();
+  await change(store, 'c', { status: makeTask({ status: { state: 'failed' } }).status });
+  await change(store, 'a', { desired_state: 'shutdown' });
+  one.acknowledge();
+  await clock.advance(limits.endpoint_settle_ms);
+  assert.ok(!isStopped('a'), 'the other node still has the endpoint in force');
+  two.acknowledge();
+  await clock.advance(limits.endpoint_settle_ms);
+  assert.ok(isStopped('a'));
+
+  await store.update(() => [inNetwork('d', 'n2', 'running', ['10.0.8.2'])]);
+  await change(store, 'b', { desired_state: 'shutdown' });
+  one.acknowledge();
+  await clock.advance(limits.endpoint_settle_ms);
+  assert.ok(isStopped('b'), 'its changes in other networks do not count');
+  await dispatcher.stop();
+});
+
 test('networks: slow confirmations delay the stop of a task by the same time again', async () => {
   const { dispatcher, store, join, clock } = await cluster(network('7', 7));
   const one = new Told(await join('n1'));

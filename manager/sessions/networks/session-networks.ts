@@ -48,6 +48,8 @@ export class SessionNetworks {
   readonly #expected = new Set<Session>();
   readonly #started = new Set<Session>();
   readonly #subscribers = new Map<Group, Set<Session>>();
+  /** Nodes that get no more records of a group, but have not confirmed that. Their old ones may still be in force. */
+  readonly #leaving = new Set<{ session: Session; group: Group }>();
   /** By task: until when it lingers. Every manager notes that, since the task's node may change to any. */
   readonly #lingering = new Map<string, Millis>();
   #projection: NetworkProjection | undefined;
@@ -85,7 +87,10 @@ export class SessionNetworks {
   expect(session: Session, position: NetworkPosition | null): void {
     this.#expected.add(session);
     if (position) session.networks.offer(position);
-    session.networks.onGroup = (group, isIn) => this.#subscribe(session, group, isIn);
+    session.networks.onGroup = (group, isIn) => {
+      this.#subscribe(session, group, isIn);
+      if (!isIn) this.#noteLeaving(session, group);
+    };
   }
   /**
    * Returns the tasks of a full set as the agent must see them: a task that waits for its withdrawal is still wanted. A
@@ -159,12 +164,19 @@ export class SessionNetworks {
   }
   *#sessionsIn(networkIds: readonly string[]): Iterable<Session> {
     for (const id of networkIds) yield* this.#subscribers.get(id) ?? [];
+    for (const { session, group } of this.#leaving) if (networkIds.includes(group)) yield session;
     for (const session of this.#expected) if (this.projection.takesPart(session.nodeId, networkIds)) yield session;
   }
   #subscribe(session: Session, group: Group, isIn: boolean): void {
     const sessions = this.#subscribers.get(group) ?? new Set();
     if (isIn) this.#subscribers.set(group, sessions.add(session));
     else if (sessions.delete(session) && sessions.size === 0) this.#subscribers.delete(group);
+  }
+  #noteLeaving(session: Session, group: Group): void {
+    if (session.progress.isDoneWith([])) return;
+    const leaving = { session, group };
+    this.#leaving.add(leaving);
+    session.progress.whenDoneWith([], () => this.#leaving.delete(leaving));
   }
 
   /** Returns the withdrawal that the event begins, if the task's node has its session here. */
