@@ -1,5 +1,6 @@
 /** What proxies must have been sent, derived from the store without the managers' projection. */
 import type { Commit, StoreView } from '../../../manager/store/types.js';
+import { leadsToTasks } from '../../../model/route/ports.js';
 import { rule } from '../../context.js';
 import type { Host } from '../host/host.js';
 import { plain } from './addresses.js';
@@ -21,7 +22,7 @@ export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void
   const routed = [...view.services.values()].filter(({ spec }) => spec.routes.length > 0);
   const wanted = routed.flatMap(({ id, spec }) => [
     ...spec.routes.map(({ host, path }) => `${host}${path} to ${id}`),
-    ...[...view.tasks.byService(id)]
+    ...[...(spec.routes.some(leadsToTasks) ? view.tasks.byService(id) : [])]
       .filter(({ status, desired_state }) => status.state === 'running' && desired_state === 'running')
       .map(({ networks }) => `${id} at ${plain(networks.at(-1)?.addresses[0] ?? 'no address')}`),
   ]);
