@@ -65,7 +65,10 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
   const doubt = backup.suspect ? `, but it is suspect: ${suspectSizes(statusAfter(volume))}` : '';
   return {
     message: [done + doubt, ...new Set(warnings)].join('. Warning: '),
-    change: (stored) => withStatus(stored, found),
+    change: (stored) => ({
+      ...withStatus(stored, found),
+      operation: stored.operation && { ...stored.operation, suspect: backup.suspect === true },
+    }),
   };
 }
 

@@ -118,7 +118,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "BackupRetention": () => ({ last: 0, hourly: 0, daily: 0, weekly: 0, monthly: 0, yearly: 0 }),
   "VolumeCopy": () => ({ node_id: "", state: "stale", since: "", name: "", cause: "forked", mark: "", settled_at: "" }),
   "VolumeHold": () => ({ since: "", max: 0 }),
-  "VolumeOperation": () => ({ volumes: [], id: "", kind: "move", state: "running", requested_at: "", ended_at: "", automatic: false, attempts: 0, node_id: "", backup: null, progress: null, message: "", paused: 0, max_pause: 0, accept: false, replace: false }),
+  "VolumeOperation": () => ({ volumes: [], id: "", kind: "move", state: "running", requested_at: "", ended_at: "", automatic: false, attempts: 0, node_id: "", backup: null, progress: null, message: "", paused: 0, max_pause: 0, accept: false, replace: false, suspect: false }),
   "BackupChoice": () => ({ target: "", cluster_id: "", snapshot: "", volume_id: "" }),
   "VolumeProgress": () => ({ step: "", bytes: 0, total_bytes: 0, expected_pause: 0 }),
   "BackupStatus": () => ({ last_turn: "", last_good_at: "", last_snapshot: "", last_bytes: 0, failure: "", checked_at: "", damage: "", tested_at: "", repository: "", restored: null, restore_failure: "", suspect: null, empty_accepted: false }),

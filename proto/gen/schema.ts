@@ -3588,6 +3588,10 @@ export const schema: object = {
         "replace": {
          "type": "bool",
          "id": 16
+        },
+        "suspect": {
+         "type": "bool",
+         "id": 17
         }
        },
        "nested": {

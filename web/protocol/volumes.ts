@@ -7,6 +7,8 @@ export interface VolumeSummary {
   id: string;
   /** The node with the true copy. Null: the next task chooses one. */
   home: Place | null;
+  /** The true copy is no longer on its node. */
+  isMissing: boolean;
   /** Every node may reach its data. */
   isShared: boolean;
   isInUse: boolean;
@@ -26,7 +28,9 @@ export interface Place {
   standing: 'up' | 'down' | 'removed';
 }
 
-export interface Operation extends Pick<VolumeOperation, 'id' | 'kind' | 'state' | 'automatic'> {
+export interface Operation extends Pick<VolumeOperation, 'id' | 'kind' | 'automatic'> {
+  /** `suspect`: it has stored a backup that does not count. */
+  state: VolumeOperation['state'] | 'suspect';
   requestedAt: string;
   /** What it is doing, or how it has ended. */
   text: string;

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { BackupWorld } from '../../manager/backups/testing/backup-world.js';
 import { VolumeCluster } from '../../manager/testing/volume-cluster.js';
+import { updated } from '../../manager/volumes/operation.js';
 import { apiOf, pageOn } from './testing/twins.js';
 
 test('volume: its copies and tasks follow a move, and no command of its backups is sent', async (t) => {
@@ -43,4 +45,18 @@ test('volume: its backups come newest first, without the address of their target
     Promise.resolve({ repositories: ref === ':data' ? [{ ...repository, backups: ['a', 'b'].map(snapshot) }] : [] });
   const tab = await pageOn(t, world, { ...apiOf(world), listBackups })('view');
   assert.deepEqual(await tab.ask('volume.backups', { id: 'data' }), { backups: ['b', 'a'].map(snapshot), errors: [] });
+});
+
+test('volume: a suspect backup is no success, and lost data is no true copy', async (t) => {
+  const world = await BackupWorld.withDatabase({ method: 'live' });
+  for (const data of ['x'.repeat(4000), '']) {
+    world.nodes.data.set('h1:data', data);
+    await world.backUp('data');
+  }
+  const { cluster } = world;
+  const tab = await pageOn(t, cluster)('view');
+  const { history, isMissing } = await tab.ask('volume', { name: 'data' });
+  assert.deepEqual([history.map(({ state }) => state), isMissing], [['suspect', 'succeeded'], false]);
+  await cluster.write(updated({ ...cluster.volume(), missing: 'gone' }));
+  assert.equal((await tab.ask('volume', { name: 'data' })).isMissing, true);
 });

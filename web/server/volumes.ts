@@ -61,6 +61,7 @@ function summarizer(all: readonly Volume[], state: State) {
     return {
       id: volume.id,
       home: volume.node_id === '' ? null : placeOf(volume.node_id, state),
+      isMissing: volume.missing !== 'present',
       isShared: volume.shared,
       isInUse: volume.in_use,
       services: [...services].filter((service) => existing.has(service)).sort(naturalOrder),
@@ -88,7 +89,7 @@ function operationOf(operation: VolumeOperation): Operation {
   return {
     id,
     kind,
-    state,
+    state: operation.suspect ? 'suspect' : state,
     automatic,
     requestedAt: requested_at,
     text: state === 'running' ? operationDoing(operation) : operationResult(operation),

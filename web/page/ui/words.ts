@@ -3,7 +3,7 @@ import type { Millis } from '../../../lib/clock.js';
 
 /** The cluster's messages begin in lower case. Only known first words get a capital, since a name must keep its letters. */
 const FIRST_WORD =
-  /^(an?|the|this|these|there|it|its|no|not|all|only|cannot|invalid|nodes?|managers?|services?|stacks?|tasks?|jobs?|volumes?|networks?|ports?|secrets?|configs?|alerts|updates?|rollback|deploy|stopped|waiting|waits|another|somebody|internal|local)[ :]/;
+  /^(an?|the|this|these|there|in|it|its|no|not|all|most|some|only|cannot|invalid|nodes?|managers?|services?|stacks?|tasks?|jobs?|volumes?|networks?|ports?|secrets?|configs?|alerts|updates?|rollback|deploy|stopped|waiting|waits|another|somebody|internal|local)[ :]/;
 
 export const sentenceCase = (text: string): string =>
   FIRST_WORD.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;

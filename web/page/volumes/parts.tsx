@@ -28,6 +28,9 @@ export const NodeOf = ({ place: { node, standing } }: { place: Place }) => (
   </span>
 );
 
+export const TrueCopy = ({ home, isMissing }: { home: Place; isMissing: boolean }) =>
+  isMissing ? <span>Missing. It was on {home.node}.</span> : <NodeOf place={home} />;
+
 export const ServiceLinks = ({ services }: Pick<VolumeSummary, 'services'>) => (
   <span class="row">
     {services.map((name) => (

@@ -12,7 +12,7 @@ import { Table, type Column } from '../ui/table.js';
 import { Ago, Sentence } from '../ui/text.js';
 import { TroublesOf } from '../ui/troubles.js';
 import { Backups } from './backups.js';
-import { NodeOf, OPERATIONS, ServiceLinks, standingOfVolume } from './parts.js';
+import { NodeOf, OPERATIONS, ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
 
 export function VolumeView({ name }: { name: string }) {
   const answer = useAnswer('volume', { name });
@@ -24,7 +24,8 @@ export function VolumeView({ name }: { name: string }) {
       status={data && <Status {...standingOfVolume(data)} />}
       actions={
         data?.home &&
-        !data.isShared && (
+        !data.isShared &&
+        !data.isMissing && (
           <ActionButton icon={ArrowRightLeft} action={{ kind: 'move-volume', volume: data.ref, node: '' }}>
             Move
           </ActionButton>
@@ -76,8 +77,8 @@ const ON_LOSS: Record<VolumeDetail['onLoss'], string> = {
   empty: 'Its tasks start on another node, without this data.',
 };
 
-function Data({ volume: { home, isShared, services, tasks, onLoss } }: { volume: VolumeDetail }) {
-  const place = home ? <NodeOf place={home} /> : 'None yet. The next task chooses a node.';
+function Data({ volume: { home, isMissing, isShared, services, tasks, onLoss } }: { volume: VolumeDetail }) {
+  const place = home ? <TrueCopy home={home} isMissing={isMissing} /> : 'None yet. The next task chooses a node.';
   return (
     <Card title="Data">
       <Facts
@@ -134,6 +135,7 @@ const Copies = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
 const RESULTS: Record<Operation['state'], Standing> = {
   running: { tone: 'busy', word: 'Under way' },
   succeeded: { tone: 'good', word: 'Succeeded' },
+  suspect: { tone: 'warn', word: 'Suspect' },
   failed: { tone: 'warn', word: 'Failed' },
   cancelled: { tone: 'idle', word: 'Cancelled' },
 };

@@ -9,17 +9,17 @@ import { Answered, Empty } from '../ui/states.js';
 import { Status } from '../ui/status.js';
 import { Filter, matches, Table, type Column } from '../ui/table.js';
 import { Ago, Command, Sentence } from '../ui/text.js';
-import { NodeOf, ServiceLinks, standingOfVolume } from './parts.js';
+import { ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
 
 const COLUMNS: Column<VolumeSummary>[] = [
   {
     header: 'Volume',
-    cell: ({ id, home, isShared }) => (
+    cell: ({ id, home, isMissing, isShared }) => (
       <>
         <a class="name" href={to.volume(id)}>
           {id}
         </a>
-        {home && !isShared && <div class="narrow-only soft small">on {home.node}</div>}
+        {home && !isShared && !isMissing && <div class="narrow-only soft small">on {home.node}</div>}
       </>
     ),
   },
@@ -27,8 +27,12 @@ const COLUMNS: Column<VolumeSummary>[] = [
   {
     header: 'True copy',
     class: 'wide-only',
-    cell: ({ home, isShared }) =>
-      home && !isShared ? <NodeOf place={home} /> : <span class="soft">{isShared ? 'shared' : 'none yet'}</span>,
+    cell: ({ home, isMissing, isShared }) =>
+      home && !isShared ? (
+        <TrueCopy home={home} isMissing={isMissing} />
+      ) : (
+        <span class="soft">{isShared ? 'shared' : 'none yet'}</span>
+      ),
   },
   {
     header: 'Other copies',

@@ -63,6 +63,7 @@ export interface VolumeOperationInput {
   'volumes'?: (string)[];
   'accept'?: (boolean);
   'replace'?: (boolean);
+  'suspect'?: (boolean);
 }
 
 export interface VolumeOperation {
@@ -82,4 +83,5 @@ export interface VolumeOperation {
   'volumes': (string)[];
   'accept': (boolean);
   'replace': (boolean);
+  'suspect': (boolean);
 }
