@@ -1,4 +1,5 @@
 /** Simulates the user who works on volumes. The ledger learns each command that gives up data. */
+import { hasCode } from '../../../lib/errors.js';
 import type { Call, ClusterApi } from '../../../model/cluster-api.js';
 import { doubtKinds } from '../../../model/volume/doubts.js';
 import { exactRef } from '../../../model/volume/names.js';
@@ -67,9 +68,19 @@ export class DataOwner {
   /** Without `host`: `--empty`. */
   use(volume: Volume, host: Host | undefined): Promise<Answer> {
     const request = { ref: exactRef(volume), node: host?.id ?? '' };
-    const answer = this.#ask(`use ${volume.id} ${host?.id ?? '--empty'}`, (api, call) => api.useVolume(request, call));
+    const markOf = (): string | undefined => host?.disk.volumes.get(volume.name)?.mark;
+    const mark = markOf();
+    let hasNoEffect = false;
+    const answer = this.#ask(`use ${volume.id} ${host?.id ?? '--empty'}`, (api, call) =>
+      api.useVolume(request, call).catch((error: unknown) => {
+        // The command marks the copy on its node before it stores the choice.
+        hasNoEffect = hasCode(error, 'NODE_AWAY') && markOf() === mark;
+        throw error;
+      }),
+    );
     this.counts.choices++;
-    void this.#ledger.noteChoice(volume.name, host, answer);
+    const outcome = answer.then((each) => (hasNoEffect ? 'refused' : each));
+    void this.#ledger.noteChoice(volume.name, host, outcome);
     return answer;
   }
   remove(host: Host, name: string, { force }: { force: boolean }): Promise<Answer> {
