@@ -2,7 +2,7 @@ import { Allocator } from './allocator/allocator.js';
 import { GrantRemover } from './cleanup/grant-remover.js';
 import { NetworkRemover } from './cleanup/network-remover.js';
 import { PayloadRemover } from './cleanup/payload-remover.js';
-import { Deployer } from './deploys/deployer.js';
+import { Deployer, type DeployerOptions } from './deploys/deployer.js';
 import { LevelLoop } from './features/level-loop.js';
 import { Orchestrator, type OrchestratorOptions } from './orchestrator/orchestrator.js';
 import { Evictor } from './orchestrator/evictor.js';
@@ -14,7 +14,7 @@ import type { LeaderLoop } from './store/types.js';
 import { VolumeTracker } from './volumes/tracker.js';
 
 /** The leader's loops that call nobody but the store, in the order in which they start. */
-export const decidingLoops = (options: OrchestratorOptions): LeaderLoop[] => [
+export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),
   new NetworkRemover(options),

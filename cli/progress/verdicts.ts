@@ -35,13 +35,14 @@ export class VerdictView {
     this.#hint = options.hint;
   }
 
-  show({ names, verdicts: all }: Named): void {
+  /** `notes`: lines about the whole wait. */
+  show({ names, verdicts: all }: Named, notes: readonly string[] = []): void {
     const verdicts = all.map((verdict, i) => this.#withPatience(names[i] ?? '', verdict));
     const { terminalSize } = this.#io;
     const [only] = verdicts.length === 1 ? verdicts : [];
     if (!terminalSize) this.#shown = verdicts.flatMap((verdict, i) => plainLines(names[i] ?? '', verdict));
     else this.#shown = only ? serviceLines(only) : summaries(names, verdicts, terminalSize().rows);
-    this.#display.show(this.#shown);
+    this.#display.show([...this.#shown, ...notes]);
   }
 
   /** Leaves out what the service waits for, as long as it makes progress. */

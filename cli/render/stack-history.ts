@@ -1,6 +1,7 @@
 /** The list of `stack history`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
+import { stateOf } from '../../model/revision/stack-history.js';
 import type { StackRevision } from '../../proto/types.js';
 import { changesOfRevision } from '../../stackfiles/plan/compare.js';
 import { ellipsis, humanDuration } from '../../lib/human.js';
@@ -14,6 +15,7 @@ interface Row {
 
 const MARKS = { create: '+', remove: '-', update: '', unchanged: '' };
 const CHANGES_MAX = 4;
+const NAME_WIDTH = 30;
 const MESSAGE_WIDTH = 50;
 
 export function stackRevisionRows(revisions: readonly StackRevision[]): Row[] {
@@ -37,7 +39,7 @@ export function stackRevisionColumns(now: Millis, trunc: boolean): readonly Colu
     { key: 'EndedAt', header: 'ENDED AT', value: ({ revision }) => revision.ended_at, extra: true },
     { key: 'Author', header: 'AUTHOR', value: ({ revision }) => revision.author },
     { key: 'Cause', header: 'CAUSE', value: ({ revision }) => causeOf(revision) },
-    { key: 'State', header: 'STATE', value: ({ revision }) => revision.state },
+    { key: 'State', header: 'STATE', value: ({ revision }) => stateOf(revision) },
     {
       key: 'Changes',
       header: 'CHANGES',
@@ -45,13 +47,21 @@ export function stackRevisionColumns(now: Millis, trunc: boolean): readonly Colu
       cell: ({ changes }) => someOf(changes, trunc ? CHANGES_MAX : Infinity),
     },
     {
+      key: 'Name',
+      header: 'RELEASE',
+      value: ({ revision }) => revision.name,
+      cell: ({ revision }) => (trunc ? ellipsis(revision.name, NAME_WIDTH) : revision.name),
+    },
+    {
       key: 'Message',
       header: 'MESSAGE',
-      value: ({ revision }) => revision.message,
-      cell: ({ revision }) => (trunc ? ellipsis(revision.message, MESSAGE_WIDTH) : revision.message),
+      value: ({ revision }) => messageOf(revision),
+      cell: ({ revision }) => (trunc ? ellipsis(messageOf(revision), MESSAGE_WIDTH) : messageOf(revision)),
     },
   ];
 }
+
+const messageOf = ({ fault, message }: StackRevision): string => fault?.text ?? message;
 
 function causeOf({ cause, restores }: StackRevision): string {
   switch (cause) {

@@ -200,7 +200,7 @@ export class FakeSwarm {
       isFolder: noSuchFile,
       readStdin: () => Promise.resolve(''),
       readStdinBytes: () => Promise.resolve(new Uint8Array()),
-      runHelper: (program) => must<Promise<never>>(undefined, program),
+      runHelper: (program) => Promise.resolve({ code: undefined, output: `spawn ${program} ENOENT` }),
       readSecret: () => Promise.resolve(''),
       readLine: () => Promise.resolve(''),
       onInterrupt: (listener) => {

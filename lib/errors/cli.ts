@@ -13,6 +13,10 @@ export const cli = {
     'stack {stack} has no earlier revision that succeeded: see "swarm stack history {stack}"',
     'FAILED_PRECONDITION',
   ),
+  EARLIER_REVISION_FAILED: row(
+    'stack {stack} has no good revision to return to: revision {number} has failed. To return to it anyway, use "swarm stack rollback {stack} {number}"',
+    'FAILED_PRECONDITION',
+  ),
   REVISION_EMPTY: row(
     'stack {stack} had no services in revision {number}: to remove it, run "swarm stack rm {stack}"',
     'FAILED_PRECONDITION',

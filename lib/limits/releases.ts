@@ -6,6 +6,14 @@ export const releases = {
   stack_revision_bytes_max: 450_000,
   /** How long a rollback, or a deploy that would be rolled back, may go without progress. As in Nomad. */
   deploy_progress_ms: 600_000,
+  /** How long a deploy whose tasks run waits for a verdict on the answers of its routes. */
+  deploy_answers_ms: 60_000,
+  /** How long after its deploy a failure counts against a release, unless `--rollback-within` is longer. */
+  release_watch_ms: 600_000,
+  /** The longest `--rollback-within`. Later failures have other causes too often. */
+  rollback_within_ms_max: 3_600_000,
+  /** The name of a release. A longer one is cut. */
+  release_name_bytes_max: 100,
   /** How long the removal of a stack's services waits for tasks to stop, beyond their grace period. */
   stop_wait_ms: 60_000,
   /** The name of who made a revision. A longer one is cut. */

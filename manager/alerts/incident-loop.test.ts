@@ -189,7 +189,7 @@ test('planned work gives no message', async () => {
   await slowly(5 * MINUTE);
   await world.begin([shop('one', 'app:2'), shop('many', 'app:2', { ...replicas(4), canary: { tasks: 1 } })]);
   await world.pass(20 * MINUTE);
-  await world.rollBack(world.named('many').id);
+  await world.deploy(world.revisions[0]!.services, { restores: 1 });
   await world.pass(MINUTE);
   const busy = world.wanted(world.named('one').id)[0]!.node_id;
   await world.setNode(busy, { spec: { name: busy, availability: 'drain' } });

@@ -1,29 +1,36 @@
 /**
  * Carries out the deploys of stacks, so that they do not depend on the command that began them.
  *
- * - Owns: the state of each stack's last revision; which revisions of stacks are kept.
- * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks.
+ * - Owns: the state and the fault of each stack's last revision; which revisions of stacks are kept.
+ * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
+ *   by the clock, the tasks and answers of a release in its first minutes.
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
  */
 import { newId } from '../../lib/id.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
-import { KeyedLoop } from '../keyed-loop.js';
+import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreEvent } from '../store/types.js';
 import { decide } from './decide.js';
+import type { RouteAnswers } from './faults.js';
 import { Observer, type Finding } from './observer.js';
 
 /** Each look goes through all tasks of the stack, and their events come in bursts. */
 const LOOK_MS = 200;
 
-export class Deployer extends KeyedLoop {
+export interface DeployerOptions extends LoopOptions {
+  /** Without it, a release is judged by its tasks alone. */
+  answers?: RouteAnswers | undefined;
+}
+
+export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly name = 'deployer';
   /** By the stacks whose last revision is under way. */
   readonly #observers = new Map<string, Observer>();
 
   protected async reconcile(stack: string): Promise<void> {
-    const { store, clock, random } = this.options;
+    const { store, clock, random, answers } = this.options;
     const { index } = store.view;
     const finding = this.#look(stack);
     if (finding.againMs !== undefined) this.markAfter(stack, finding.againMs);
@@ -32,7 +39,7 @@ export class Deployer extends KeyedLoop {
       // After a refused write, the finding is out of date.
       const decision =
         view.index === index
-          ? decide({ view, now: clock.now(), newId: () => newId(random) }, stack, finding)
+          ? decide({ view, now: clock.now(), answers, newId: () => newId(random) }, stack, finding)
           : { changes: [], again: clock.now() };
       ({ again } = decision);
       return decision.changes;

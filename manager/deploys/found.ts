@@ -2,7 +2,7 @@
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { assess } from '../../model/convergence/converge.js';
 import { hasSucceeded } from '../../model/convergence/judge.js';
-import { hasVersion, isSameStack, isUnderWay, lastSucceeded } from '../../model/revision/stack-history.js';
+import { hasVersion, isSameStack, isUnderWay, lastGood } from '../../model/revision/stack-history.js';
 import { isSameTask } from '../../model/revision/version.js';
 import { isJob } from '../../model/service/mode.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/types.js';
@@ -10,7 +10,7 @@ import type { Moment } from '../orchestrator/plan.js';
 import { observedOf, withLogin } from './stack.js';
 
 /** A version that fails some time after each start looks well at most moments. */
-const QUIET_MS = 300_000;
+export const QUIET_MS = 300_000;
 
 /** Returns the content of a revision with the cause `found`, or undefined if the history has all that is needed. */
 export function foundState(
@@ -19,7 +19,7 @@ export function foundState(
   live: readonly Service[],
 ): Partial<StackRevision> | undefined {
   const services = live.map(({ spec }) => withLogin(spec, ''));
-  const [last, good] = [history.at(-1), lastSucceeded(history)];
+  const [last, good] = [history.at(-1), lastGood(history)];
   if ((!last && live.length === 0) || (good && isSameStack(good.services, services))) return undefined;
   const unproven = live
     .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !runsWell(moment, service))
@@ -27,7 +27,7 @@ export function foundState(
   const [unwell] = unproven;
   if (last && isSameStack(last.services, services)) {
     // A deploy that was given up may have come to run after all.
-    if (isUnderWay(last) || unwell) return undefined;
+    if (isUnderWay(last) || unwell || last.fault) return undefined;
   } else if (good && isMixOf(history.slice(history.indexOf(good)), services)) return undefined;
   return {
     cause: 'found',
@@ -49,7 +49,7 @@ function isMixOf(revisions: readonly StackRevision[], specs: readonly ServiceSpe
   );
 }
 
-function runsWell({ view, now }: Moment, { id, spec, stopped }: Service): boolean {
+export function runsWell({ view, now }: Moment, { id, spec, stopped }: Service): boolean {
   if (spec.schedule !== '') return true;
   if (stopped) return view.serviceRevisions.byService(id).at(-1)?.outcome === 'well';
   const hasJustFailed = (task: Task): boolean =>

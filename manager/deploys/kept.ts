@@ -2,10 +2,11 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { isUnderWay, lastSucceeded } from '../../model/revision/stack-history.js';
+import { isUnderWay, lastGood } from '../../model/revision/stack-history.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreView } from '../store/types.js';
+import { watchedUntil } from './revision.js';
 import { servicesOf } from './stack.js';
 
 type History = readonly StackRevision[];
@@ -27,7 +28,8 @@ export function surplusOf({ view, now }: Moment, history: History): { surplus: H
   const last = history.at(-1);
   if (!last) return { surplus: [] };
   if (isRemoved(view, history)) return { surplus: history };
-  const good = lastSucceeded(history);
+  // A revision that is still watched may lose its place as the last good one.
+  const good = lastGood(now < watchedUntil(last) ? history.slice(0, -1) : history);
   const isNeeded = (revision: StackRevision): boolean =>
     revision === good || (isUnderWay(last) && revision.number === last.restores);
   const surplus = history.slice(0, -limits.revisions_kept).filter((revision) => !isNeeded(revision));

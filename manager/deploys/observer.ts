@@ -116,7 +116,7 @@ const hasGoneBack = ({ spec, update_status }: Service, revision: StackRevision):
   !hasVersion(revision.services, spec);
 
 /** Returns what a user has done to the revision's services meanwhile. The leader does not work against users. */
-function interferenceWith(view: StoreView, revision: StackRevision): string | undefined {
+export function interferenceWith(view: StoreView, revision: StackRevision): string | undefined {
   for (const [at, step] of revision.steps.entries()) {
     const isDone = at < revision.steps_done;
     if (step.removes || (!isDone && step.service_id === '')) continue;

@@ -1,6 +1,10 @@
 /** Turns the request for a deploy into a revision. Storing it is the point from which the leader carries it out. Pure. */
+import { cut } from '../../lib/cut.js';
 import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { FAULTS_LEVEL } from '../../model/features/table.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import { checkRollbackWithin } from '../../model/revision/rollback-within.js';
 import { checkStackSize } from '../../model/revision/stack-size.js';
 import { isSameStack, isUnderWay, lastRequested, rollbackTarget } from '../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -10,6 +14,7 @@ import { withStoredIds } from '../control/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../control/validate/problem.js';
 import { checkSites } from '../control/validate/routes.js';
 import { assertServiceVersion } from '../control/versions.js';
+import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { foundState } from './found.js';
@@ -29,7 +34,7 @@ export interface Acceptance {
 /** Throws DEPLOY_OVERTAKEN, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
 export function accept(moment: Moment, request: DeployStackRequest, author: string): Acceptance {
   const { view } = moment;
-  const { stack, id, restores, rollback_on_failure, timeout } = request;
+  const { stack, id, restores, rollback_on_failure, rollback_within, timeout } = request;
   const stored = view.stackRevisions.byStack(stack);
   const history = isRemoved(view, stored) ? [] : stored;
   checkRequest(request, history);
@@ -42,10 +47,12 @@ export function accept(moment: Moment, request: DeployStackRequest, author: stri
   const plain = revisionOf(stack, next + found.length, {
     ...contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back'),
     author,
+    name: clusterLevel(view) < FAULTS_LEVEL ? '' : nameOf(request, history),
     request_id: id,
     restores,
     rollback_on_failure,
     timeout,
+    rollback_within,
     logins: Object.fromEntries(
       work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),
     ),
@@ -70,6 +77,9 @@ function checkRequest(request: DeployStackRequest, history: readonly StackRevisi
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
   if (id === '') throw swarmError('MISSING_FIELD', { field: 'id', expected: 'an id that no other request has' });
   atLeastZero('timeout', request.timeout);
+  checkRollbackWithin(request.rollback_within);
+  if (request.rollback_within > 0 && !request.rollback_on_failure)
+    throw invalid('rollback_on_failure', 'false', 'true, since rollback_within is set');
   for (const names of [remove_services, services.map(({ spec }) => spec?.name ?? '')]) {
     const twice = names.find((name, at) => names.indexOf(name) !== at);
     if (twice !== undefined) throw invalid('service', twice, 'each name only once');
@@ -82,6 +92,11 @@ function checkRequest(request: DeployStackRequest, history: readonly StackRevisi
   if (!history.some(({ number }) => number === restores))
     throw invalid('restores', restores, 'a revision that is kept');
   if (request.rollback_on_failure) throw invalid('rollback_on_failure', 'true', 'false: a rollback is not rolled back');
+}
+
+function nameOf({ name, restores }: DeployStackRequest, history: readonly StackRevision[]): string {
+  const text = name || (history.find(({ number }) => number === restores)?.name ?? '');
+  return cut(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), limits.release_name_bytes_max);
 }
 
 function workOf(view: StoreView, request: DeployStackRequest, live: readonly Service[]): Work {
@@ -110,6 +125,8 @@ function isNeeded(moment: Moment, asked: StackRevision, last: StackRevision | un
   if (!last || last.state === 'succeeded') return false;
   if (!isUnderWay(last)) return asked.rollback_on_failure;
   const asksMore =
-    (asked.rollback_on_failure && !last.rollback_on_failure) || (asked.timeout > 0 && asked.timeout !== last.timeout);
+    (asked.rollback_on_failure && !last.rollback_on_failure) ||
+    asked.rollback_within > last.rollback_within ||
+    (asked.timeout > 0 && asked.timeout !== last.timeout);
   return asksMore || last.state === 'applying' || !isSameStack(last.services, asked.services);
 }

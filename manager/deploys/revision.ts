@@ -1,5 +1,6 @@
 /** Makes the revisions of a stack, and ends them. Pure. */
-import { rfc3339 } from '../../lib/clock.js';
+import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
 import { portGivers, type Changed } from '../../model/stack/port-order.js';
 import { makeStackRevision } from '../../proto/objects.js';
 import type { Service, StackRevision } from '../../proto/types.js';
@@ -54,7 +55,7 @@ export function contentOf(
   return { cause, state: 'applying', services: all.map(({ spec }) => withLogin(spec, '')), steps };
 }
 
-export interface End {
+export interface End extends Partial<Pick<StackRevision, 'fault'>> {
   state: 'succeeded' | 'failed' | 'superseded' | 'untried';
   message: string;
 }
@@ -65,8 +66,14 @@ export const ended = ({ now }: Moment, revision: StackRevision, end: End): Stack
   ended_at: rfc3339(now),
   deadline: '',
   logins: {},
-  former_logins: {},
+  former_logins: end.state === 'succeeded' && revision.rollback_within > 0 ? revision.former_logins : {},
 });
+
+/** Returns until when a failure counts against a revision that has succeeded. */
+export function watchedUntil({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
+  if (state !== 'succeeded' || cause === 'found') return -Infinity;
+  return parseTime(ended_at) + Math.max(limits.release_watch_ms, nanosToMillis(rollback_within));
+}
 
 export const write = (action: StoreChange['action'], object: StackRevision): StoreChange => ({
   action,

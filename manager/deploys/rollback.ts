@@ -30,7 +30,11 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     const isScaled = spec.mode.replicated && replicas !== undefined;
     return { current, spec: isScaled ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec };
   });
-  const blank = revisionOf(stack, failed.number + 1, { cause: 'rolled_back', restores: target?.number ?? 0 });
+  const blank = revisionOf(stack, failed.number + 1, {
+    cause: 'rolled_back',
+    restores: target?.number ?? 0,
+    name: target?.name ?? '',
+  });
   try {
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
     const revision = { ...blank, ...content, logins: failed.former_logins };

@@ -73,12 +73,14 @@ test('the next canaries do not inherit the errors of those before', async () => 
 
 test('a timed hold ends only when its last samples are judged', async () => {
   const good = await holding(timed(30_000));
-  await good.serve(0, 0, 0, 0);
+  await good.serve(0, 0);
+  await pass(good.w, 18_000);
   assert.equal(phaseOf(good.w), 'holding');
-  await pass(good.w, 6_000);
+  good.report(0);
+  await pass(good.w, 3_000);
   assert.deepEqual([phaseOf(good.w), good.message()], ['promoted', 'update in progress']);
 
-  const bad = await holding(timed(20_000));
+  const bad = await holding(timed(25_000));
   await bad.serve(0, 0, 10);
   await pass(bad.w, 9_000);
   assert.equal(phaseOf(bad.w), 'holding', 'one bad period leaves a doubt');

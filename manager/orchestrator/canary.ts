@@ -9,6 +9,7 @@ import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../lib/clock.
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
+import { promoteOrAbort } from '../../model/convergence/canaries.js';
 import { isSameTask } from '../../model/revision/version.js';
 import { canaryPhase, isUp } from '../../model/service/canary.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
@@ -259,10 +260,11 @@ const SWITCHED = 'the new version gets all connections; the old tasks stay while
 const IN_PROGRESS = 'update in progress';
 const TOO_FEW = 'the canaries had too few requests to judge their answers, so their health alone has decided';
 
-function holdMessage({ spec: { name, canary } }: Service): string {
+function holdMessage(service: Service): string {
+  const { canary } = service.spec;
   if (canary?.promote_after)
     return `update holds until its canaries have stayed healthy for ${formatDuration(canary.promote_after)}`;
-  return `update holds for its canaries: use "swarm service promote ${name}" to continue, or "swarm service rollback ${name}" to abort`;
+  return `update holds for its canaries: use ${promoteOrAbort(service)}`;
 }
 
 const say = (message: string) => ({ message, reason_code: 'in_progress' }) as const;

@@ -7,6 +7,7 @@ import type { Measured } from '../../model/health/problem.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay, lastRequested } from '../../model/revision/stack-history.js';
 import { isWanted } from '../../model/task/state.js';
+import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -46,6 +47,7 @@ export class DeployWorld extends World {
   readonly use = new Map<string, HostSample>();
   /** The requests to each service. */
   requestsOf: Measured['requestsOf'] = () => [];
+  knownUntil = (): Millis => this.clock.now() - (this.clock.now() % SAMPLE_EVERY);
   readonly measured: Measured = { ofNode: (id) => this.use.get(id), requestsOf: (id) => this.requestsOf(id) };
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
   override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
@@ -73,7 +75,8 @@ export class DeployWorld extends World {
     await this.stopLeader();
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
-    this.#loops = [new Deployer(options), new RevisionRecorder(options)];
+    const answers = { ofService: this.measured.requestsOf, knownUntil: () => this.knownUntil() };
+    this.#loops = [new Deployer({ ...options, answers }), new RevisionRecorder(options)];
     for (const loop of this.#loops) loop.start();
   }
 
@@ -88,6 +91,8 @@ export class DeployWorld extends World {
       restores: 0,
       rollback_on_failure: false,
       timeout: 0,
+      name: '',
+      rollback_within: 0,
       ...more,
     };
   }

@@ -21,6 +21,7 @@ import {
 import { SAMPLE_EVERY, SAMPLES_KEPT, SAMPLES_RETURN } from '../../model/usage/use.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Service } from '../../proto/types.js';
+import type { RouteAnswers } from '../deploys/faults.js';
 import type { CanaryAnswers } from '../orchestrator/plan.js';
 import type { StoreView } from '../store/types.js';
 import { Periods } from './periods.js';
@@ -44,11 +45,13 @@ interface Stamp {
   slot: number;
 }
 
-export class RecentRequests implements CanaryAnswers {
+export class RecentRequests implements CanaryAnswers, RouteAnswers {
   readonly #view: StoreView;
   readonly #clock: Clock;
   /** By the service's id. */
   readonly #tracks = new Map<string, Track>();
+  /** When each node with a proxy has taken its last sample. */
+  readonly #heard = new Map<string, Millis>();
   /** By the monotonic clock. */
   #leadsSince: Millis = 0;
 
@@ -60,6 +63,7 @@ export class RecentRequests implements CanaryAnswers {
   /** Begins or ends a term of the leader. */
   reset(): void {
     this.#tracks.clear();
+    this.#heard.clear();
     this.#leadsSince = this.#clock.monotonic();
   }
 
@@ -67,6 +71,7 @@ export class RecentRequests implements CanaryAnswers {
   take(nodeId: string, stamp: Stamp, samples: readonly RequestSample[]): void {
     const node = this.#view.nodes.get(nodeId);
     if (!node || !runsProxy(node)) return;
+    this.#heard.set(nodeId, stamp.at);
     for (const [id, own] of groupBy(samples, ({ service_id }) => service_id)) {
       const service = this.#view.services.get(id);
       if (service && service.spec.routes.length > 0) this.#add(service, stamp, own);
@@ -95,11 +100,15 @@ export class RecentRequests implements CanaryAnswers {
     return trial.periods.between(this.#clock.now() - JUDGED_SPAN, Infinity);
   }
   knownUntil(): Millis {
-    return this.#leadsFor() < SAMPLES_RETURN ? -Infinity : this.#clock.now() - ON_THE_WAY;
+    if (this.#leadsFor() < SAMPLES_RETURN) return -Infinity;
+    const now = this.#clock.now();
+    const slowest = this.#heard.size > 0 ? Math.min(now, ...this.#heard.values()) : -Infinity;
+    return Math.max(slowest, now - ON_THE_WAY);
   }
 
   forgetOld(): void {
     const now = this.#clock.now();
+    for (const [id, at] of this.#heard) if (now - at > SAMPLES_RETURN) this.#heard.delete(id);
     for (const [id, track] of this.#tracks) {
       const service = this.#view.services.get(id);
       track.periods.keepNear(now, WINDOW);

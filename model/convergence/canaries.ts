@@ -1,11 +1,13 @@
 /** Judges a service whose canaries are not promoted yet. */
 import { groupBy } from '../../lib/group-by.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { awaitsUser, isOnTrial, isUp } from '../service/canary.js';
 import { apparentState } from '../task/readiness.js';
 import { isWanted } from '../task/state.js';
 import { loopOf, slotOf, waitsFor, type SlotProgress, type Verdict } from './observed.js';
+import { rollbackScope } from './paused.js';
 
 /** `tasks`: those of the service on nodes that are up. */
 export function assessCanaries(service: Service, tasks: readonly Task[], isSynced: boolean): Verdict {
@@ -50,10 +52,15 @@ function loopAmong(canaries: readonly Task[], tasks: readonly Task[]): string | 
   return loops[0];
 }
 
-function waysOn({ spec: { name, labels } }: Service): string {
-  const stack = labels[STACK_LABEL];
-  const promote = stack === undefined ? `service promote ${name}` : `stack promote ${stack}`;
-  return `its new version waits for a promotion. Use "swarm ${promote}" to continue, or "swarm service rollback ${name}" to abort`;
+const waysOn = (service: Service): string => `its new version waits for a promotion. Use ${promoteOrAbort(service)}`;
+
+/** The canaries of a deploy stand for the whole release: its other services have the new version already. */
+export function promoteOrAbort(service: Service): string {
+  const { name, labels } = service.spec;
+  const [stack, release] = [labels[STACK_LABEL], rollbackScope(service)?.stack];
+  const promote = stack === undefined ? `service promote ${name}` : `stack promote ${shellQuote(stack)}`;
+  const abort = release ? `stack rollback ${shellQuote(release)}` : `service rollback ${name}`;
+  return `"swarm ${promote}" to continue, or "swarm ${abort}" to abort`;
 }
 
 /** Returns a line for each service whose canaries run beside its stable tasks. */

@@ -50,6 +50,14 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'the record of outages', level: 9, marks: ['Cluster.last_outage'] },
   { name: 'the timeout of a route', level: 9, marks: ['Route.idle_timeout'] },
+  { name: '--rollback-within', level: 9, marks: ['DeployStackRequest.rollback_within'] },
+  {
+    name: 'the names and faults of releases',
+    level: 9,
+    marks: ['name', 'answers_before', 'settled_at', 'fault', 'rollback_within'].map(
+      (field) => `StackRevision.${field}`,
+    ),
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -68,3 +76,5 @@ export const ROUTES_LEVEL = 7;
 export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */
 export const OUTAGES_LEVEL = 9;
+/** From this level on, a release has a name, and is judged by its routes' answers and by its first minutes. */
+export const FAULTS_LEVEL = 9;

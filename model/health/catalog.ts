@@ -33,6 +33,8 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   site_certificate_overdue: 'the certificate of a route was not renewed in time, or a secret with one expires soon',
   site_certificate_missing: 'a route has no certificate',
   deploy_failed: 'a deploy has failed',
+  deploy_faulty: 'a release has started, but its tasks crash or its routes answer with errors',
+  deploy_half_aborted: 'one service of a deploy was rolled back, and others still have the new version',
   deploy_rolled_back: 'a deploy has failed, and was rolled back',
   volume_unanswered: 'after a recovery of the managers, a node that may have the data of a volume has not answered',
   volume_missing: 'the true copy of a volume was removed, or another volume has taken its place',

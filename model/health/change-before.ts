@@ -1,17 +1,17 @@
 /** Tells what somebody changed before a problem. It never claims that the change is the cause. */
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { parseTime } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import { parseBytes } from '../../lib/units.js';
 import type { ServiceRevision } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { lastTaskChange } from '../revision/service-history.js';
+import { hasFailed, titleOf } from '../revision/stack-history.js';
 import { serviceDifferences, type Difference } from '../words/differences.js';
 import type { Facts, Problem } from './problem.js';
 import { lastRollback } from './releases.js';
 import { spanText } from './times.js';
+import { RECENT } from './way-back.js';
 
-/** A version that has run well for longer is not mentioned. */
-const RECENT: Millis = 6 * 3_600_000;
 const SHOWN_MAX = 3;
 
 /** The settings whose values may leave the cluster. All others are only named, since they may contain a password. */
@@ -29,8 +29,8 @@ export function changeBefore({ subject, since }: Problem, facts: Facts): string 
   const { view } = facts;
   const told = (at: string, what: string): string => `${spanText(since - parseTime(at))} before, ${what}`;
   if (subject.kind === 'stack') {
-    const deploy = view.stackRevisions.byStack(subject.id).findLast(({ state }) => state === 'failed');
-    return deploy && told(deploy.created_at, `${deploy.author || 'somebody'} began it (revision ${deploy.number})`);
+    const deploy = view.stackRevisions.byStack(subject.id).findLast(hasFailed);
+    return deploy && told(deploy.created_at, `${deploy.author || 'somebody'} began it (${titleOf(deploy)})`);
   }
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
   if (!service) return undefined;
@@ -46,7 +46,7 @@ export function changeBefore({ subject, since }: Problem, facts: Facts): string 
   const age = since - parseTime(revision.created_at);
   if (age > RECENT && revision.outcome === 'well') return undefined;
   const what = actionOf(revision, history[history.indexOf(revision) - 1]);
-  return what && told(revision.created_at, `${authorOf(revision)} ${what} (${numberOf(revision)})`);
+  return what && told(revision.created_at, `${authorOf(revision)} ${what} (${numberOf(revision, facts)})`);
 }
 
 function actionOf(revision: ServiceRevision, before: ServiceRevision | undefined): string | undefined {
@@ -78,7 +78,9 @@ function authorOf({ author, cause }: ServiceRevision): string {
   return cause === 'auto_updated' ? 'an automatic update' : cause === 'rolled_back' ? 'the managers' : 'somebody';
 }
 
-function numberOf({ number, stack_revision: deploy, spec }: ServiceRevision): string {
+function numberOf({ number, stack_revision: deploy, spec }: ServiceRevision, { view }: Facts): string {
   const stack = spec.labels[STACK_LABEL];
-  return deploy > 0 && stack !== undefined ? `revision ${deploy} of stack ${stack}` : `revision ${number}`;
+  if (deploy === 0 || stack === undefined) return `revision ${number}`;
+  const name = view.stackRevisions.byStack(stack).find((one) => one.number === deploy)?.name ?? '';
+  return `${titleOf({ number: deploy, name })} of stack ${stack}`;
 }

@@ -1,16 +1,20 @@
 /** The rules about updates of services and deploys of stacks. */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
+import { someOf } from '../../lib/some-of.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
 import { nextSteps } from '../convergence/paused.js';
 import { taskReason } from '../reasons.js';
-import { isUnderWay } from '../revision/stack-history.js';
+import { isAutomaticRollback } from '../revision/automatic.js';
+import { hasTasks, isUnderWay, rollbackTarget, titleOf } from '../revision/stack-history.js';
+import { isOneOffJob } from '../service/mode.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { isUpdatePaused } from '../service/update-state.js';
 import type { Facts, Finding } from './problem.js';
+import { endOf } from './requests.js';
 import { hasFailed, type ServiceState } from './slots.js';
 import { failureOf, seeWhy } from './tasks.js';
-import { fartherBack } from './way-back.js';
+import { fartherBack, isInForce, stackWayBack, withWayBack } from './way-back.js';
 
 const NOT_IN_FORCE = 'The change that failed is not in force';
 
@@ -74,31 +78,66 @@ export function deployFailed({ name, history, services }: StackState, facts: Fac
   if (last?.state !== 'failed') return undefined;
   const isHalfDone = last.steps_done < last.steps.length && services.length > 0;
   if (!isHalfDone && !(services.length > 0 && isRecent(last, facts))) return undefined;
-  const hasAborted = (service: Service): boolean => {
-    const rollback = lastRollback(service, facts);
-    return rollback !== undefined && !rollback.failed && rollback.at >= last.created_at;
-  };
-  if (last.cause === 'deployed' && services.some(hasAborted)) return undefined;
+  if (last.cause === 'deployed' && services.some((service) => wasAborted(service, last, facts))) return undefined;
   const title = `the ${last.cause === 'rolled_back' ? 'rollback' : 'deploy'} of stack ${name} has failed`;
   return {
     title,
     text: withFailure(title, services, last.created_at, facts),
     detail: last.message,
     since: parseTime(last.ended_at),
-    advice: `${seeHistory(name)}. Then deploy again, or use "swarm stack rollback ${shellQuote(name)}"`,
+    advice: withWayBack(`${seeHistory(name)}. Then deploy again`, stackWayBack(history)),
+  };
+}
+
+/** Whether a user has rolled the service back since the deploy began. */
+function wasAborted(service: Service, deploy: StackRevision, facts: Facts): boolean {
+  const rollback = lastRollback(service, facts);
+  return rollback !== undefined && !rollback.failed && rollback.at >= deploy.created_at;
+}
+
+/** `service rollback` ends a deploy, but takes back only its own service. */
+export function deployHalfAborted({ name, history, services }: StackState, facts: Facts): Finding | undefined {
+  const [last, target] = [history.at(-1), rollbackTarget(history)];
+  if (last?.state !== 'failed' || last.cause !== 'deployed' || !target) return undefined;
+  const aborted = services.find((service) => wasAborted(service, last, facts));
+  const isLeft = ({ spec, stack_revision }: Service): boolean =>
+    stack_revision === last.number && !isOneOffJob(spec) && !hasTasks(target, spec);
+  const left = services.filter(isLeft).map(({ spec }) => spec.name);
+  if (!aborted || left.length === 0) return undefined;
+  const title = `stack ${name} runs half a release`;
+  return {
+    title,
+    text: `${title}: ${aborted.spec.name} was rolled back, but ${titleOf(last)} is still in force for ${someOf(left.sort())}`,
+    since: parseTime(last.ended_at),
+    advice: withWayBack('Deploy again to finish it', stackWayBack(history)),
+  };
+}
+
+export function deployFaulty({ name, history }: StackState, { view, measured }: Facts): Finding | undefined {
+  const last = history.at(-1);
+  if (!last?.fault || !isInForce(history, view)) return undefined;
+  const { kind, service, text, at } = last.fault;
+  // The site works again. The fault itself stays for some more minutes.
+  if (kind !== 'crashes' && endOf(measured.requestsOf(view.services.byName(service)?.id ?? ''))) return undefined;
+  const title = `the last release of stack ${name} is faulty`;
+  return {
+    title,
+    text: `${title}: ${text}`,
+    since: parseTime(at),
+    advice: withWayBack(`Use "swarm service logs ${service}" to see why`, stackWayBack(history)),
   };
 }
 
 export function deployRolledBack({ name, history, services }: StackState, facts: Facts): Finding | undefined {
   const [failed, last] = [history.at(-2), history.at(-1)];
-  if (failed?.state !== 'failed' || !failed.rollback_on_failure || !last) return undefined;
+  if (!failed || !last || !isAutomaticRollback(last)) return undefined;
   if (!isUnderWay(last) && !(last.state === 'succeeded' && isRecent(last, facts))) return undefined;
   const title = `the deploy of stack ${name} has failed, and ${isUnderWay(last) ? 'is being' : 'was'} rolled back`;
   return {
     title,
-    text: withFailure(title, services, failed.created_at, facts),
+    text: failed.fault ? `${title}: ${failed.fault.text}` : withFailure(title, services, failed.created_at, facts),
     detail: failed.message,
-    since: parseTime(failed.ended_at),
+    since: parseTime(failed.fault?.at ?? failed.ended_at),
     until: isUnderWay(last) ? undefined : parseTime(last.ended_at),
     advice: seeHistory(name),
     afterwards: NOT_IN_FORCE,

@@ -66,7 +66,8 @@ function reported({ incident, problems }: Trouble, silences: readonly Silence[],
     advice: lead.advice,
     incident_id: incident?.id ?? '',
     is_muted: problems.every((problem) => isSilenced(problem, silences, facts) || isTurnedOff(problem, facts)),
-    way_back: before === '' ? null : wayBackFrom(lead, facts),
+    way_back:
+      before === '' && !others.some(({ rule }) => rule.code === 'deploy_faulty') ? null : wayBackFrom(lead, facts),
   };
 }
 

@@ -1,13 +1,24 @@
 /** The rules about the answers of services with routes. */
-import type { Millis } from '../../lib/clock.js';
+import { parseTime, type Millis } from '../../lib/clock.js';
+import type { Service } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
 import { routePortsOf } from '../route/ports.js';
 import { wantsNoTasks } from '../service/stopped.js';
-import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
+import {
+  addTallies,
+  bothSides,
+  errorShare,
+  NO_REQUESTS,
+  sumOfSides,
+  type Period,
+  type Tally,
+} from '../usage/requests.js';
 import { SAMPLE_EVERY } from '../usage/use.js';
 import { percent } from './nodes.js';
 import type { Facts, Finding } from './problem.js';
 import type { ServiceState } from './slots.js';
 import { spanText } from './times.js';
+import { orGoBack } from './way-back.js';
 
 /** The shares of errors at which the two rules begin. */
 export const SOME_FAIL = 0.05;
@@ -16,13 +27,16 @@ export const MOST_FAIL = 0.5;
 const SPAN = { least: 60_000, most: 300_000 };
 const ENOUGH_REQUESTS = 20;
 const LEAST_ERRORS = 5;
+/** Errors that end within this time after a change have ended because of it. */
+const REMEDY_TAKES: Millis = 120_000;
 
 export const requestsFail =
   (least: number) =>
-  ({ service, up }: ServiceState, { measured, now }: Facts): Finding | undefined => {
+  ({ service, up }: ServiceState, facts: Facts): Finding | undefined => {
+    const { now } = facts;
     // Without tasks, 503 is the answer that the user has asked for.
     if (service.spec.routes.length === 0 || wantsNoTasks(service)) return undefined;
-    const periods = measured.requestsOf(service.id);
+    const periods = sinceRemedy(service, facts);
     const { tally, from } = latestOf(periods, now);
     if (tally.errors < LEAST_ERRORS || errorShare(tally) < least) return undefined;
     const { name } = service.spec;
@@ -31,16 +45,39 @@ export const requestsFail =
     const text = `${title}: in the last ${spanText(now - from)}, ${figures} got an answer from 500 to 599`;
     const [since, until] = [beginningOf(periods, from), endOf(periods)];
     if (tally.timed > 0 || up === 0)
-      return { title, text, since, until, advice: `Use "swarm service logs ${name}" to see why` };
+      return {
+        title,
+        text,
+        since,
+        until,
+        advice: orGoBack(`Use "swarm service logs ${name}" to see why`, service, since, facts),
+      };
     return {
       title,
       text: `${text}. No task has answered at port ${routePortsOf(service.spec).join(' or ')}`,
       since,
       until,
-      advice:
+      advice: orGoBack(
         'Check the port and the protocol of the route, and that the tasks listen at 0.0.0.0, not only at localhost',
+        service,
+        since,
+        facts,
+      ),
     };
   };
+
+/** Returns a service's periods, without those of a version that is gone if the errors have gone with it. */
+export function sinceRemedy({ id, spec }: Service, { view, measured }: Facts): readonly Period[] {
+  const periods = measured.requestsOf(id);
+  const deploy = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
+  const changes = [view.serviceRevisions.byService(id).at(-1), deploy].flatMap((one) => one ?? []);
+  const changedAt = Math.max(...changes.map(({ created_at }) => parseTime(created_at)));
+  const bad = periods.filter((period) => errorShare(bothSides(period)) >= SOME_FAIL).map(({ at }) => at);
+  const [first, last] = [bad[0] ?? Infinity, bad.at(-1) ?? Infinity];
+  const since = periods.filter(({ at }) => at > last);
+  const hasHelped = first <= changedAt + SAMPLE_EVERY && last <= changedAt + REMEDY_TAKES;
+  return hasHelped && bothSides(sumOfSides(since)).requests > 0 ? since : periods;
+}
 
 export function latestOf(periods: readonly Period[], now: Millis): { tally: Tally; from: Millis } {
   let [tally, from] = [NO_REQUESTS, now];
@@ -60,7 +97,7 @@ function beginningOf(periods: readonly Period[], from: Millis): Millis {
 }
 
 /** Returns when the errors ended, once two periods with requests have had nearly none. */
-function endOf(periods: readonly Period[]): Millis | undefined {
+export function endOf(periods: readonly Period[]): Millis | undefined {
   const after = periods.slice(periods.findLastIndex((period) => errorShare(bothSides(period)) >= SOME_FAIL) + 1);
   return after.filter((period) => bothSides(period).requests > 0).length >= 2 ? after[0]?.at : undefined;
 }

@@ -15,7 +15,15 @@ import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown,
 import { problemKeyOf } from './occasions.js';
 import type { Facts, Problem, Rule, Subject } from './problem.js';
 import { proxyRule } from './proxies.js';
-import { deployFailed, deployRolledBack, updatePaused, updateRolledBack, type StackState } from './releases.js';
+import {
+  deployFailed,
+  deployFaulty,
+  deployHalfAborted,
+  deployRolledBack,
+  updatePaused,
+  updateRolledBack,
+  type StackState,
+} from './releases.js';
 import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
 import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
@@ -52,6 +60,8 @@ const SERVICE_RULES = [
 
 const STACK_RULES = [
   { code: 'deploy_failed', topic: 'deploy', severity: 'critical', waits: 1, find: deployFailed },
+  { code: 'deploy_faulty', topic: 'deploy', severity: 'warning', waits: 1, find: deployFaulty },
+  { code: 'deploy_half_aborted', topic: 'deploy', severity: 'warning', waits: 1, find: deployHalfAborted },
   { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: deployRolledBack },
 ] as const satisfies readonly Rule<StackState>[];
 

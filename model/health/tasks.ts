@@ -3,7 +3,6 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import type { Service, Task } from '../../proto/types.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
-import { wayBack } from '../convergence/paused.js';
 import { nodeName } from '../node/name.js';
 import { taskReason } from '../reasons.js';
 import { isJob } from '../service/mode.js';
@@ -13,7 +12,7 @@ import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
 import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
 import { counted } from './times.js';
-import { fartherBack } from './way-back.js';
+import { orGoBack } from './way-back.js';
 
 /** So many short lives in a row are a loop. */
 export const LOOP_MIN = 3;
@@ -36,29 +35,29 @@ export function outOfMemory(state: ServiceState, facts: Facts): Finding | undefi
   const { name, task_template: template } = service.spec;
   const hasLimit = killed.some(({ spec }) => spec.resources?.limits?.memory_bytes);
   const remedy = hasLimit ? 'Raise its memory limit' : 'Give its node more memory, or reserve memory for the service';
-  const back =
-    hasLimit && template.resources?.limits?.memory_bytes ? wayBack(service, fartherBack(service, facts)) : undefined;
+  const since = earliest(killed.map(endOf));
   return {
     title: `${name} is out of memory`,
     text: `${runs(state)}: ${hurt.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,
-    since: earliest(killed.map(endOf)),
+    since,
     until: hurt.length > 0 || state.up < state.wanted ? undefined : Math.max(...killed.map(endOf)),
-    advice: back ? `${remedy}, or use ${back}` : remedy,
+    advice: hasLimit && template.resources?.limits?.memory_bytes ? orGoBack(remedy, service, since, facts) : remedy,
   };
 }
 
-export function crashLoop(state: ServiceState, { now }: Facts): Finding | undefined {
+export function crashLoop(state: ServiceState, facts: Facts): Finding | undefined {
   const { service, slots } = state;
   if (isJob(service.spec)) return undefined;
-  const loops = slots.map((slot) => crashesOf(slot, service, now)).filter((crashes) => crashes.length > 0);
+  const loops = slots.map((slot) => crashesOf(slot, service, facts.now)).filter((crashes) => crashes.length > 0);
   const last = loops[0]?.at(-1);
   if (!last) return undefined;
+  const since = earliest(loops.flat().map(endOf));
   return {
     title: `${service.spec.name} fails again and again`,
     text: `${runs(state)}, and fails again and again: ${failureOf(last)}`,
     detail: last.status.err,
-    since: earliest(loops.flat().map(endOf)),
-    advice: seeWhy(service),
+    since,
+    advice: orGoBack(seeWhy(service), service, since, facts),
   };
 }
 
@@ -144,12 +143,14 @@ function shortOf(state: ServiceState, hurt: readonly Slot[], words: string, fact
   const [slot] = hurt;
   if (!slot) return undefined;
   const { service } = state;
+  const since = earliest(hurt.map(({ task }) => parseTime(task.not_ready_since || task.updated_at)));
+  const advice = slot.state === 'no_place' ? seeWhyNowhere(slot.task) : seeWhy(service);
   return {
     title: `${service.spec.name} ${words}`,
     text: `${runs(state)}: ${whyHurt(slot, facts)}`,
     detail: slot.task.status.err,
-    since: earliest(hurt.map(({ task }) => parseTime(task.not_ready_since || task.updated_at))),
-    advice: slot.state === 'no_place' ? seeWhyNowhere(slot.task) : seeWhy(service),
+    since,
+    advice: slot.state === 'lost' || slot.state === 'awaits_data' ? advice : orGoBack(advice, service, since, facts),
   };
 }
 

@@ -50,6 +50,6 @@ test('trials: canaries stand beside the stable tasks since the update began, and
     service: 'web',
     stable: { seconds, requests: 9 * seconds, errors: 0, latency: 0.01 },
     canary: { seconds, requests: seconds, errors: seconds / 10, latency: 0.3 },
-    abort: { service: '', stack: 'shop', revision: 0 },
+    abort: { service: '', stack: 'shop', revision: 1 },
   });
 });

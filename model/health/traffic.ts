@@ -9,13 +9,14 @@ import { awaitsPromotion } from '../service/canary.js';
 import { latencyOf, sumOfSides, type Tally } from '../usage/requests.js';
 import { SAMPLE_EVERY } from '../usage/use.js';
 import type { Facts } from './problem.js';
-import { latestOf } from './requests.js';
+import { latestOf, sinceRemedy } from './requests.js';
 import { wayBackFrom } from './way-back.js';
 
 /** It covers the same time as the rules about requests. Undefined: no proxy has reported the service. */
-export function trafficOf({ id, spec }: Service, { measured, now }: Facts): Traffic | undefined {
-  const periods = spec.routes.length > 0 ? measured.requestsOf(id) : [];
-  const { tally, from } = latestOf(periods, now);
+export function trafficOf(service: Service, facts: Facts): Traffic | undefined {
+  const { spec } = service;
+  const periods = spec.routes.length > 0 ? sinceRemedy(service, facts) : [];
+  const { tally, from } = latestOf(periods, facts.now);
   const last = periods.at(-1);
   return last && last.at > from ? { service: spec.name, answers: answersOf(tally, last.at - from) } : undefined;
 }

@@ -37,7 +37,7 @@ test('way back: a change by hand is undone for its service alone, also within a 
 test('way back: a deploy is undone for its whole stack', async () => {
   const world = await AlertWorld.start();
   for (const name of ['app:1', 'app:bad']) await world.deploy([shop('app', name)]);
-  assert.deepEqual(await waysBack(world), [{ service: '', stack: 'shop', revision: 0 }]);
+  assert.deepEqual(await waysBack(world), [{ service: '', stack: 'shop', revision: 1 }]);
 });
 
 test('way back: it leads before the change of the tasks, not to a later revision that has the same', async () => {

@@ -1,24 +1,66 @@
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
-import type { Service, ServiceRevision } from '../../proto/types.js';
+import type { Service, ServiceRevision, ServiceSpec, StackRevision } from '../../proto/types.js';
 import { rollbackScope } from '../convergence/paused.js';
+import { STACK_LABEL } from '../labels.js';
 import { earlierVersion, lastTaskChange } from '../revision/service-history.js';
-import { rollbackTarget } from '../revision/stack-history.js';
+import { hasFailed, hasTasks, rollbackTarget } from '../revision/stack-history.js';
 import { isSameTask } from '../revision/version.js';
-import type { Facts, Problem } from './problem.js';
+import type { Facts, HealthView, Problem } from './problem.js';
+
+/** A version that has run well for longer is not suspected. */
+export const RECENT: Millis = 6 * 3_600_000;
 
 /** Returns the rollback that undoes the change before a problem. Null: there is none, or that change was one itself. */
 export function wayBackFrom({ subject }: Pick<Problem, 'subject'>, { view }: Facts): WayBack | null {
-  const ofStack = (stack: string): WayBack | null => {
-    const history = view.stackRevisions.byStack(stack);
-    const isUndoable = history.at(-1)?.cause === 'deployed' && rollbackTarget(history)?.services.length;
-    return isUndoable ? { stack, service: '', revision: 0 } : null;
-  };
-  if (subject.kind === 'stack') return ofStack(subject.id);
+  if (subject.kind === 'stack') return stackWayBack(view.stackRevisions.byStack(subject.id));
   const service = subject.kind === 'service' ? view.services.get(subject.id) : undefined;
-  const scope = service && rollbackScope(service);
+  if (!service) return null;
+  const history = view.stackRevisions.byStack(service.spec.labels[STACK_LABEL] ?? '');
+  if (history.at(-1)?.fault && isInForce(history, view)) return stackWayBack(history);
+  const scope = rollbackScope(service);
   const earlier = beforeLastTaskChange(view.serviceRevisions.byService(subject.id));
   if (!scope || !earlier) return null;
-  return scope.stack ? ofStack(scope.stack) : { ...scope, revision: earlier.number };
+  if (!scope.stack) return { ...scope, revision: earlier.number };
+  // After later deploys, the stack's rollback would keep these tasks.
+  const target = rollbackTarget(history);
+  return target && hasTasks(target, service.spec) ? null : stackWayBack(history);
+}
+
+/** Returns the rollback that undoes a stack's last deploy. It names its revision, so that a second run does no harm. */
+export function stackWayBack(history: readonly StackRevision[]): WayBack | null {
+  const target = history.at(-1)?.cause === 'deployed' ? rollbackTarget(history) : undefined;
+  if (!target || target.services.length === 0 || hasFailed(target)) return null;
+  return { stack: target.stack, service: '', revision: target.number };
+}
+
+/** Whether the stack's services are as its last revision has made them. */
+export function isInForce(history: readonly StackRevision[], { services }: HealthView): boolean {
+  const isKept = (spec: ServiceSpec): boolean => {
+    const live = services.byName(spec.name);
+    return live !== undefined && isSameTask(live.spec.task_template, spec.task_template);
+  };
+  return history.at(-1)?.services.every(isKept) ?? false;
+}
+
+/** Adds the command to go back to the advice about a problem, if that began at `since`, soon after a change. */
+export function orGoBack(advice: string, { id, spec }: Service, since: Millis, facts: Facts): string {
+  const { view } = facts;
+  const change = lastTaskChange(view.serviceRevisions.byService(id));
+  const isRecent = change && (change.outcome !== 'well' || since - parseTime(change.created_at) <= RECENT);
+  const isSuspect = isRecent || view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1)?.fault;
+  const back = isSuspect ? wayBackFrom({ subject: { kind: 'service', id, name: spec.name } }, facts) : null;
+  return withWayBack(advice, back);
+}
+
+export function withWayBack(advice: string, back: WayBack | null): string {
+  if (!back) return advice;
+  const { stack, service, revision } = back;
+  const command = stack
+    ? `stack rollback ${shellQuote(stack)} ${revision}`
+    : `service rollback --to ${revision} ${service}`;
+  return `${advice}. To go back to the ${stack ? 'last good release' : 'version before'}, use "swarm ${command}"`;
 }
 
 /** Returns the revision that a rollback must name, if undoing the service's last change would keep its tasks. */

@@ -14,8 +14,19 @@ export const concernsServices = ({ state, rollback_on_failure }: StackRevision):
 export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
 
-export const lastSucceeded = (history: History): StackRevision | undefined =>
-  history.findLast(({ state }) => state === 'succeeded');
+export const hasFailed = ({ state, fault }: StackRevision): boolean => state === 'failed' || fault !== null;
+
+/** Returns the last revision that has succeeded, and has no fault. */
+export const lastGood = (history: History): StackRevision | undefined =>
+  history.findLast(({ state, fault }) => state === 'succeeded' && !fault);
+
+/** Returns the word for its state, as users see it. */
+export const stateOf = ({ state, fault }: StackRevision): StackRevision['state'] | 'faulty' =>
+  state === 'succeeded' && fault ? 'faulty' : state;
+
+/** Returns `revision 4`, or `revision 4 "a1b2c3d Fix the basket"`. */
+export const titleOf = ({ number, name }: Pick<StackRevision, 'number' | 'name'>): string =>
+  `revision ${number}${name && ` "${name}"`}`;
 
 /** Returns the last revision that a user has asked for. */
 export const lastRequested = (history: History): StackRevision | undefined =>
@@ -26,16 +37,21 @@ export const changedBy = ({ steps, steps_done }: StackRevision): string[] =>
   steps.slice(0, steps_done).flatMap(({ service, removes }) => (removes ? [] : [service]));
 
 /**
- * Returns the revision that a rollback of the last one goes to. After a success, that is the last other version that
- * succeeded. Otherwise it is the last one that succeeded, or else the state before.
+ * Returns the revision that a rollback of the last one goes to. After a success, that is the last other good
+ * version. Otherwise it is the last good one, or else the state before.
  */
 export function rollbackTarget(history: History): StackRevision | undefined {
   const [present, earlier] = [history.at(-1), history.slice(0, -1)];
-  if (present?.state !== 'succeeded') return lastSucceeded(earlier) ?? earlier.at(-1);
+  if (present?.state !== 'succeeded') return lastGood(earlier) ?? earlier.at(-1);
   // Nobody wants to return to the time before the stack by accident.
-  return lastSucceeded(
-    earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, present.services)),
-  );
+  return lastGood(earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, present.services)));
+}
+
+/** Returns the rollback by which the stack has last left the version of `revision`. Undefined: it left in another way. */
+export function undoingOf(revision: StackRevision, history: History): StackRevision | undefined {
+  const last = history.findLastIndex(({ services }) => isSameStack(services, revision.services));
+  const next = history.slice(last + 1).find(({ cause }) => cause !== 'found');
+  return next?.cause === 'rolled_back' ? next : undefined;
 }
 
 /** Whether this version of a service of `target` has run well. A rollback need not run such a job again. */
@@ -63,7 +79,7 @@ export function isBehind(
   return history.slice(0, at).some(hasPresent) && !forward.some(hasPresent);
 }
 
-const hasTasks = ({ services }: StackRevision, { name, task_template }: ServiceSpec): boolean =>
+export const hasTasks = ({ services }: StackRevision, { name, task_template }: ServiceSpec): boolean =>
   services.some((spec) => spec.name === name && isSameTask(spec.task_template, task_template));
 
 /** Whether both have the same services in the same versions. */

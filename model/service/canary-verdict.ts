@@ -3,7 +3,8 @@
  * gives the reasons.
  */
 import type { Millis } from '../../lib/clock.js';
-import { bothSides, errorShare, latencyOf, sumOfSides, type Sides, type Tally } from '../usage/requests.js';
+import { chanceOfErrors, excessOf } from '../usage/chance.js';
+import { latencyOf, sumOfSides, type Sides, type Tally } from '../usage/requests.js';
 
 /** Older answers no longer count, so a long good time does not hide a canary that has become bad. */
 export const JUDGED_SPAN: Millis = 15 * 60_000;
@@ -11,8 +12,6 @@ export const JUDGED_SPAN: Millis = 15 * 60_000;
 const LEAST_REQUESTS = 10;
 /** The most that one look may risk to call an equal version worse, and to delay its promotion. */
 const RISK = { abort: 1e-7, doubt: 1e-3 };
-/** With many requests, any difference is certain. It must also be this large: in the share, and in the odds. */
-const ERRORS = { more: 0.01, times: 2 };
 /** Slow canaries are this much slower in each of so many periods. That is longer than most programs warm up. */
 const SLOW = { times: 2, moreSeconds: 0.2, periods: 18, leastRequests: 100 };
 /** The mean of so many requests includes the rare ones that take very long. */
@@ -42,33 +41,6 @@ function errorsIn(periods: readonly Sides[]): string | undefined {
   if (![periods, others].every((part) => chanceOfErrors(part) <= RISK.abort)) return undefined;
   const { stable, canary } = sumOfSides(periods);
   return `${canary.errors} of ${canary.requests} requests failed, against ${stable.errors} of ${stable.requests}`;
-}
-
-/** The errors that the canaries have beyond their share of the period's errors. */
-const excessOf = (period: Sides): number =>
-  period.canary.errors - period.canary.requests * errorShare(bothSides(period));
-
-/**
- * Returns a bound for the chance that an equal version looks this bad, or 1 if the difference is small. With equal
- * versions, chance alone decides which side gets a period's errors, however their rate changes from period to period.
- */
-function chanceOfErrors(periods: readonly Sides[]): number {
-  const { stable, canary } = sumOfSides(periods);
-  const [usual, share] = [errorShare(stable), errorShare(canary)];
-  const isLarge = share >= usual + ERRORS.more && share * (1 - usual) >= ERRORS.times * usual * (1 - share);
-  const excess = periods.reduce((sum, period) => sum + excessOf(period), 0);
-  if (!isLarge || excess <= 0) return 1;
-  // The same excess shows in the good answers of the stable tasks. The smaller side gives the sharper bound.
-  return Math.min(
-    chanceOfExcess(excess, canary.errors, canary.requests),
-    chanceOfExcess(excess, stable.requests - stable.errors, stable.requests),
-  );
-}
-
-/** Chernoff's bound for the chance of `hits` or more in `draws`, when `excess` fewer are expected. */
-function chanceOfExcess(excess: number, hits: number, draws: number): number {
-  const term = (seen: number, expected: number): number => (seen > 0 ? seen * Math.log(seen / expected) : 0);
-  return Math.exp(-term(hits, hits - excess) - term(draws - hits, draws - hits + excess));
 }
 
 /** Returns the figures, if the canaries were slow in all of the last periods. */

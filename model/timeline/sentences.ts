@@ -2,6 +2,7 @@
 import { parseTime } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import { formatDuration } from '../../lib/units.js';
+import { titleOf } from '../revision/stack-history.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
 type Sentence = (entry: TimelineEntry) => string;
@@ -69,10 +70,10 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'deploy.started': (e) =>
     fact(e, 'cause') === 'rolled_back'
       ? `${fact(e, 'automatic') ? `the managers rolled back ${thing(e)} automatically` : did(e, 'rolled back')}${restored(e)} (now revision ${e.deploy})`
-      : `${did(e, 'deployed')} (revision ${e.deploy})`,
+      : `${did(e, 'deployed')} (${titleOf({ number: e.deploy, name: fact(e, 'name') })})`,
   'deploy.succeeded': (e) =>
     fact(e, 'automatic') ? `${deploy(e)} completed: the change that failed is not in force` : `${deploy(e)} succeeded`,
-  'deploy.failed': (e) => `${deploy(e)} failed${why(e)}`,
+  'deploy.failed': (e) => `${deploy(e)} ${fact(e, 'faulty') ? 'is faulty' : 'failed'}${why(e)}`,
   'deploy.superseded': (e) => `${deploy(e)} was superseded${why(e)}`,
 
   'task.failed': failed,

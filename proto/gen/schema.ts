@@ -3878,6 +3878,14 @@ export const schema: object = {
         "timeout": {
          "type": "int64",
          "id": 8
+        },
+        "name": {
+         "type": "string",
+         "id": 9
+        },
+        "rollback_within": {
+         "type": "int64",
+         "id": 10
         }
        }
       },
@@ -4189,6 +4197,27 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 22
+        },
+        "name": {
+         "type": "string",
+         "id": 23
+        },
+        "answers_before": {
+         "rule": "repeated",
+         "type": "Answers",
+         "id": 24
+        },
+        "settled_at": {
+         "type": "string",
+         "id": 25
+        },
+        "fault": {
+         "type": "Fault",
+         "id": 26
+        },
+        "rollback_within": {
+         "type": "int64",
+         "id": 27
         }
        },
        "nested": {
@@ -4244,6 +4273,51 @@ export const schema: object = {
           "forces": {
            "type": "bool",
            "id": 8
+          }
+         }
+        },
+        "Answers": {
+         "fields": {
+          "service": {
+           "type": "string",
+           "id": 1
+          },
+          "requests": {
+           "type": "uint64",
+           "id": 2
+          },
+          "errors": {
+           "type": "uint64",
+           "id": 3
+          }
+         }
+        },
+        "Fault": {
+         "fields": {
+          "kind": {
+           "type": "Kind",
+           "id": 1
+          },
+          "service": {
+           "type": "string",
+           "id": 2
+          },
+          "text": {
+           "type": "string",
+           "id": 3
+          },
+          "at": {
+           "type": "string",
+           "id": 4
+          }
+         },
+         "nested": {
+          "Kind": {
+           "values": {
+            "crashes": 0,
+            "answers_worse": 1,
+            "still_fails": 2
+           }
           }
          }
         }

@@ -1,5 +1,6 @@
 /** Carries out a plan, until all its services are stored. The caller then waits for their tasks. */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { checkRollbackWithinAvailable } from '../../model/revision/rollback-within.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { stepOf, type ServiceOperation } from '../plan/operations.js';
 import type { Context, Report } from './context.js';
@@ -38,6 +39,7 @@ export async function deploy(
 ): Promise<Deployed> {
   const { plan, history } = planned;
   if (history.unavailable !== undefined) checkNeedsNoRevision(planned, options, history.unavailable);
+  if (options.rollbackWithin) checkRollbackWithinAvailable(await context.cluster.getCluster({}, context.call));
   const { warnings } = await outlookOf(context, planned);
   report({ type: 'checked', warnings });
   const operations = await prepareObjects(context, planned, report);
@@ -49,7 +51,12 @@ export async function deploy(
   return deployed;
 }
 
-function checkNeedsNoRevision({ plan }: Planned, { rollbackOnFailure }: DeployOptions, why: string): void {
+function checkNeedsNoRevision(
+  { plan }: Planned,
+  { rollbackOnFailure, rollbackWithin }: DeployOptions,
+  why: string,
+): void {
+  if (rollbackWithin) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-within', why });
   if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
   // The command could not keep an old migration from running.
   if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });

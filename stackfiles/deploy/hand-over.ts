@@ -15,6 +15,10 @@ import { obstacleOf } from './obstacle.js';
 
 export interface DeployOptions {
   rollbackOnFailure?: boolean;
+  /** How long after the deploy a fault still rolls it back. It implies `rollbackOnFailure`. */
+  rollbackWithin?: Nanos;
+  /** The name of the release. */
+  message?: string;
   /** The deploy fails if it is not done after this time. 0: no limit. */
   timeout?: Nanos;
 }
@@ -30,7 +34,7 @@ export async function handOver(
   context: Context<'deployStack'>,
   { plan, history: { revisions } }: Planned,
   operations: readonly ServiceOperation[],
-  { rollbackOnFailure = false, timeout = 0 }: DeployOptions,
+  { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0 }: DeployOptions,
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
   const wanted = operations.filter((one) => one.action !== 'remove');
   checkStackSize({ stack: plan.stack, services: wanted.map(({ spec }) => spec) });
@@ -48,7 +52,9 @@ export async function handOver(
       forces: current !== null && spec.task_template.force_update > current.spec.task_template.force_update,
     })),
     restores: plan.restores ?? 0,
-    rollback_on_failure: rollbackOnFailure,
+    rollback_on_failure: rollbackOnFailure || rollbackWithin > 0,
+    rollback_within: rollbackWithin,
+    name: message,
     timeout,
   };
   const revision = await send(context, request);

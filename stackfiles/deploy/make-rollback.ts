@@ -1,6 +1,6 @@
 /** Gathers the input of a rollback's plan from the cluster, and makes the plan. Changes nothing. */
 import { swarmError } from '../../lib/errors.js';
-import { rollbackTarget } from '../../model/revision/stack-history.js';
+import { hasFailed, rollbackTarget } from '../../model/revision/stack-history.js';
 import { planRollback } from '../plan/rollback.js';
 import type { Context } from './context.js';
 import { keptRevisions, revisionNumbered } from './history.js';
@@ -8,7 +8,7 @@ import { readObjects, type Credentials, type Planned } from './make-plan.js';
 
 export interface RollbackRequest {
   stack: string;
-  /** The number of the revision. Undefined: the last other one that succeeded. */
+  /** The number of the revision. Undefined: the last other good one. */
   to?: number | undefined;
   credentials: Credentials;
 }
@@ -20,6 +20,8 @@ export async function makeRollbackPlan(
   const revisions = await keptRevisions(context, stack);
   const target = to === undefined ? rollbackTarget(revisions) : revisionNumbered(revisions, stack, to);
   if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
+  if (to === undefined && hasFailed(target))
+    throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
   // This is what a stack was before its first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
   const objects = await readObjects(context);

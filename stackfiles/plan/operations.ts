@@ -18,6 +18,8 @@ export interface Plan {
   operations: Operation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
+  /** About the plan as a whole. */
+  warnings?: string[];
 }
 export type Operation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
 export type Action = 'create' | 'update' | 'unchanged' | 'remove';

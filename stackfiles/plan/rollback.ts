@@ -9,6 +9,7 @@ import { isOneOffJob, modeOf } from '../../model/service/mode.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Plan, ServiceOperation } from './operations.js';
+import { rollbackWarnings } from './rollback-warnings.js';
 import { changeTo, removal } from './services.js';
 
 export interface RollbackInput {
@@ -49,6 +50,7 @@ export function planRollback(input: RollbackInput): Plan {
   return {
     stack,
     restores: number,
+    warnings: rollbackWarnings(target, revisions),
     operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
   };
 }

@@ -13,7 +13,7 @@ export function planWarnings(plan: Plan, services: readonly Service[]): string[]
   const { operations } = plan;
   const ofNetworks = operations.flatMap((one) => (one.kind === 'network' ? networkWarnings(one) : []));
   const ofVersions = operations.flatMap((one) => versionWarnings(one, services));
-  return [...stopWarnings(plan, services), ...ofNetworks, ...ofVersions];
+  return [...(plan.warnings ?? []), ...stopWarnings(plan, services), ...ofNetworks, ...ofVersions];
 }
 
 /** A deploy starts no service that a user has stopped. */

@@ -23,7 +23,7 @@ export const addCommand: AddCommand = (command, app) => {
     'after',
     `
 Lets an update that holds for its canaries continue, and waits until it is complete.
-To abort it instead, use "swarm service rollback".
+To abort it instead, use "swarm service rollback", or "swarm stack rollback" if a deploy has begun it.
 
 Examples:
   swarm service promote web

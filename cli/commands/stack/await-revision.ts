@@ -1,15 +1,19 @@
 /** Waits until the leader has ended a revision of a stack, and its rollback if one follows. */
 import { parseTime } from '../../../lib/clock.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
+import { stackWayBack, withWayBack } from '../../../model/health/way-back.js';
+import { concernsServices, isUnderWay, titleOf } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { followRevision, type FollowProgress } from '../../../stackfiles/deploy/follow.js';
+import { readHistory } from '../../../stackfiles/deploy/history.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { VerdictView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { showLastLines } from './last-lines.js';
+
+const WATCHING = 'Watching how the routes answer, for a minute at most';
 
 /** `deployed`: the specifications that the revision wants, if they are known. */
 export async function awaitRevision(
@@ -25,8 +29,10 @@ export async function awaitRevision(
     hint: `swarm stack ps ${shellQuote(stack)}`,
   });
   const report = (progress: FollowProgress): void => {
-    if (progress.type === 'reconnecting') view.showObstacle(progress.obstacle);
-    else if (progress.revision && concernsServices(progress.revision)) view.show(progress);
+    if (progress.type === 'reconnecting') return view.showObstacle(progress.obstacle);
+    const { revision } = progress;
+    if (!revision || !concernsServices(revision)) return;
+    view.show(progress, isUnderWay(revision) && revision.settled_at !== '' ? [WATCHING] : []);
   };
   const following = { revision: started, until: 'ended', deployed } as const;
   const end = await followRevision(contextOf(app), following, report).catch((error: unknown) => {
@@ -65,11 +71,21 @@ export async function awaitRevision(
     return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
+  await warnOfFault(app, revision);
   return exitCodes.done;
 }
 
-function successOf({ stack, number, cause, restores }: StackRevision): string {
-  if (cause !== 'rolled_back') return `Stack ${stack} is deployed as revision ${number}`;
+/** Says why the stack's last revision does not count as good, if it has a fault. */
+export async function warnOfFault(app: App, { stack, fault }: StackRevision): Promise<void> {
+  if (!fault) return;
+  const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
+  const advice = withWayBack(`Use "swarm service logs ${fault.service}" to see why`, back);
+  app.io.err(`Warning: ${fault.text}. ${advice}\n`);
+}
+
+function successOf(revision: StackRevision): string {
+  const { stack, number, cause, restores } = revision;
+  if (cause !== 'rolled_back') return `Stack ${stack} is deployed as ${titleOf(revision)}`;
   const state = restores === 0 ? 'has no services again' : `is back at revision ${restores}`;
   return `Stack ${stack} ${state} (stored as revision ${number})`;
 }

@@ -2,18 +2,17 @@
 import type { Command } from 'commander';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { deploy } from '../../../stackfiles/deploy/deploy.js';
+import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
 import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
-import { awaitRevision } from './await-revision.js';
+import { awaitRevision, warnOfFault } from './await-revision.js';
 import { showLastLines } from './last-lines.js';
 
-export interface DeployFlags extends WaitFlags {
-  rollbackOnFailure?: boolean;
-}
+export type DeployFlags = WaitFlags & DeployOptions;
 
 /** Adds the options that a deploy and a rollback share. */
 export const addDeployOptions = (command: Command): Command =>
@@ -42,6 +41,8 @@ export async function carryOut(app: App, planned: Planned, flags: DeployFlags): 
       flags,
     );
     if (code === exitCodes.failed) await showLastLines(app, specs, began);
+    const last = planned.history.revisions.at(-1);
+    if (last?.fault) await warnOfFault(app, last);
     return code;
   }
   if (!flags.detach || !deployed.isStored) return awaitRevision(app, deployed.revision, specs, flags);

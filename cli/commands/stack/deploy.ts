@@ -1,13 +1,16 @@
 import { Option } from 'commander';
+import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
 import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
+import { parseDuration } from '../../flags/units.js';
 import { printProgress } from '../../progress/deploy.js';
 import { tellWhereServed } from '../route/served.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
 import { printPlan } from './plan.js';
+import { commitOf } from './release-name.js';
 import { readRequest } from './request.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -21,13 +24,20 @@ export const addCommand: AddCommand = (command, app) => {
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
   addDeployOptions(command);
   command.option('--rollback-on-failure', 'If the deploy fails, return the whole stack to its last good revision');
+  command.option(
+    '--rollback-within <duration>',
+    'The same, also for a failure in this time after the deploy, such as 10m',
+    (text) => checkRollbackWithin(parseDuration('--rollback-within', text)),
+  );
+  command.option('-m, --message <text>', 'Name of the release (default: the git commit of the stack file)');
   command.addHelpText(
     'after',
     `
 Waits until every task runs what the file says. With --detach, the command does not wait.
 Deploying the same files again changes nothing, unless an image tag has a new digest.
 The managers finish a deploy even if this command is killed. With --rollback-on-failure, they
-also undo it: when a service fails, after --timeout, or else after 10 minutes without progress.
+also undo it: when a service fails, when its routes answer clearly worse than before, after
+--timeout, or else after 10 minutes without progress.
 
 With --build, no registry is needed. Each image is named by its files and settings, so a build
 with the same result restarts no task.
@@ -37,6 +47,7 @@ Examples:
   swarm stack deploy -c shop.yml shop
   swarm stack deploy -c shop.yml -c shop.prod.yml --prune shop
   swarm stack deploy -c shop.yml --rollback-on-failure --timeout 5m shop
+  swarm stack deploy -c shop.yml --rollback-within 10m -m "New basket" shop
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(
@@ -44,7 +55,8 @@ Examples:
       const request = await readRequest(app, operand, options);
       const planned = await makePlan(contextOf(app), request, printProgress(app.io));
       if (options.dryRun) return printPlan(app, planned, options);
-      const code = await carryOut(app, planned, options);
+      const message = options.message ?? (await commitOf(app.io, request.workingDir));
+      const code = await carryOut(app, planned, { ...options, message });
       const specs = planned.plan.operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one.spec] : []));
       if (code === exitCodes.done && !options.quiet) await tellWhereServed(app, specs);
       return code;

@@ -55,7 +55,7 @@ test('history lists the revisions with the services that each has changed', asyn
     .split('\n')
     .map((line) => line.trimEnd().split(/ {2,}/).toSpliced(1, 1));
   assert.deepEqual(rows, [
-    ['REVISION', 'AUTHOR', 'CAUSE', 'STATE', 'CHANGES', 'MESSAGE'],
+    ['REVISION', 'AUTHOR', 'CAUSE', 'STATE', 'CHANGES', 'RELEASE', 'MESSAGE'],
     ['1', 'ann@pc', 'deploy', 'succeeded', '+old, +web'],
     ['2', 'ann@pc', 'deploy', 'failed', '+new, -old, web', 'why'],
   ]);

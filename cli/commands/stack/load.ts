@@ -48,7 +48,11 @@ function collectPaths(value: string, before: string[] | undefined): string[] {
 }
 
 /** Reads the stack files of the command line, and prints their warnings on stderr. */
-export async function readStack(io: Io, options: FileOptions, more: Partial<LoadInput> = {}): Promise<LoadedStack> {
+export async function readStack(
+  io: Io,
+  options: FileOptions,
+  more: Partial<LoadInput> = {},
+): Promise<LoadedStack & { workingDir: string }> {
   const absolute = (path: string): string => resolve(io.cwd, path);
   const exists = (path: string): boolean => fileExists(io, absolute(path));
   // Some files, such as a pipe, can be read only once. But the search and several services may need the same file.
@@ -67,9 +71,10 @@ export async function readStack(io: Io, options: FileOptions, more: Partial<Load
   for (const path of found.files) {
     files.push({ name: path, text: path === '-' ? await io.readStdin() : readFile(path) });
   }
+  const workingDir = dirname(absolute(files[0]?.name ?? '-'));
   const input: LoadInput = {
     files,
-    workingDir: dirname(absolute(files[0]?.name ?? '-')),
+    workingDir,
     env: io.env,
     readFile: (path) => readFile(absolute(path)),
     readData: (path) => io.readBytes(absolute(path), READ_MAX),
@@ -85,7 +90,7 @@ export async function readStack(io: Io, options: FileOptions, more: Partial<Load
   try {
     const loaded = loadStack(input);
     warn(loaded);
-    return loaded;
+    return { ...loaded, workingDir };
   } catch (error) {
     if (error instanceof StackFileError) warn(error);
     throw error;
@@ -119,13 +124,13 @@ export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
   options: FileOptions & { build?: boolean; isRemote: boolean },
-): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string }> {
+): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string; workingDir: string }> {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {
       why: `"${operand}" is in the place of the stack's name: write "-c ${operand} NAME"`,
     });
   if (operand !== undefined) checkStackName(operand);
-  const { project, builds, name } = await readStack(io, options, {
+  const { project, builds, name, workingDir } = await readStack(io, options, {
     toDeploy: true,
     toBuild: options.build === true,
     isRemote: options.isRemote,
@@ -136,7 +141,7 @@ export async function loadToDeploy(
       why: 'the stack has no name: give one after the options, or "name: NAME" in its file',
     });
   }
-  return { stack: checkStackName(name), project, builds };
+  return { stack: checkStackName(name), project, builds, workingDir };
 }
 
 /** Returns a suggestion of a stack with a similar name, for the end of a message that a stack is empty. */

@@ -14,13 +14,17 @@ export async function readRequest(
   app: App,
   operand: string | undefined,
   options: PlanOptions & { dryRun?: boolean; quiet?: boolean },
-): Promise<DeployRequest> {
+): Promise<DeployRequest & { workingDir: string }> {
   const { io } = app;
-  const { stack, project, builds } = await loadToDeploy(io, operand, { ...options, isRemote: !app.endpoint.isLocal });
+  const { stack, project, builds, workingDir } = await loadToDeploy(io, operand, {
+    ...options,
+    isRemote: !app.endpoint.isLocal,
+  });
   const images =
     builds.length > 0 ? await (await import('../../build/build-stack.js')).buildStack(app, stack, builds, options) : [];
   return {
     stack,
+    workingDir,
     wanted: convert(withBuiltImages(project, images), stack),
     prune: options.prune === true,
     resolveImage: options.resolveImage ?? 'always',

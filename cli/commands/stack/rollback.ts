@@ -1,10 +1,14 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
+import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
 import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
 import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
 import { renderPlan } from '../../../stackfiles/plan/format.js';
+import { undoneWarning } from '../../../stackfiles/plan/rollback-warnings.js';
+import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
-import type { AddCommand } from '../shared.js';
+import { exitCodes } from '../../exit-codes.js';
+import { confirm, type AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import { addPlanFormat, type PlanFormat } from './options.js';
@@ -17,7 +21,7 @@ type Options = DeployFlags & PlanFormat & { dryRun?: boolean; withRegistryAuth?:
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<stack>')
-    .argument('[revision]', 'its number in "swarm stack history" (default: the last other one that succeeded)')
+    .argument('[revision]', 'its number in "swarm stack history" (default: the last other good one)')
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
     .addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
   addPlanFormat(command, 'With --dry-run: format of the plan');
@@ -26,6 +30,8 @@ export const addCommand: AddCommand = (command, app) => {
     `
 Prints its plan, and gives every service the version that it had in the revision. Services that were added since are
 removed, and removed ones return. Numbers of replicas, volumes and their data stay as they are. Jobs do not run again.
+Without a revision, it skips those that have failed. If it would bring back one that was rolled back, it warns, and asks
+on a terminal.
 
 Examples:
   swarm stack rollback shop
@@ -43,7 +49,19 @@ Examples:
       if (options.dryRun) return printPlan(app, planned, options);
       // The warnings come with the progress.
       app.io.out(renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [] }, options));
+      if (to === undefined && !(await isMeant(app, planned))) return exitCodes.failed;
       return carryOut(app, planned, options);
     }),
   );
 };
+
+/** Asks on a terminal before a release comes back that somebody has rolled back. Scripts get the plan's warning. */
+async function isMeant(app: App, { plan, history: { revisions } }: Planned): Promise<boolean> {
+  const target = revisions.find(({ number }) => number === plan.restores);
+  const warning = target && undoneWarning(target, revisions);
+  if (warning === undefined || !app.io.terminalSize) return true;
+  app.io.err(`Warning: ${warning}\n`);
+  if (await confirm(app, `Return to revision ${plan.restores}?`)) return true;
+  app.io.err('Nothing was changed.\n');
+  return false;
+}

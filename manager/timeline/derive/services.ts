@@ -101,13 +101,17 @@ function deployBehind({ spec, stack_revision: number }: Service, { view }: Conte
 }
 
 export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
-  const { stack, number, author, cause, restores, state, steps, message } = event.object;
+  const { stack, number, author, cause, restores, state, steps, message, name, fault } = event.object;
   if (event.action === 'remove' || cause === 'found') return [];
   const common = { subject: { kind: 'stack', id: stack, name: stack }, stack, deploy: number, author };
   const services = steps.map(({ service }) => service).join(' ');
   const kind = { cause, automatic: isAutomaticRollback(event.object) };
   const start: Told[] =
-    event.action === 'create' ? [{ ...common, type: 'deploy.started', facts: { ...kind, restores, services } }] : [];
+    event.action === 'create'
+      ? [{ ...common, type: 'deploy.started', facts: { ...kind, restores, services, name } }]
+      : [];
+  if (state === 'succeeded' && fault && !(event.action === 'update' && event.old.fault))
+    return [{ ...common, type: 'deploy.failed', facts: { ...kind, faulty: true, message: fault.text } }];
   if (state === 'applying' || state === 'converging' || (event.action === 'update' && event.old.state === state))
     return start;
   // The message of an untried deploy says so.

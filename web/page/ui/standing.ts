@@ -36,6 +36,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   site_certificate_overdue: 'Certificate overdue',
   site_certificate_missing: 'No certificate',
   deploy_failed: 'Deploy failed',
+  deploy_faulty: 'Faulty release',
+  deploy_half_aborted: 'Half a release',
   deploy_rolled_back: 'Rolled back',
   volume_unanswered: 'Waits for nodes',
   volume_missing: 'Data missing',

@@ -12,6 +12,8 @@ export interface DeployStackRequestInput {
   'restores'?: (number | string | Long);
   'rollback_on_failure'?: (boolean);
   'timeout'?: (number | string | Long);
+  'name'?: (string);
+  'rollback_within'?: (number | string | Long);
 }
 
 export interface DeployStackRequest {
@@ -23,4 +25,6 @@ export interface DeployStackRequest {
   'restores': (number);
   'rollback_on_failure': (boolean);
   'timeout': (number);
+  'name': (string);
+  'rollback_within': (number);
 }

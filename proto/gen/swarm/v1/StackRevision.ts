@@ -4,6 +4,18 @@ import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Versi
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
 import type { Long } from '@grpc/proto-loader';
 
+export interface _swarm_v1_StackRevision_AnswersInput {
+  'service'?: (string);
+  'requests'?: (number | string | Long);
+  'errors'?: (number | string | Long);
+}
+
+export interface _swarm_v1_StackRevision_Answers {
+  'service': (string);
+  'requests': (number);
+  'errors': (number);
+}
+
 // Original file: proto/revision.proto
 
 export const _swarm_v1_StackRevision_Cause = {
@@ -21,6 +33,38 @@ export type _swarm_v1_StackRevision_CauseInput =
   | 2
 
 export type _swarm_v1_StackRevision_Cause = typeof _swarm_v1_StackRevision_Cause[keyof typeof _swarm_v1_StackRevision_Cause]
+
+export interface _swarm_v1_StackRevision_FaultInput {
+  'kind'?: (_swarm_v1_StackRevision_Fault_KindInput);
+  'service'?: (string);
+  'text'?: (string);
+  'at'?: (string);
+}
+
+export interface _swarm_v1_StackRevision_Fault {
+  'kind': (_swarm_v1_StackRevision_Fault_Kind);
+  'service': (string);
+  'text': (string);
+  'at': (string);
+}
+
+// Original file: proto/revision.proto
+
+export const _swarm_v1_StackRevision_Fault_Kind = {
+  crashes: 'crashes',
+  answers_worse: 'answers_worse',
+  still_fails: 'still_fails',
+} as const;
+
+export type _swarm_v1_StackRevision_Fault_KindInput =
+  | 'crashes'
+  | 0
+  | 'answers_worse'
+  | 1
+  | 'still_fails'
+  | 2
+
+export type _swarm_v1_StackRevision_Fault_Kind = typeof _swarm_v1_StackRevision_Fault_Kind[keyof typeof _swarm_v1_StackRevision_Fault_Kind]
 
 // Original file: proto/revision.proto
 
@@ -94,6 +138,11 @@ export interface StackRevisionInput {
   'logins'?: ({[key: string]: string});
   'former_logins'?: ({[key: string]: string});
   'unproven'?: (string)[];
+  'name'?: (string);
+  'answers_before'?: (_swarm_v1_StackRevision_AnswersInput)[];
+  'settled_at'?: (string);
+  'fault'?: (_swarm_v1_StackRevision_FaultInput | null);
+  'rollback_within'?: (number | string | Long);
 }
 
 export interface StackRevision {
@@ -119,4 +168,9 @@ export interface StackRevision {
   'logins': ({[key: string]: string});
   'former_logins': ({[key: string]: string});
   'unproven': (string)[];
+  'name': (string);
+  'answers_before': (_swarm_v1_StackRevision_Answers)[];
+  'settled_at': (string);
+  'fault': (_swarm_v1_StackRevision_Fault | null);
+  'rollback_within': (number);
 }

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+import { runHelper } from '../../../host/run-program.js';
+import { liveSwarm } from '../../testing/live-swarm.js';
+
+const file = (tag: string): string =>
+  `services: { web: { image: "web:${tag}", deploy: { x-route: { host: shop.example.com, port: 80 } } } }`;
+const TERMINAL = { terminalSize: () => ({ rows: 40, columns: 120 }) };
+
+test('a deploy says that it watches the routes, and fails or warns if they answer worse', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  await deploy(file('1'));
+  await world.pass(120_000);
+  const strict = await deploy(file('500'), '--rollback-on-failure');
+  assert.match(strict.err, /Watching how the routes answer[^]*has failed: service shop_web answers worse than before/);
+  assert.deepEqual([strict.code, world.serving], [1, ['web:1']]);
+  assert.doesNotMatch((await run('swarm status')).out, /requests to shop_web fail/);
+  await world.pass(400_000);
+  for (const attempt of ['first', 'unchanged']) {
+    const { code, err } = await deploy(file('500'));
+    assert.match(err, /Warning: service shop_web answers worse than before: .*"swarm stack rollback shop 3"/, attempt);
+    assert.equal(code, 0);
+  }
+  assert.match((await run('swarm stack history shop')).out, /^4 .* faulty .* service shop_web answers worse/m);
+});
+
+test('a second rollback says that it brings the release back, and asks on a terminal', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  for (const tag of ['1', '2', '3']) await deploy(file(tag));
+  assert.doesNotMatch((await run('swarm stack rollback shop', TERMINAL)).err, /Warning/);
+  const warning = /Warning: revision 3 was rolled back by revision 4, .* "swarm stack rollback shop 1"/;
+  const declined = await run('swarm stack rollback shop', TERMINAL);
+  assert.match(declined.err, warning);
+  assert.deepEqual([declined.code, world.serving], [1, ['web:2']]);
+  assert.match((await run('swarm stack rollback --dry-run shop')).out, warning);
+  await run('swarm stack rollback shop', { ...TERMINAL, readLine: () => Promise.resolve('y') });
+  assert.deepEqual(world.serving, ['web:3']);
+  const scripted = await run('swarm stack rollback shop');
+  assert.match(scripted.err, /Warning: revision 4 was rolled back by revision 5/);
+  assert.deepEqual([scripted.code, world.serving], [0, ['web:2']]);
+});
+
+test('a bare rollback skips a release that crashed, and refuses if only failed ones are left', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  for (const user of ['ana', 'bob']) await deploy(`services: { web: { image: "web:bad", user: ${user} } }`);
+  const refused = await run('swarm stack rollback shop');
+  assert.match(refused.err, /no good revision to return to: revision 1 has failed/);
+  assert.match((await run('swarm stack rollback --dry-run shop 1')).out, /Warning: revision 1 has failed before: /);
+  for (const tag of ['1', 'late']) await deploy(file(tag));
+  await world.pass(120_000);
+  await deploy(file('2'));
+  await run('swarm stack rollback shop');
+  assert.deepEqual(world.serving, ['web:1']);
+});
+
+test('a rollback to code without its migration warns', async (t) => {
+  const { run, deploy } = await liveSwarm(t);
+  const migrated = (tag: string): string => `services: { web: { image: "web:${tag}", x-pre-deploy: [migrate] } }`;
+  for (const tag of ['1', '2']) await deploy(migrated(tag));
+  await run('swarm service rollback shop_web-pre-deploy');
+  await deploy(migrated('3'));
+  const planOf = async (number: number) => (await run(`swarm stack rollback --dry-run shop ${number}`)).out;
+  assert.match(await planOf(3), /Warning: in revision 3, job shop_web-pre-deploy is older than shop_web/);
+  assert.doesNotMatch(await planOf(2), /Warning/);
+});
+
+test('a release is named by its git commit, or by --message', async (t) => {
+  const { run, deploy } = await liveSwarm(t);
+  const cwd = mkdtempSync(join(tmpdir(), 'swarm-git-'));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const git = (...args: string[]): string =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args], { cwd, encoding: 'utf8' });
+  await deploy(file('1'), '', { cwd, runHelper });
+  git('init', '-q');
+  writeFileSync(join(cwd, 'app'), '2');
+  git('add', 'app');
+  git('commit', '-q', '--no-gpg-sign', '-m', 'Größere Körbe\n\nThe body is left out.');
+  const hash = git('rev-parse', '--short', 'HEAD').trim();
+  assert.match(
+    (await deploy(file('2'), '', { cwd, runHelper })).err,
+    new RegExp(`as revision 2 "${hash} Größere Körbe"`),
+  );
+  writeFileSync(join(cwd, 'app'), '3');
+  await deploy(file('3'), '', { cwd, runHelper });
+  await deploy(file('4'), '-m Tuesday', { cwd, runHelper });
+  const { out } = await run('swarm stack history --format {{.Name}} shop');
+  assert.equal(out, `\n${hash} Größere Körbe\n${hash}+ Größere Körbe\nTuesday\n`);
+  assert.match((await deploy(file('5'), '--rollback-within 2h')).err, /--rollback-within.*at most 1h/);
+});

@@ -1,0 +1,150 @@
+/** Finds what speaks against a release whose tasks have all started. Pure, apart from reading the samples. */
+import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import { slotOf } from '../../model/convergence/observed.js';
+import { FAULTS_LEVEL } from '../../model/features/table.js';
+import { hasFailed } from '../../model/health/slots.js';
+import { failureOf } from '../../model/health/tasks.js';
+import { answersBefore, answersVerdict, answersWell, type AnswersVerdict } from '../../model/revision/answers.js';
+import { lastTaskChange } from '../../model/revision/service-history.js';
+import { lastGood } from '../../model/revision/stack-history.js';
+import { isJob } from '../../model/service/mode.js';
+import { wantsNoTasks } from '../../model/service/stopped.js';
+import { hasPresentContainer } from '../../model/task/up-to-date.js';
+import { NO_REQUESTS, type Period, type Tally } from '../../model/usage/requests.js';
+import type { Service, StackRevision, Task } from '../../proto/types.js';
+import { clusterLevel } from '../features/levels.js';
+import type { Moment } from '../orchestrator/plan.js';
+import { QUIET_MS, runsWell } from './found.js';
+import { serviceOf, servicesOf } from './stack.js';
+
+/** What the proxies have answered. It is only in the leader's memory. */
+export interface RouteAnswers {
+  /** Returns the periods of the last minutes, the oldest first. */
+  ofService(serviceId: string): readonly Period[];
+  /** Returns the time up to which the samples of all connected nodes have arrived. */
+  knownUntil(): Millis;
+}
+
+export interface Evidence extends Moment {
+  answers?: RouteAnswers | undefined;
+}
+
+export type Fault = NonNullable<StackRevision['fault']>;
+
+/** For how many periods errors must last. Later, when no command waits and more can go wrong, it takes more. */
+const LASTING = { inDeploy: 2, later: 6 };
+/** A task that has failed, and has no successor that runs after this time, is no passing failure. */
+const COMEBACK_MS = 60_000;
+
+/** Returns the revision with the answers from before it, since they soon leave the memory. Undefined: not yet known. */
+export function withAnswersBefore(evidence: Evidence, revision: StackRevision): StackRevision | undefined {
+  const { answers } = evidence;
+  const routed = routedOf(evidence, revision);
+  if (!answers || routed.length === 0 || revision.answers_before.length > 0) return revision;
+  const began = parseTime(revision.created_at);
+  if (answers.knownUntil() < began) return undefined;
+  // The errors of a release that was taken back must not excuse the next one.
+  const previous = evidence.view.stackRevisions
+    .byStack(revision.stack)
+    .findLast(({ cause, number }) => number < revision.number && cause !== 'found');
+  const from = previous?.state === 'succeeded' && !previous.fault ? inForceSince(previous) : -Infinity;
+  const answers_before = routed.flatMap(({ id, spec }) => {
+    const { requests, errors } = answersBefore(answers.ofService(id), from, began);
+    return requests > 0 ? [{ service: spec.name, requests: Math.ceil(requests), errors: Math.ceil(errors) }] : [];
+  });
+  return answers_before.length > 0 ? { ...revision, answers_before } : revision;
+}
+
+/** Judges the answers at the end of a deploy. `open`: the next ones may still show a fault. */
+export function firstAnswersOf(evidence: Evidence, revision: StackRevision): Fault | 'open' | null {
+  const { answers } = evidence;
+  const isVisited = ({ id }: Service): boolean =>
+    answers?.ofService(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
+  if (!answers || !routedOf(evidence, revision).some(isVisited)) return null;
+  if (answers.knownUntil() < parseTime(revision.settled_at)) return 'open';
+  const verdicts = verdictsOf(evidence, revision, LASTING.inDeploy);
+  return faultAmong(evidence, verdicts) ?? (verdicts.some(({ kind }) => kind === 'doubtful') ? 'open' : null);
+}
+
+/** Judges a release after its deploy. */
+export function laterFaultOf(evidence: Evidence, revision: StackRevision): Fault | undefined {
+  return crashOf(evidence, revision) ?? faultAmong(evidence, verdictsOf(evidence, revision, LASTING.later));
+}
+
+/** Whether a release with a fault has run well for a while. The cause was then outside of it. */
+export function hasRecovered(evidence: Evidence, revision: StackRevision, fault: Fault): boolean {
+  const { view, now, answers } = evidence;
+  const service = serviceOf(view, revision.stack, fault.service);
+  if (!service || now < parseTime(fault.at) + QUIET_MS) return false;
+  if (fault.kind === 'crashes') return !wantsNoTasks(service) && runsWell(evidence, service);
+  const periods = answers?.ofService(service.id).filter(({ at }) => at > now - QUIET_MS) ?? [];
+  return answersWell(periods, beforeOf(evidence, revision, service));
+}
+
+/** A change of any service may break those that have the routes. */
+function routedOf({ view }: Moment, { stack }: StackRevision): Service[] {
+  if (clusterLevel(view) < FAULTS_LEVEL) return [];
+  return servicesOf(view, stack).filter((service) => service.spec.routes.length > 0 && !wantsNoTasks(service));
+}
+
+const inForceSince = ({ settled_at, ended_at }: StackRevision): Millis => parseTime(settled_at || ended_at);
+
+type Judged = AnswersVerdict & { service: string };
+
+function verdictsOf(evidence: Evidence, revision: StackRevision, lasting: number): Judged[] {
+  const { answers } = evidence;
+  if (!answers || hasOtherCause(evidence, revision)) return [];
+  const since = inForceSince(revision);
+  return routedOf(evidence, revision).map((service) => ({
+    ...answersVerdict(answers.ofService(service.id), { before: beforeOf(evidence, revision, service), since, lasting }),
+    service: service.spec.name,
+  }));
+}
+
+/** A lost node or a stopped service explains errors better than the release. */
+function hasOtherCause({ view }: Moment, { stack, created_at }: StackRevision): boolean {
+  const isLost = [...view.nodes.values()].some(
+    ({ status }) => status.state === 'down' && status.down_since > created_at,
+  );
+  return isLost || servicesOf(view, stack).some(({ stopped }) => stopped);
+}
+
+function beforeOf({ view }: Moment, revision: StackRevision, { spec: { name } }: Service): Tally | undefined {
+  const noted = revision.answers_before.find(({ service }) => service === name);
+  if (noted) return { ...NO_REQUESTS, requests: noted.requests, errors: noted.errors };
+  const good = lastGood(view.stackRevisions.byStack(revision.stack).filter(({ number }) => number < revision.number));
+  return good?.services.some((spec) => spec.name === name && spec.routes.length > 0) ? NO_REQUESTS : undefined;
+}
+
+function faultAmong({ now }: Moment, verdicts: readonly Judged[]): Fault | undefined {
+  const bad = verdicts.filter((verdict) => 'figures' in verdict);
+  const worst = bad.find(({ kind }) => kind === 'answers_worse') ?? bad[0];
+  if (!worst) return undefined;
+  const { kind, service, figures } = worst;
+  const what = kind === 'answers_worse' ? 'answers worse than before' : 'fails most requests';
+  return { kind, service, text: `service ${service} ${what}: ${figures}`, at: rfc3339(now) };
+}
+
+function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevision): Fault | undefined {
+  for (const service of servicesOf(view, stack)) {
+    const { id, spec } = service;
+    const isChanged = lastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;
+    if (!isChanged || isJob(spec) || wantsNoTasks(service)) continue;
+    const tasks = [...view.tasks.byService(id)].filter((task) => hasPresentContainer(task, service));
+    for (const slot of groupBy(tasks, slotOf).values()) {
+      const failed = slot.filter((task) => hasFailed(task) && task.updated_at > ended_at);
+      const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
+      if (!last || !(failed.length > 1 || last.crashes > 0 || staysDown(last, slot, now))) continue;
+      const text = `the tasks of service ${spec.name} fail: ${failureOf(last)}`;
+      return { kind: 'crashes', service: spec.name, text, at: rfc3339(now) };
+    }
+  }
+  return undefined;
+}
+
+/** Whether the restart policy has given the slot up. */
+const staysDown = (last: Task, slot: readonly Task[], now: Millis): boolean =>
+  last.desired_state !== 'remove' &&
+  now >= parseTime(last.updated_at) + COMEBACK_MS &&
+  !slot.some(({ created_at }) => created_at > last.created_at);

@@ -1,0 +1,104 @@
+/**
+ * Judges a release by what a service's routes answer, against the minutes before it. docs/internals/releases.md gives
+ * the reasons. Each list of periods has the oldest first.
+ */
+import type { Millis } from '../../lib/clock.js';
+import { chanceOfErrors } from '../usage/chance.js';
+import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
+import { SAMPLE_EVERY } from '../usage/use.js';
+
+/** Nodes take their samples at different times, so a period has requests from this far around its end. */
+const REACH = { back: 1.5 * SAMPLE_EVERY, on: 0.5 * SAMPLE_EVERY };
+/** Fewer requests prove nothing. */
+const LEAST_REQUESTS = 10;
+/** The same, where there is nothing to compare them with. */
+const LEAST_ALONE = 20;
+/** A clear rise in the share of errors. */
+const CLEARLY = 0.05;
+/** The same, among requests of which the release has had only a small part. */
+const A_HINT = 0.01;
+const MOST = 0.5;
+/** The most that one look may risk to call an equal version worse. */
+const RISK = 1e-5;
+/** Errors must show in each of so many parts of the time. Those of one moment have another cause. */
+const PARTS = 3;
+
+export type AnswersVerdict =
+  /** `doubtful`: the latest answers are bad, so the next ones will tell. */
+  | { kind: 'no_worse' | 'doubtful' }
+  /** `figures`: for users. */
+  | { kind: 'answers_worse' | 'still_fails'; figures: string };
+
+export interface Comparison {
+  /** From `answersBefore`. Undefined: the service had no routes. */
+  before: Tally | undefined;
+  /** Since then, only the release answers. Errors of the change itself, such as a restart, do not count. */
+  since: Millis;
+  /** For how many periods with requests the errors must last. */
+  lasting: number;
+}
+
+/** Returns the worst stretch that ends at `until`, since a site that has just begun to fail gets its fix next. */
+export function answersBefore(periods: readonly Period[], from: Millis, until: Millis): Tally {
+  const within = periods.filter(({ at }) => at - REACH.back >= from && at + REACH.on <= until);
+  const stretches = endsOf(talliesOf(within)).map(sumOf);
+  const telling = stretches.filter(({ requests }) => requests >= LEAST_REQUESTS);
+  return telling.toSorted((a, b) => errorShare(b) - errorShare(a))[0] ?? stretches[0] ?? NO_REQUESTS;
+}
+
+export function answersVerdict(periods: readonly Period[], { before, since, lasting }: Comparison): AnswersVerdict {
+  const own = talliesOf(periods.filter(({ at }) => at - REACH.back >= since));
+  const latest = own.at(-1);
+  if (!latest) {
+    const mixed = sumOf(talliesOf(periods.filter(({ at }) => at + REACH.on > since)));
+    return { kind: errorShare(mixed) >= Math.min(usualOf(before) + A_HINT, CLEARLY) ? 'doubtful' : 'no_worse' };
+  }
+  const stretches = endsOf(own).filter(({ length }) => length >= lasting);
+  const worse = before && stretches.find((stretch) => isWorse(stretch, before));
+  if (worse) {
+    const earlier = before.requests > 0 ? `, against ${before.errors} of ${before.requests} before` : '';
+    return { kind: 'answers_worse', figures: figuresOf(worse) + earlier };
+  }
+  const failing = stretches.find(mostFail);
+  if (failing) return { kind: 'still_fails', figures: figuresOf(failing) };
+  return { kind: errorShare(latest) >= alarmingAfter(before) ? 'doubtful' : 'no_worse' };
+}
+
+/** Whether there were enough requests in these periods, and no more errors than usual. */
+export function answersWell(periods: readonly Period[], before: Tally | undefined): boolean {
+  const all = sumOf(talliesOf(periods));
+  return all.requests >= LEAST_REQUESTS && errorShare(all) < alarmingAfter(before);
+}
+
+function isWorse(stretch: readonly Tally[], before: Tally): boolean {
+  // A site without visitors is taken to have worked, but only a plain failure counts against that.
+  if (before.requests < LEAST_REQUESTS) return before.errors === 0 && mostFail(stretch);
+  const after = sumOf(stretch);
+  if (after.requests < LEAST_REQUESTS || !failsThroughout(stretch, errorShare(before) + CLEARLY)) return false;
+  return errorShare(before) < MOST && chanceOfErrors([{ stable: before, canary: after }]) <= RISK;
+}
+
+const mostFail = (stretch: readonly Tally[]): boolean =>
+  sumOf(stretch).requests >= LEAST_ALONE && failsThroughout(stretch, MOST);
+
+function failsThroughout(stretch: readonly Tally[], share: number): boolean {
+  const count = Math.min(PARTS, stretch.length);
+  const edge = (part: number): number => Math.ceil((part * stretch.length) / count);
+  const parts = Array.from({ length: count }, (_, part) => stretch.slice(edge(part), edge(part + 1)));
+  return parts.every((part) => errorShare(sumOf(part)) >= share);
+}
+
+/** Returns the share of errors from which on a release may be at fault. */
+const alarmingAfter = (before: Tally | undefined): number => Math.min(MOST, usualOf(before) + CLEARLY);
+const usualOf = (before: Tally | undefined): number => (before?.requests ? errorShare(before) : 0);
+
+function figuresOf(stretch: readonly Tally[]): string {
+  const { requests, errors } = sumOf(stretch);
+  return `${Math.round(errors)} of ${Math.round(requests)} requests failed`;
+}
+
+const talliesOf = (periods: readonly Period[]): Tally[] =>
+  periods.map(bothSides).filter(({ requests }) => requests > 0);
+const sumOf = (tallies: readonly Tally[]): Tally => tallies.reduce(addTallies, NO_REQUESTS);
+/** Returns each run of entries that includes the last one, the longest first. */
+const endsOf = <T>(all: readonly T[]): T[][] => all.map((_, from) => all.slice(from));

@@ -1,0 +1,23 @@
+import { millisToNanos, type Nanos } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { formatDuration } from '../../lib/units.js';
+import type { Cluster } from '../../proto/types.js';
+import { FAULTS_LEVEL } from '../features/table.js';
+
+const FLAG = '--rollback-within';
+
+/** Throws INVALID_FIELD. */
+export function checkRollbackWithin(span: Nanos): Nanos {
+  const most = millisToNanos(limits.rollback_within_ms_max);
+  if (span >= 0 && span <= most) return span;
+  const expected = `at most ${formatDuration(most)}`;
+  throw swarmError('INVALID_FIELD', { field: FLAG, value: formatDuration(span), expected });
+}
+
+/** Throws FEATURE_UNAVAILABLE. An older manager would ignore the option. */
+export function checkRollbackWithinAvailable({ feature_level: level }: Cluster): void {
+  if (level >= FAULTS_LEVEL) return;
+  const remedy = 'Upgrade swarm-ts on all managers, with "swarm upgrade"';
+  throw swarmError('FEATURE_UNAVAILABLE', { features: FLAG, needed: FAULTS_LEVEL, level, remedy });
+}
