@@ -24,6 +24,8 @@ export class ReleaseRules {
   /** Whether a version that crashes has been seen running. It may then count as good. */
   #hasDoubtfulVersion = false;
   #hasChangesByHand = false;
+  /** The releases that a user has returned to, although the plan has warned of a missing migration. */
+  readonly #warned = new Set<number>();
 
   constructor(trace: (line: string) => void) {
     this.#trace = trace;
@@ -31,6 +33,9 @@ export class ReleaseRules {
 
   notePromotion(release: number): void {
     if (release === this.#unpromoted) this.#unpromoted = undefined;
+  }
+  noteWarning(release: number): void {
+    this.#warned.add(release);
   }
   noteChangeByHand(): void {
     this.#hasChangesByHand = true;
@@ -52,7 +57,7 @@ export class ReleaseRules {
       if (action === 'create' && !this.#hasChangesByHand) checkRun(release, view);
     }
     if (name !== WEB && name !== WORKER) return;
-    const isMigrated = release <= this.#schema || !isAfter(status.state, 'new');
+    const isMigrated = release <= this.#schema || this.#warned.has(release) || !isAfter(status.state, 'new');
     rule(isMigrated, 'dependencies first', () => `${name} starts release ${release}; the schema is ${this.#schema}`);
     if (name !== WEB) return;
     if (status.state === 'running' && !isSound(task)) this.#hasDoubtfulVersion = true;

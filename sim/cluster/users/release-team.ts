@@ -9,7 +9,8 @@ import type {
   UpdateServiceRequestInput,
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { codec } from '../../../proto/messages.js';
-import type { Service, StackRevision } from '../../../proto/types.js';
+import type { Service } from '../../../proto/types.js';
+import { missingMigrations } from '../../../stackfiles/plan/rollback-warnings.js';
 import type { ReleaseRules } from '../rules/releases.js';
 import { MIGRATE, releaseOf, shopRelease, STACK, WEB, WORKER, type Flaw } from './shop.js';
 import type { Surroundings } from '../surroundings.js';
@@ -18,16 +19,6 @@ import { ask } from './ask.js';
 const deploys = codec<DeployStackRequestInput, DeployStackRequest>('DeployStackRequest');
 const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 const FLAWS: readonly Flaw[] = ['migration', 'migration', 'broken:1', 'missing:1', 'crashes:1'];
-
-/**
- * A rollback of the migration by hand leaves newer code beside it. Whoever asks for that revision by its number gets
- * the code without its migration, as with a stack file that has both.
- */
-function lacksMigration({ services }: StackRevision): boolean {
-  const migration = services.find(({ name }) => name === MIGRATE);
-  const schema = migration ? releaseOf(migration.task_template) : 0;
-  return services.some(({ task_template }) => releaseOf(task_template) > schema);
-}
 
 export class ReleaseTeam {
   readonly #rules: ReleaseRules;
@@ -75,18 +66,20 @@ export class ReleaseTeam {
   #deploy(manager: Manager, specs: readonly ServiceSpecInput[], what: string): void {
     const { dice } = this.#around;
     const rollback_on_failure = dice.chance(500);
+    const rollback_within = rollback_on_failure && dice.chance(500) ? 600e9 : 0;
     const timeout = dice.pick([0, 0, 0, 40]) * 1e9;
     const canary = JSON.stringify(specs.find(({ name }) => name === WEB)?.canary ?? null);
-    const told = `${what}, canary ${canary}, rollback on failure ${rollback_on_failure}, timeout ${timeout / 1e9}`;
-    this.#request(manager, specs, { rollback_on_failure, timeout }, told);
+    const told = `${what}, canary ${canary}, rollback on failure ${rollback_on_failure} within ${rollback_within / 1e9}, timeout ${timeout / 1e9}`;
+    this.#request(manager, specs, { rollback_on_failure, rollback_within, timeout }, told);
   }
   #rollBack(manager: Manager): void {
     const { dice } = this.#around;
     const history = manager.probe.store.view.stackRevisions.byStack(STACK);
     if (history.length === 0) return;
-    const byNumber = (picked: StackRevision) => (lacksMigration(picked) ? undefined : picked);
-    const target = dice.chance(700) ? rollbackTarget(history) : byNumber(dice.pick(history));
+    const target = dice.chance(700) ? rollbackTarget(history) : dice.pick(history);
     if (!target || target.services.length === 0) return;
+    if (missingMigrations(target, history).length > 0)
+      for (const { task_template } of target.services) this.#rules.noteWarning(releaseOf(task_template));
     this.#request(manager, target.services, { restores: target.number }, `roll back to revision ${target.number}`);
   }
   #request(manager: Manager, specs: readonly ServiceSpecInput[], more: DeployStackRequestInput, what: string): void {
