@@ -6,6 +6,7 @@ import { SwarmError } from '../../../lib/errors.js';
 import type { Verdict } from '../../../model/convergence/observed.js';
 import { hindrances, overall } from '../../../model/convergence/words.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
+import { makeBackupTarget } from '../../../proto/objects.js';
 import type { Context } from '../../../stackfiles/deploy/context.js';
 import { deploy } from '../../../stackfiles/deploy/deploy.js';
 import { followRevision } from '../../../stackfiles/deploy/follow.js';
@@ -20,7 +21,8 @@ import { NodeCalls } from '../host/node-calls.js';
 import { Ledger } from '../rules/ledger.js';
 import { checkRoutes } from '../rules/routes.js';
 import type { Surroundings } from '../surroundings.js';
-import { ask } from '../users/ask.js';
+import { ask, askAndWait } from '../users/ask.js';
+import { VAULT } from '../users/specs.js';
 import { ONCE, STACK } from './shop.js';
 import { IMAGES } from './values.js';
 
@@ -46,6 +48,7 @@ export class Site {
     const site = new Site(seed);
     site.cluster.found();
     await site.#pass(1_500);
+    await site.#createBackupTarget();
     return site;
   }
   private constructor(seed: number) {
@@ -76,9 +79,19 @@ export class Site {
     return this.#command((context) => makeRollbackPlan(context, { stack: STACK, to, credentials }));
   }
 
-  /** Lets time pass until the command has ended, and checks that the nodes have the stored routes by then. */
-  async #command(plan: (context: Context) => Promise<Planned>): Promise<Result> {
-    const running = this.#carryOut(plan);
+  async #createBackupTarget(): Promise<void> {
+    const { api } = must(this.cluster.managers[0], 'the manager');
+    const { spec } = makeBackupTarget({
+      spec: { name: VAULT, address: '/vault', credentials: { password: 'secret' } },
+    });
+    const answer = await this.#outlast(
+      askAndWait(this.#around, `create ${VAULT}`, (call) => api.createBackupTarget({ spec, node: '' }, call)),
+    );
+    rule(answer === 'done', 'a backup target can be created', () => answer);
+  }
+
+  /** Lets time pass until the work has ended. */
+  async #outlast<T>(running: Promise<T>): Promise<T> {
     const state = { isOver: false };
     const end = (): void => void (state.isOver = true);
     running.then(end, end);
@@ -86,7 +99,12 @@ export class Site {
       rule(waited < 2 * TIMEOUT, 'deploys end', () => 'the command outlasts its time limit');
       await this.#pass(TICK);
     }
-    const result = await running;
+    return running;
+  }
+
+  /** Also checks that the nodes have the stored routes when the command has ended. */
+  async #command(plan: (context: Context) => Promise<Planned>): Promise<Result> {
+    const result = await this.#outlast(this.#carryOut(plan));
     await this.#pass(2 * TICK);
     for (const host of result.end === 'succeeded' ? this.cluster.hosts : []) {
       checkRoutes(host, this.cluster.view);

@@ -1,6 +1,7 @@
 /** Invents values for the forms of the schema. Many are refused by the readers, and the caller then tries again. */
 import { choicesOf, type Form, type ScalarForm } from '../../../stackfiles/schema/form.js';
 import type { Dice } from '../../dice.js';
+import { VAULT } from '../users/specs.js';
 
 export const IMAGES = ['app:1', 'app:2'];
 
@@ -9,11 +10,25 @@ const BY_KEY: readonly [RegExp, readonly unknown[]][] = [
   [/\.image$/, IMAGES],
   [/\.depends_on$/, ['db', 'web', 'init', 'web-pre-deploy']],
   [/\.networks$/, ['default', 'back']],
-  [/\.(secrets|configs|volumes)(\.[^.]+\.source)?$/, ['token', 'settings', 'data:/data', 'data', '/srv:/srv:ro']],
+  [/\.secrets(\.[^.]+\.source)?$/, ['token']],
+  [/\.configs(\.[^.]+\.source)?$/, ['settings']],
+  [/\.volumes$/, ['data:/data', 'data:/a:ro', '/a', '/srv:/srv:ro']],
+  [/\.volumes\.[^.]+\.source$/, ['data', '/srv']],
+  [/\.(volumes\.[^.]+\.target|devices(\.[^.]+\.(source|target))?|path)$/, ['/a', '/b']],
+  [/\.permissions$/, ['r', 'rw']],
+  [/\.[ug]id$/, ['0', '1000']],
+  [/\.capabilities$/, ['gpu']],
+  [/\.x-autoscale\.max$/, [2, 3]],
+  [/\.x-backup\.to$/, [VAULT]],
+  [/\.x-backup\.service$/, ['db']],
+  [/\.x-backup\.(max_pause|timeout)$/, ['5m', '1h']],
+  [/\.x-route(\.[^.]+)?\.timeout$/, ['90s', '15m']],
+  [/\.x-(route|ready)(\.[^.]+)?\.port$/, [80, 81]],
   [/\.constraints$/, ['node.role==manager', 'node.role==worker', 'node.hostname!=h3']],
   [/\.ports$/, ['8080:80', '8081:81', 80, '53:53/udp']],
   [/\.x-route$/, ['a.internal:80', 'b.internal:81', 'shop.internal:81', 'shop.internal:80/api']],
-  [/\.(host|redirect)$/, ['a.internal', 'shop.internal', 'https://b.internal']],
+  [/\.host$/, ['a.internal', 'shop.internal']],
+  [/\.redirect$/, ['a.internal', 'https://b.internal']],
   [/\.(dns|host_ip|gateway)$/, ['192.0.2.1', '10.99.0.1']],
   [/\.(subnet|ip_range)$/, ['10.99.0.0/24']],
   [/\.extra_hosts/, ['a=192.0.2.9', '192.0.2.9']],
@@ -38,6 +53,23 @@ const BY_FORM: Readonly<Record<string, readonly unknown[]>> = {
 };
 const TEXTS = ['a', 'b', '/a', '/b', '1000', 'a=1'];
 
+/** Keys that a mapping needs, although its form does not require them. One of the sets is chosen. */
+const NEEDED: readonly [RegExp, readonly object[]][] = [
+  [/\.x-autoscale$/, [{ max: 4, cpu: '70%' }]],
+  [
+    /\.x-backup$/,
+    [
+      { to: VAULT, method: 'stop' },
+      { to: VAULT, method: 'dump', dump: 'a', load: 'b' },
+    ],
+  ],
+  [/\.x-ready$/, [{ path: '/ready', port: 80 }, { command: 'a' }]],
+  [/\.x-route(\.[^.]+)?$/, [{}, { port: 80 }]],
+  [/^services\..*\.volumes\.[^.]+$/, [{}, { type: 'bind', source: '/srv' }]],
+  [/\.reservations\.devices\.[^.]+$/, [{ capabilities: ['gpu'] }]],
+  [/\.ipam\.config\.[^.]+$/, [{ subnet: '10.99.0.0/24' }]],
+];
+
 const samplesAt = (path: string): readonly unknown[] | undefined => BY_KEY.find(([end]) => end.test(path))?.[1];
 
 function scalarOf({ shown, numbers }: ScalarForm, path: string, dice: Dice): unknown {
@@ -48,10 +80,12 @@ function scalarOf({ shown, numbers }: ScalarForm, path: string, dice: Dice): unk
 /** Returns a key for a mapping whose keys the user chooses. */
 export const nameIn = (path: string, dice: Dice): string => String(dice.pick(samplesAt(path) ?? ['a', 'b']));
 
-/** Returns a mapping with the required keys only. */
+/** Returns a mapping with only the keys that it must have. */
 export function leastOf(form: Form, path: string, dice: Dice): Record<string, unknown> {
   const required = Object.entries(form.kind === 'record' ? form.fields : {}).filter(([, field]) => field.isRequired);
-  return Object.fromEntries(required.map(([name, field]) => [name, invent(field.form, `${path}.${name}`, dice)]));
+  const invented = required.map(([name, field]) => [name, invent(field.form, `${path}.${name}`, dice)] as const);
+  const sets = NEEDED.find(([end]) => end.test(path))?.[1];
+  return { ...Object.fromEntries(invented), ...(sets && dice.pick(sets)) };
 }
 
 export function invent(either: Form, path: string, dice: Dice): unknown {
@@ -68,7 +102,7 @@ export function invent(either: Form, path: string, dice: Dice): unknown {
     case 'record': {
       const some = Object.entries(form.fields).filter(([, { form }]) => form.kind !== 'refused' && dice.chance(400));
       const more = some.map(([name, field]) => [name, invent(field.form, `${path}.${name}`, dice)] as const);
-      return { ...Object.fromEntries(more), ...leastOf(form, path, dice) };
+      return { ...leastOf(form, path, dice), ...Object.fromEntries(more) };
     }
     case 'anything':
       return dice.pick(TEXTS);
