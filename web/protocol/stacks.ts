@@ -17,8 +17,10 @@ export interface Member {
   configs: string[];
 }
 
-export interface Revision extends Pick<StackRevision, 'number' | 'cause' | 'restores' | 'state' | 'author'> {
-  /** Why it has failed, or what has superseded it. */
+export interface Revision extends Pick<StackRevision, 'number' | 'name' | 'cause' | 'restores' | 'author'> {
+  /** `faulty`: it had succeeded, and then went wrong. */
+  state: StackRevision['state'] | 'faulty';
+  /** Why it has failed or is faulty, or what has superseded it. */
   message: string;
   createdAt: string;
   /** "": it has not ended. */

@@ -54,6 +54,7 @@ function Headline({ revision }: { revision: Revision }) {
       applying: ['busy', 'is under way'],
       converging: ['busy', 'is under way'],
       succeeded: ['good', 'has succeeded'],
+      faulty: ['bad', 'is faulty'],
       failed: ['bad', 'has failed'],
       superseded: ['idle', 'was superseded'],
       untried: ['idle', 'is stored, and its services are stopped'],

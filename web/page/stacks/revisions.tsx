@@ -74,12 +74,20 @@ function Item({ changes, ...props }: ItemProps & { changes: readonly ServiceChan
           <span class="unseen">Revision </span>
           {revision.number}
         </span>
-        <span class="clip">{originText(revision)}</span>
+        <span class="clip" title={revision.name}>
+          {revision.name || originText(revision)}
+        </span>
         <Status {...standingOfRevision(revision)} />
         <span class="stacks-summary soft small clip">
+          {revision.name && `${originText(revision)}, `}
           <Ago time={revision.createdAt} />
           {changes && ` · ${changesText(stack, changes)}`}
         </span>
+        {revision.state === 'faulty' && !isOpen && (
+          <span class="stacks-summary small">
+            <Sentence text={revision.message} />
+          </span>
+        )}
       </button>
       {isOpen && <Opened {...props} />}
     </li>

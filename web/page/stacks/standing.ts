@@ -34,6 +34,8 @@ export function standingOfRevision({ state, cause }: Revision): Standing {
       return { tone: 'busy', word: cause === 'rolled_back' ? 'Rolling back' : 'Deploying' };
     case 'succeeded':
       return { tone: 'good', word: 'Succeeded' };
+    case 'faulty':
+      return { tone: 'warn', word: 'Faulty' };
     case 'failed':
       return { tone: 'warn', word: 'Failed' }; // the stack's troubles tell whether something is still wrong
     case 'superseded':

@@ -4,7 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { hasSucceeded } from '../../../model/convergence/judge.js';
 import type { Verdict } from '../../../model/convergence/observed.js';
 import { hindrances, overall } from '../../../model/convergence/words.js';
-import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
+import { concernsServices, isUnderWay, stateOf } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
 import { followRevision, type Standing } from '../../../stackfiles/deploy/follow.js';
 import { readHistory, revisionNumbered } from '../../../stackfiles/deploy/history.js';
@@ -18,8 +18,21 @@ const PAUSE: Millis = 200;
 const REMARKS_MAX = 3;
 
 export function revisionOf(revision: StackRevision): Revision {
-  const { number, cause, restores, state, author, message, created_at: createdAt, ended_at: endedAt } = revision;
-  return { number, cause, restores, state, author, message, createdAt, endedAt, isUnderWay: isUnderWay(revision) };
+  const { number, name, cause, restores, author, fault, created_at: createdAt, ended_at: endedAt } = revision;
+  const state = stateOf(revision);
+  const message = fault && state === 'faulty' ? fault.text : revision.message;
+  return {
+    number,
+    name,
+    cause,
+    restores,
+    state,
+    author,
+    message,
+    createdAt,
+    endedAt,
+    isUnderWay: isUnderWay(revision),
+  };
 }
 
 export async function sendProgress(

@@ -61,3 +61,21 @@ test('stack: the progress of a deploy lasts through the wait for a promotion, an
   const undone = (await tab.call('stack.progress', { stack, revision: 3 }).all()).at(-1);
   assert.deepEqual([undone?.revision.state, undone?.services[0]?.phase], ['succeeded', 'done']);
 });
+
+test('stack: a revision has its name, and one with a fault is no success', async (t) => {
+  const world = await DeployWorld.start();
+  await world.deploy([shop('app', 'app:1')], { name: 'First' });
+  await world.deploy([shop('app', 'app:2')], { name: 'Second' });
+  await world.stopLeader();
+  const fault = { kind: 'crashes', service: 'shop_app', text: 'its tasks crash', at: '' } as const;
+  const object = { ...world.revisions.at(-1)!, fault };
+  await world.store.update(() => [{ action: 'update', kind: 'stack_revision', object }]);
+  const { revisions } = await (await pageOn(t, world)('view')).ask('stack.revisions', { stack });
+  assert.deepEqual(
+    revisions.map(({ name, state, message }) => [name, state, message]),
+    [
+      ['Second', 'faulty', fault.text],
+      ['First', 'succeeded', ''],
+    ],
+  );
+});
