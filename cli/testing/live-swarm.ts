@@ -1,6 +1,7 @@
 /** For tests: runs real commands against the real managers' code, whose cluster runs in virtual time. */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import type { sendUnaryData } from '@grpc/grpc-js';
 import { sleep, SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
@@ -8,7 +9,7 @@ import { controlHandlers } from '../../manager/control/grpc.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { Visitors } from '../../manager/testing/visitors.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
-import { Control } from '../../proto/load.js';
+import { Control, LocalNode } from '../../proto/load.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Io } from '../app.js';
 import { parseWords } from '../flags/words.js';
@@ -27,6 +28,10 @@ export async function liveSwarm(t: TestContext) {
   const clock = new SystemClock();
   const server = new RpcServer({ clock, log: silentLog });
   server.addService(Control.service, controlHandlers(world.api()));
+  server.addService(LocalNode.service, {
+    GetStatus: (_: unknown, answer: sendUnaryData<object>) =>
+      answer(null, { state: 'active', role: 'manager', manager: { quorum: true } }),
+  });
   await server.listenUnix(socket);
   t.after(() => server.close({ graceMs: 0 }).then(() => shell.stop()));
   const env = { SWARM_HOST: `unix://${socket}`, SWARM_AUTHOR: 'ana' };

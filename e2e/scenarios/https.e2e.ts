@@ -29,6 +29,24 @@ test('https: one line serves a website at every node', async (t) => {
   });
 
   const write = folder(t);
+
+  await chapter('a release that answers its visitors with 500 is taken back', async () => {
+    const file = write(
+      'bad.yml',
+      'services:',
+      '  web: {image: shop/web:2, environment: {STATUS: 500}, deploy: {replicas: 3, x-route: "shop.example.com:8080",',
+      '    update_config: {parallelism: 0, monitor: 1s}}}',
+    );
+    const load = await site.visit('h1', { rate: 10 });
+    const { code, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', file, '--rollback-on-failure', 'shop');
+    assert.ok((await load.stop()).failed > 0);
+    assert.match(stderr, /has failed: service shop_web answers worse than before: \d+ of \d+ requests failed/);
+    assert.equal(code, 1);
+    const later = await site.visit('h2', { rate: 30 });
+    await later.answers(30);
+    await endWell([later]);
+  });
+
   const deploy = (version: number, ports: string) => {
     const common = `image: busybox, init: true, environment: {V: ${version}}`;
     const path = write(

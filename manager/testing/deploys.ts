@@ -75,7 +75,7 @@ export class DeployWorld extends World {
     await this.stopLeader();
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
-    const answers = { ofService: this.measured.requestsOf, knownUntil: () => this.knownUntil() };
+    const answers = { ofService: (id: string) => this.requestsOf(id), knownUntil: () => this.knownUntil() };
     this.#loops = [new Deployer({ ...options, answers }), new RevisionRecorder(options)];
     for (const loop of this.#loops) loop.start();
   }

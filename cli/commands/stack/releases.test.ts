@@ -8,7 +8,7 @@ import { runHelper } from '../../../host/run-program.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
 
 const file = (tag: string): string =>
-  `services: { web: { image: "web:${tag}", deploy: { x-route: { host: shop.example.com, port: 80 } } } }`;
+  `services: { web: { image: "web:${tag}", deploy: { x-route: { host: shop.example.com, port: 80, tls: none } } } }`;
 const TERMINAL = { terminalSize: () => ({ rows: 40, columns: 120 }) };
 
 test('a deploy says that it watches the routes, and fails or warns if they answer worse', async (t) => {
@@ -18,7 +18,9 @@ test('a deploy says that it watches the routes, and fails or warns if they answe
   const strict = await deploy(file('500'), '--rollback-on-failure');
   assert.match(strict.err, /Watching how the routes answer[^]*has failed: service shop_web answers worse than before/);
   assert.deepEqual([strict.code, world.serving], [1, ['web:1']]);
-  assert.doesNotMatch((await run('swarm status')).out, /requests to shop_web fail/);
+  const { out } = await run('swarm status');
+  assert.match(out, /was rolled back/);
+  assert.doesNotMatch(out, /critical|requests to shop_web fail/);
   await world.pass(400_000);
   for (const attempt of ['first', 'unchanged']) {
     const { code, err } = await deploy(file('500'));
