@@ -2,7 +2,7 @@
 import { parseTime } from '../../../lib/clock.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { stackWayBack, withWayBack } from '../../../model/health/way-back.js';
-import { concernsServices, isUnderWay, titleOf } from '../../../model/revision/stack-history.js';
+import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { followRevision, type FollowProgress } from '../../../stackfiles/deploy/follow.js';
 import { readHistory } from '../../../stackfiles/deploy/history.js';
@@ -83,9 +83,8 @@ export async function warnOfFault(app: App, { stack, fault }: StackRevision): Pr
   app.io.err(`Warning: ${fault.text}. ${advice}\n`);
 }
 
-function successOf(revision: StackRevision): string {
-  const { stack, number, cause, restores } = revision;
-  if (cause !== 'rolled_back') return `Stack ${stack} is deployed as ${titleOf(revision)}`;
+function successOf({ stack, number, cause, restores }: StackRevision): string {
+  if (cause !== 'rolled_back') return `Stack ${stack} is deployed as revision ${number}`;
   const state = restores === 0 ? 'has no services again' : `is back at revision ${restores}`;
   return `Stack ${stack} ${state} (stored as revision ${number})`;
 }
