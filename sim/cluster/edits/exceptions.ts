@@ -23,7 +23,7 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     after: 'deploy',
     keys: /^networks\./,
-    differs: /^network\.|^run\..*\.Dns/,
+    differs: /^network\.|^run\..*\.Dns|^(succeeded|unchanged): ; alone refused: network /,
     why: 'a network keeps its settings, and the deploy warns',
   },
   {

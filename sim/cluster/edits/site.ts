@@ -71,6 +71,12 @@ export class Site {
     return this.cluster.view.stackRevisions.byStack(STACK).at(-1)?.number ?? 0;
   }
 
+  /** The number of the last revision that succeeded. A later one may have failed, and been taken back by itself. */
+  get goodRevision(): number {
+    const revisions = this.cluster.view.stackRevisions.byStack(STACK);
+    return revisions.findLast(({ state }) => state === 'succeeded')?.number ?? 0;
+  }
+
   deploy(wanted: StackSpecs): Promise<Result> {
     const request = { stack: STACK, wanted, prune: true, resolveImage: 'never', credentials } as const;
     return this.#command((context) => makePlan(context, request, ignore));

@@ -33,7 +33,7 @@ export class Story {
     const specs = specsOf(edit.file);
     if (!specs || specs.services.length === 0 || isDeepStrictEqual(specs, specsOf(this.file))) return 'void';
     const site = this.#site;
-    const before = { picture: pictureOf(site.cluster), revision: site.revision };
+    const before = { picture: pictureOf(site.cluster), revision: site.goodRevision };
     const result = await site.deploy(specs);
     if (result.end === 'refused') {
       expectSame('a refusal changes nothing', site, before.picture, []);
@@ -44,7 +44,7 @@ export class Story {
     const allowed = (after: Exception['after']): Exception[] =>
       EXCEPTIONS.filter((one) => one.after === after && one.keys.test(edit.path));
     const works = result.end !== 'failed' && alone.end === 'succeeded';
-    let isExact = true;
+    let isExact: boolean;
     if (works) {
       isExact = expectSame('A then B gives B', site, pictureOf(fresh.cluster), allowed('deploy'));
       await this.#checkRepetition(specs);
