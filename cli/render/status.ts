@@ -2,9 +2,9 @@
 import { parseTime } from '../../lib/clock.js';
 import { silencedText } from '../../model/health/muting.js';
 import { counted, spanText } from '../../model/health/times.js';
-import { errorsText, latencyText } from '../../model/usage/answer-words.js';
+import { errorsText, latencyText } from '../../lib/answer-words.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
-import { beyondTitle, lastingText } from '../../model/health/trouble-words.js';
+import { beyondTitle, lastingText } from '../../lib/trouble-words.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Silence } from '../../proto/gen/swarm/v1/Silence.js';
 import type { Trial } from '../../proto/gen/swarm/v1/Trial.js';
@@ -30,7 +30,7 @@ export function renderStatus(health: Health, trunc: boolean): string {
     const [lead, ...others] = problems;
     const marks = [
       severity,
-      ...(since ? [lastingText({ since, until }, now)] : []),
+      ...(since ? [lastingText({ since, until }, now, spanText)] : []),
       ...(is_muted ? ['no alerts'] : []),
     ];
     return [

@@ -30,7 +30,7 @@ const shared: Readonly<Record<string, string>> = {
   'service scale': '',
   'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
   'stack config': 'env-file profile',
-  'stack deploy': 'build dry-run env-file format profile rollback-on-failure timeout verbose',
+  'stack deploy': 'build dry-run env-file format message profile rollback-on-failure rollback-within timeout verbose',
   'stack ls': '',
   'stack ps': '',
   'stack rm': '',

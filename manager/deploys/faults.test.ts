@@ -123,6 +123,17 @@ test('a version that crashes after its deploy is faulty, and the next failure re
   assert.equal(world.history.at(-1), '4 rolled_back to 1 succeeded');
 });
 
+test('tasks that their node rejects after the deploy are no fault of the release', async () => {
+  const world = await DeployWorld.start();
+  await world.deploy(release('1'));
+  for (let times = 0; times < 3; times++) {
+    await world.pass(20_000);
+    await world.report(world.wanted(world.named('worker').id)[0]!, 'rejected');
+  }
+  await world.pass(2 * MINUTE);
+  assert.deepEqual(states(world), ['succeeded']);
+});
+
 test('with --rollback-within, the leader takes back a release that crashes or fails later', async () => {
   const { world, visitors } = await visited();
   await world.deploy(release('1', 'late'), WATCHED);

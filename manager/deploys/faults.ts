@@ -133,7 +133,7 @@ function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevisi
     if (!isChanged || isJob(spec) || wantsNoTasks(service)) continue;
     const tasks = [...view.tasks.byService(id)].filter((task) => hasPresentContainer(task, service));
     for (const slot of groupBy(tasks, slotOf).values()) {
-      const failed = slot.filter((task) => hasFailed(task) && task.updated_at > ended_at);
+      const failed = slot.filter((task) => hasCrashed(task) && task.updated_at > ended_at);
       const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
       if (!last || !(failed.length > 1 || last.crashes > 0 || staysDown(last, slot, now))) continue;
       const text = `the tasks of service ${spec.name} fail: ${failureOf(last)}`;
@@ -142,6 +142,9 @@ function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevisi
   }
   return undefined;
 }
+
+/** A node rejects a task for what it lacks, such as a volume's data. The release has started elsewhere or before. */
+const hasCrashed = (task: Task): boolean => hasFailed(task) && task.status.state !== 'rejected';
 
 /** Whether the restart policy has given the slot up. */
 const staysDown = (last: Task, slot: readonly Task[], now: Millis): boolean =>

@@ -4,15 +4,7 @@ import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { routePortsOf } from '../route/ports.js';
 import { wantsNoTasks } from '../service/stopped.js';
-import {
-  addTallies,
-  bothSides,
-  errorShare,
-  NO_REQUESTS,
-  sumOfSides,
-  type Period,
-  type Tally,
-} from '../usage/requests.js';
+import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
 import { SAMPLE_EVERY } from '../usage/use.js';
 import { percent } from './nodes.js';
 import type { Facts, Finding } from './problem.js';
@@ -27,7 +19,7 @@ export const MOST_FAIL = 0.5;
 const SPAN = { least: 60_000, most: 300_000 };
 const ENOUGH_REQUESTS = 20;
 const LEAST_ERRORS = 5;
-/** Errors that end within this time after a change have ended because of it. */
+/** Errors that end within this time after a rollback have ended because of it. */
 const REMEDY_TAKES: Millis = 120_000;
 
 export const requestsFail =
@@ -66,17 +58,18 @@ export const requestsFail =
     };
   };
 
-/** Returns a service's periods, without those of a version that is gone if the errors have gone with it. */
+/** Returns a service's periods, without those before a rollback that has ended their errors. */
 export function sinceRemedy({ id, spec }: Service, { view, measured }: Facts): readonly Period[] {
   const periods = measured.requestsOf(id);
-  const deploy = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
-  const changes = [view.serviceRevisions.byService(id).at(-1), deploy].flatMap((one) => one ?? []);
-  const changedAt = Math.max(...changes.map(({ created_at }) => parseTime(created_at)));
-  const bad = periods.filter((period) => errorShare(bothSides(period)) >= SOME_FAIL).map(({ at }) => at);
-  const [first, last] = [bad[0] ?? Infinity, bad.at(-1) ?? Infinity];
-  const since = periods.filter(({ at }) => at > last);
-  const hasHelped = first <= changedAt + SAMPLE_EVERY && last <= changedAt + REMEDY_TAKES;
-  return hasHelped && bothSides(sumOfSides(since)).requests > 0 ? since : periods;
+  const deploys = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '');
+  const remedies = [...view.serviceRevisions.byService(id), ...deploys].filter(({ cause }) => cause === 'rolled_back');
+  const changes = remedies.map(({ created_at }) => parseTime(created_at));
+  const visited = periods.filter((period) => bothSides(period).requests > 0);
+  const isBad = (period: Period | undefined): boolean =>
+    period !== undefined && errorShare(bothSides(period)) >= SOME_FAIL;
+  const followsChange = ({ at }: Period): boolean => changes.some((time) => time <= at && at - time <= REMEDY_TAKES);
+  const cured = visited.findLast((period, i) => !isBad(period) && isBad(visited[i - 1]) && followsChange(period));
+  return cured ? periods.filter(({ at }) => at >= cured.at) : periods;
 }
 
 export function latestOf(periods: readonly Period[], now: Millis): { tally: Tally; from: Millis } {

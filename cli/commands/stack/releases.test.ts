@@ -21,13 +21,16 @@ test('a deploy says that it watches the routes, and fails or warns if they answe
   const { out } = await run('swarm status');
   assert.match(out, /was rolled back/);
   assert.doesNotMatch(out, /critical|requests to shop_web fail/);
+  await deploy(file('500').replace('image:', 'user: other, image:'));
+  assert.match((await run('swarm status')).out, /before, ana changed .*\(revision 4 of stack shop\)/);
+  await run('swarm stack rollback shop');
   await world.pass(400_000);
   for (const attempt of ['first', 'unchanged']) {
     const { code, err } = await deploy(file('500'));
-    assert.match(err, /Warning: service shop_web answers worse than before: .*"swarm stack rollback shop 3"/, attempt);
+    assert.match(err, /Warning: service shop_web answers worse than before: .*"swarm stack rollback shop 5"/, attempt);
     assert.equal(code, 0);
   }
-  assert.match((await run('swarm stack history shop')).out, /^4 .* faulty .* service shop_web answers worse/m);
+  assert.match((await run('swarm stack history shop')).out, /^6 .* faulty .* service shop_web answers worse/m);
 });
 
 test('a second rollback says that it brings the release back, and asks on a terminal', async (t) => {

@@ -1,7 +1,7 @@
 /** Routes as rows. The last error of a certificate stands below its row. */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
-import { errorsText, latencyText } from '../../../model/usage/answer-words.js';
+import { errorsText, latencyText } from '../../../lib/answer-words.js';
 import type { RouteSummary } from '../../protocol/routes.js';
 import { to } from '../address.js';
 import { serviceNamed, traffic, type Answers } from '../link/cluster.js';

@@ -1,7 +1,7 @@
 /** Canaries beside the stable version, and the two ways on. */
 import './trials.css';
 import { CircleArrowUp, Undo2 } from 'lucide-preact';
-import { errorsText, latencyText } from '../../../model/usage/answer-words.js';
+import { errorsText, latencyText } from '../../../lib/answer-words.js';
 import { ActionButton } from '../actions/act.js';
 import { actionOf } from '../actions/way-back.js';
 import { to } from '../address.js';

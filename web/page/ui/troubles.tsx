@@ -2,7 +2,7 @@
 import './troubles.css';
 import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { beyondTitle, lastingText } from '../../../model/health/trouble-words.js';
+import { beyondTitle, lastingText } from '../../../lib/trouble-words.js';
 import { ActionButton } from '../actions/act.js';
 import { actionOf } from '../actions/way-back.js';
 import { to } from '../address.js';

@@ -1,5 +1,11 @@
 /** The words for the figures of answers, in `swarm status` and on the page. */
-import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
+
+interface Answers {
+  requests: number;
+  errors: number;
+  /** In seconds. 0: not known. */
+  latency: number;
+}
 
 const NONE = '-';
 
