@@ -46,7 +46,7 @@ const scaled: Story = async (db, cluster) => {
   const missing = await db.missingOn('h3');
   assert.ok(missing.length > 0 && !missing.some((id) => before.includes(id)), 'only those of the second replica');
   const status = await db.status();
-  assert.match(status, /is split: h[12]:scaled_db \(another replica has used it\)/);
+  assert.match(status, /is split \(.*?\) h[12]:scaled_db \(another replica has used it\)/);
   assert.match(await cluster.swarm('volume', 'backups'), /^scaled_db .* split$/m);
   assert.match((await cluster.trySwarm('check')).stdout, /scaled_db is split/);
   await db.follow(status, 'volume use');
@@ -100,7 +100,7 @@ const cutOff: Story = async (db, cluster) => {
     (await cluster.containers('h3', db.name)).every(({ running }) => !running),
   );
   await isKept(db, cluster, 'h3', 'h2');
-  assert.match(await db.status(), /is split: h3:cut_db \(a backup was restored in place of newer data\)/);
+  assert.match(await db.status(), /is split \(.*?\) h3:cut_db \(a backup was restored in place of newer data\)/);
   await cluster.swarm('volume', 'backup', db.name);
 
   // A stale copy is looked at again before it is removed.
@@ -163,7 +163,7 @@ const recovered: Story = async (db, cluster, t) => {
   await until('only that one is awaited', async () => /newer data on h1, from/.test((advice = await db.status())));
   await db.follow(advice, 'node rm');
   await db.hasAllOn('h2');
-  assert.match(await db.status(), /is split: h3:recovered_db/);
+  assert.match(await db.status(), /is split \(.*?\) h3:recovered_db/);
 };
 
 const STORIES: [string, string, Story, Changes?][] = [
