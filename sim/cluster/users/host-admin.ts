@@ -38,8 +38,15 @@ export class HostAdmin {
   leave(host: Host): void {
     const node = this.#cluster.view.nodes.get(host.id);
     if (host.hasLeft || !host.isOn || node?.spec.role === 'manager' || node?.manager_status) return;
+    if (host.manager && this.#isCounted(host)) return;
     this.#around.trace(`user: ${host.id} leaves`);
     host.leave();
+  }
+  /** The real command waits until the others have taken a running manager out of their group. */
+  #isCounted(host: Host): boolean {
+    return this.#cluster.members.some(
+      ({ id, manager }) => id !== host.id && manager?.probe.raft.status().membership.members.includes(host.id),
+    );
   }
   /** Lets a host that is outside join as a new node. Stands in for the CA, which creates that node. */
   async join(host: Host): Promise<void> {
