@@ -1,5 +1,6 @@
 /** Simulates the users who ship the shop: they deploy, promote and go back. Some releases have a flaw. */
 import type { Manager } from '../../../manager/manager.js';
+import { missingMigrations } from '../../../model/revision/missing-migrations.js';
 import { isUnderWay, lastRequested, rollbackTarget } from '../../../model/revision/stack-history.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
 import type { DeployStackRequest, DeployStackRequestInput } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -10,7 +11,6 @@ import type {
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { codec } from '../../../proto/messages.js';
 import type { Service } from '../../../proto/types.js';
-import { missingMigrations } from '../../../stackfiles/plan/rollback-warnings.js';
 import type { ReleaseRules } from '../rules/releases.js';
 import { MIGRATE, releaseOf, shopRelease, STACK, WEB, WORKER, type Flaw } from './shop.js';
 import type { Surroundings } from '../surroundings.js';

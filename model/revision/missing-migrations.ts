@@ -1,0 +1,16 @@
+import type { StackRevision } from '../../proto/types.js';
+import { isOneOffJob } from '../service/mode.js';
+import { isBehind } from './stack-history.js';
+
+/** Returns warnings. A revision has code without its migration if somebody had rolled back only that job. */
+export function missingMigrations({ number, services }: StackRevision, history: readonly StackRevision[]): string[] {
+  return services.flatMap((spec) =>
+    services
+      .filter((job) => isOneOffJob(job) && spec.depends_on.some(({ service }) => service === job.name))
+      .filter((job) => isBehind(history, job, spec, { together: false }))
+      .map(
+        (job) =>
+          `in revision ${number}, job ${job.name} is older than ${spec.name}. So that code may run without its migration`,
+      ),
+  );
+}
