@@ -178,8 +178,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'calls the copy of a lost node stale after a restore',
     file: 'manager/backups/restore.ts',
-    find: ": split('lost')",
-    replace: ': stale(now)',
+    find: "operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost')",
+    replace: 'stale(now)',
     rules: LEDGER,
     seed: 84,
   },
