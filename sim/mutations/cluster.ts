@@ -165,7 +165,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     replace: '[]',
     also: { file: RECORDS, find: '!hasReturned && !this.#suits(other, service)', replace: 'true' },
     rules: LEDGER,
-    seed: 35,
+    seed: 43,
   },
   {
     title: 'takes any volume of the name for the data',
@@ -181,7 +181,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: "operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost')",
     replace: 'stale(now)',
     rules: LEDGER,
-    seed: 84,
+    seed: 94,
   },
   {
     title: 'overlooks writes to a copy that was replaced',
@@ -189,7 +189,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'modified > until',
     replace: 'false',
     rules: LEDGER,
-    seed: 334,
+    seed: 349,
   },
   {
     title: 'does not wait for a node with data after a recovery',
