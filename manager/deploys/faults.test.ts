@@ -123,6 +123,19 @@ test('a version that crashes after its deploy is faulty, and the next failure re
   assert.equal(world.history.at(-1), '4 rolled_back to 1 succeeded');
 });
 
+test('a fault ends once, five minutes after the last crash', async () => {
+  const world = await DeployWorld.start();
+  await world.deploy(release('1'));
+  for (let times = 0; times < 2; times++) {
+    await world.pass(20_000);
+    await world.report(world.wanted(world.named('worker').id)[0]!, 'failed');
+  }
+  await world.pass(MINUTE);
+  assert.deepEqual(states(world), ['faulty']);
+  await world.pass(5 * MINUTE);
+  assert.deepEqual(states(world), ['succeeded']);
+});
+
 test('tasks that their node rejects after the deploy are no fault of the release', async () => {
   const world = await DeployWorld.start();
   await world.deploy(release('1'));

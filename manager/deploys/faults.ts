@@ -135,7 +135,8 @@ function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevisi
     for (const slot of groupBy(tasks, slotOf).values()) {
       const failed = slot.filter((task) => hasCrashed(task) && task.updated_at > ended_at);
       const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
-      if (!last || !(failed.length > 1 || last.crashes > 0 || staysDown(last, slot, now))) continue;
+      if (!last || now >= parseTime(last.updated_at) + QUIET_MS) continue;
+      if (!(failed.length > 1 || last.crashes > 0 || staysDown(last, slot, now))) continue;
       const text = `the tasks of service ${spec.name} fail: ${failureOf(last)}`;
       return { kind: 'crashes', service: spec.name, text, at: rfc3339(now) };
     }
