@@ -5,7 +5,6 @@ import { SeededRandom } from '../../lib/random.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Context } from '../../stackfiles/deploy/context.js';
 import { waitForServices } from '../../stackfiles/deploy/wait.js';
-import type { Io } from '../app.js';
 import { PlainDisplay } from './display.js';
 import { VerdictView } from './verdicts.js';
 
@@ -21,7 +20,9 @@ test('a wait that makes no progress says what it waits for, also if no event com
     return new Promise(() => undefined);
   };
   let text = '';
-  const view = new VerdictView({ clock } as unknown as Io, new PlainDisplay((line) => (text += line)), { hint: '' });
+  const view = new VerdictView({ clock, err: () => undefined }, new PlainDisplay((line) => (text += line)), {
+    hint: '',
+  });
   const call = { caller: { kind: 'local' }, signal: user.signal } as const;
   const context = { cluster: { watch }, call, clock, random: new SeededRandom(1) };
   const waited = waitForServices(context, { serviceIds: ['s'] }, (progress) => {

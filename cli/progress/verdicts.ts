@@ -18,8 +18,10 @@ export interface Named {
 /** The usual steps of a task are over before a user wonders what the command waits for. */
 const PATIENCE: Millis = 10_000;
 
+type Screen = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
+
 export class VerdictView {
-  readonly #io: Io;
+  readonly #io: Screen;
   readonly #display: Display;
   readonly #isQuiet: boolean;
   /** Command that shows the progress after this one has ended. */
@@ -28,7 +30,7 @@ export class VerdictView {
   readonly #counts = new Map<string, { running: number; since: Millis }>();
   #shown: string[] = [];
 
-  constructor(io: Io, display: Display, options: { quiet?: boolean | undefined; hint: string }) {
+  constructor(io: Screen, display: Display, options: { quiet?: boolean | undefined; hint: string }) {
     this.#io = io;
     this.#display = display;
     this.#isQuiet = options.quiet ?? false;

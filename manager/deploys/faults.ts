@@ -144,7 +144,7 @@ function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevisi
   return undefined;
 }
 
-/** A node rejects a task for what it lacks, such as a volume's data. The release has started elsewhere or before. */
+/** A node rejects a task for what it lacks, such as a volume's data. That says nothing about the release. */
 const hasCrashed = (task: Task): boolean => hasFailed(task) && task.status.state !== 'rejected';
 
 /** Whether the restart policy has given the slot up. */
