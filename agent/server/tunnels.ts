@@ -58,7 +58,7 @@ export class NodeTunnels {
     const { isTasks, log } = options;
     this.#volumes = new Volumes(this.#engine.client, options);
     const { work } = this.#volumes;
-    this.driverOptions = new DriverOptions(work.engine);
+    this.driverOptions = new DriverOptions(work.engine, options.random);
     this.#staging = new Staging(work, options);
     this.#sender = new Sender(work, options.clock);
     const parts = { client: this.#engine.client, work, staging: this.#staging };

@@ -3,6 +3,7 @@ import test from 'node:test';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { swarmError } from '../../lib/errors.js';
+import { SeededRandom } from '../../lib/random.js';
 import { makeMount } from '../../proto/blank.js';
 import { DriverOptions } from './driver-options.js';
 import type { Container } from './engine.js';
@@ -13,7 +14,7 @@ const mountOf = (options: Options, name = '') =>
   makeMount({ type: 'volume', source: 'data', target: '/d', volume_options: { driver_config: { name, options } } });
 
 /** An engine that has the volume "data". */
-function setUp(Options: Options | null, Driver = 'local') {
+function setUp(Options: Options | null, Driver = 'local', seed = 1) {
   const data: EngineVolume = { Name: 'data', Driver, Options, Labels: null, Mountpoint: '' };
   const volumes = new Map([['data', data]]);
   const users = new Map<string, Container & { volume: string }>();
@@ -27,7 +28,7 @@ function setUp(Options: Options | null, Driver = 'local') {
     volumes.set(Name, volume);
     return Promise.resolve(volume);
   };
-  const drivers = new DriverOptions({
+  const engine: ConstructorParameters<typeof DriverOptions>[0] = {
     named: (name) => Promise.resolve(volumes.get(name)),
     local: ({ label = '' } = {}) => {
       const has = ({ Labels }: EngineVolume) => Object.entries(Labels ?? {}).some((pair) => pair.join('=') === label);
@@ -38,7 +39,8 @@ function setUp(Options: Options | null, Driver = 'local') {
     removeUnused: (name) => (usersOf(name).length > 0 ? Promise.resolve() : remove(name)),
     containers: ({ volume }) => Promise.resolve(usersOf(volume)),
     removePlaceholder: (id) => Promise.resolve(void users.delete(id)),
-  });
+  };
+  const drivers = new DriverOptions(engine, new SeededRandom(seed));
   const put = (Id: string, State: string, volume = 'data', Labels: Options = { [TASK_LABEL]: Id }): void =>
     void users.set(Id, { Id, State, Labels, volume, Names: [`/${Id}`], ImageID: '' });
   /** Creates the container of a task, and returns the device that it gets. */
@@ -93,13 +95,13 @@ test('a container that has got the old options after all does not start', async 
 test("a volume with data in the engine's folder or in a plugin stays, and the task is refused", async () => {
   const cases: [Options | null, string, string][] = [
     [null, 'local', 'driver local and no options'],
-    [{ size: '1g' }, 'local', 'driver local and options "size=1g"'],
-    [{ device: '/a' }, 'sshfs', 'driver sshfs and options "device=/a"'],
+    [{ size: '1g' }, 'local', 'driver local and the option size'],
+    [{ device: '/a' }, 'sshfs', 'driver sshfs and the option device'],
   ];
   for (const [options, driver, present] of cases) {
     const { drivers, volumes } = setUp(options, driver);
     const before = volumes.get('data');
-    const message = new RegExp(`has ${present} on this node, but .* "device=/b o=bind type=none".*--force NODE:data"$`);
+    const message = new RegExp(`has ${present} on this node, but .* options device, o, type.*--force NODE:data"$`);
     await assert.rejects(drivers.mountFor(mountOf(folder('/b'))), { code: 'VOLUME_DIFFERS', message });
     assert.equal(volumes.get('data'), before);
   }
@@ -112,10 +114,20 @@ test('a volume in use gets no stand-in if that would have other data', async () 
     await assert.rejects(drivers.mountFor(mount), { message: /while containers use it: old\./ });
 });
 
-test('a refusal shows no credentials', async () => {
-  const mount = mountOf({ device: '//nas/a', o: 'username=u,password=hunter2,vers=3', secret_key: 'hunter2' });
-  const message = /o=username=u,password=\*\*\*,vers=3 secret_key=\*\*\*"/;
-  await assert.rejects(setUp(null).drivers.mountFor(mount), { message });
+test('a refusal names options by their keys, and says whose values differ', async () => {
+  const wanted = { size: '1g', o: 'username=ana,password=hunter,,2' };
+  const { drivers } = setUp({ size: '1g', o: 'username=bob' });
+  const message = /has driver local and the options o, size on .* the options o, size, with another value for o\. It/;
+  await assert.rejects(drivers.mountFor(mountOf(wanted)), { message });
+});
+
+test('the name of a stand-in confirms no guess of its options', async () => {
+  const nameOn = async (seed: number): Promise<string> => {
+    const { drivers, put } = setUp(folder('/a'), 'local', seed);
+    put('old', 'running');
+    return (await drivers.mountFor(mountOf(folder('/b')))).source;
+  };
+  assert.notEqual(await nameOn(1), await nameOn(2));
 });
 
 test('a mount takes the volume as it is if it names nothing that is known to differ', async () => {

@@ -8,11 +8,12 @@
  *
  * Never: removes a volume whose data is in the engine's folder, or that belongs to a plugin.
  */
-import { createHash } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
+import type { Random } from '../../lib/random.js';
 import { makeMount } from '../../proto/blank.js';
 import type { Mount } from '../../proto/types.js';
 import { namesOf, type Container, type VolumeEngine } from './engine.js';
@@ -36,9 +37,13 @@ export class DriverOptions {
   readonly #engine: Engine;
   /** The last work on each volume. No task may look at a volume between its removal and its creation. */
   readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #random: Random;
+  /** For the names of stand-ins. Errors quote them, and a plain hash would confirm the guess of a password. */
+  #key: Uint8Array | undefined;
 
-  constructor(engine: Engine) {
+  constructor(engine: Engine, random: Random) {
     this.#engine = engine;
+    this.#random = random;
   }
 
   /** Returns the mount for a new container. Throws VOLUME_DIFFERS, and the engine's errors. */
@@ -48,7 +53,7 @@ export class DriverOptions {
     if (!blocked) return mount;
     // The data of a tmpfs belongs to the one volume, so two of them would not be the same.
     if (!isDevice(wanted) || wanted.Options['type'] === 'tmpfs') throw inUseError(mount, wanted, blocked);
-    const digest = createHash('sha256')
+    const digest = createHmac('sha256', (this.#key ??= this.#random.bytes(32)))
       .update(JSON.stringify(sorted(wanted)))
       .digest('hex')
       .slice(0, 12);
@@ -134,15 +139,17 @@ const isDevice = ({ Driver, Options }: Settings): boolean => Driver === 'local' 
 const sorted = ({ Options }: Settings): [string, string][] =>
   Object.entries(Options).sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** Everybody who may list tasks reads this, and the options of CIFS and of plugins may contain credentials. */
+/** Everybody who may list tasks reads this, and any value may contain a password. */
 function shown(settings: Settings): string {
-  const options = sorted(settings).map(([key, value]) => `${key}=${value}`.replace(CREDENTIAL, '$1***'));
-  return `driver ${settings.Driver} and ${options.length > 0 ? `options "${options.join(' ')}"` : 'no options'}`;
+  const keys = sorted(settings).map(([key]) => key);
+  const options = keys.length === 0 ? 'no options' : `the option${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;
+  return `driver ${settings.Driver} and ${options}`;
 }
-const CREDENTIAL = /((?:pass|secret|token|key)\w*=)[^,]*/gi;
 
 function differs({ source: name }: Mount, wanted: Settings, present: Settings, remedy: string): SwarmError {
-  return swarmError('VOLUME_DIFFERS', { name, present: shown(present), wanted: shown(wanted), remedy });
+  const changed = sorted(wanted).flatMap(([key, value]) => ((present.Options[key] ?? value) === value ? [] : key));
+  const values = changed.length > 0 ? `, with another value for ${changed.join(', ')}` : '';
+  return swarmError('VOLUME_DIFFERS', { name, present: shown(present), wanted: shown(wanted) + values, remedy });
 }
 
 function hasDataError(mount: Mount, wanted: Settings, present: Settings): SwarmError {
