@@ -11,7 +11,7 @@ import { runTests } from './run-tests.js';
 import { compiledFiles } from './unit.js';
 
 /*
- * Runs the end-to-end tests: `npm run e2e`, or some of them: `npm run e2e -- e2e/scenarios/drain.e2e.ts`. `--engine
+ * Runs the end-to-end tests: `npm run e2e`, or some of them: `npm run e2e -- drain scenarios/data`. `--engine
  * sid`, `--tools bullseye` and `--node 24` run them on the engine and the tools of a Debian release, and on another
  * Node.js. To find tests that fail by chance, `--times 10` runs each file ten times, and `--busy 2` runs them beside
  * two processes that never rest.

@@ -8,7 +8,7 @@ import { hasCode } from '../../lib/errors.js';
 import { isSilent, isUnanswered } from '../task/images.js';
 import { DockerEngine } from './docker.js';
 
-/* e2e/scenarios/engine.e2e.ts tests a real engine with the common suite. The tests here need none. */
+/* e2e/scenarios/docker-tools/engine.e2e.ts tests a real engine with the common suite. The tests here need none. */
 
 test('docker engine: ENGINE_UNREACHABLE names the address if nothing listens there', async () => {
   const engine = new DockerEngine({ addr: 'unix:///nonexistent/docker.sock', clock: new SystemClock() });

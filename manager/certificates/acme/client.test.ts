@@ -1,4 +1,4 @@
-/** What pebble never answers. e2e/routes/acme.e2e.ts has the protocol itself. */
+/** What pebble never answers. e2e/scenarios/https/acme.e2e.ts has the protocol itself. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http';

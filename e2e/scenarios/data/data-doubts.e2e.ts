@@ -1,0 +1,192 @@
+/** What worried people do to a database at night. None of it may lose a confirmed write while all looks well. */
+import assert from 'node:assert/strict';
+import { dirname, join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { loadImage } from '../../images/load.js';
+import { resticImage } from '../../images/restic.js';
+import { until } from '../../lab/run.js';
+import { available } from '../available.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+import { Ledger, type Changes } from '../ledger.js';
+
+const BACKED_UP = { 'x-backup': { to: 'vault', method: 'live', keep: { last: 2 } } };
+
+type Story = (db: Ledger, cluster: Cluster, t: TestContext) => Promise<void>;
+
+const isDown = (cluster: Cluster, host: string): Promise<void> =>
+  cluster.until(`${host} is down`, () => cluster.node(host).status.state === 'down');
+
+async function boot(cluster: Cluster, host: string): Promise<void> {
+  await cluster.lab.boot(host);
+  await cluster.lab.startSwarmd(host);
+  await cluster.until(`${host} is back`, () => cluster.node(host).status.state === 'ready');
+}
+
+/** `rm --stale` deletes without a question, so it must leave such a copy alone. */
+async function isKept(db: Ledger, cluster: Cluster, host: string, others: string): Promise<void> {
+  await cluster.trySwarm('volume', 'rm', '--stale');
+  assert.deepEqual(await db.missingOn(host, others), []);
+  assert.match((await cluster.trySwarm('volume', 'rm', `${host}:${db.name}`)).stderr, /may have data.*--force/);
+}
+
+const scaled: Story = async (db, cluster) => {
+  await cluster.swarm('volume', 'backup', db.name);
+  await cluster.lab.powerOff('h3');
+  await isDown(cluster, 'h3');
+  const before = db.confirmed;
+  await cluster.swarm('service', 'scale', '--detach', `${db.name}=2`);
+  await db.writes();
+  await cluster.swarm('service', 'scale', '--detach', `${db.name}=1`);
+  const outcome = await db.outcome();
+  await boot(cluster, 'h3');
+  assert.match(outcome, /is on node h3, which is down/);
+
+  await db.runsOn('h3');
+  const missing = await db.missingOn('h3');
+  assert.ok(missing.length > 0 && !missing.some((id) => before.includes(id)), 'only those of the second replica');
+  const status = await db.status();
+  assert.match(status, /is split \(.*?\) h[12]:scaled_db \(another replica has used it\)/);
+  assert.match(await cluster.swarm('volume', 'backups'), /^scaled_db .* split$/m);
+  assert.match((await cluster.trySwarm('check')).stdout, /scaled_db is split/);
+  await db.follow(status, 'volume use');
+  assert.equal(await db.status(), '');
+  assert.equal((await cluster.swarm('volume', 'backups', '--format', '{{.Node}}', db.name)).trim(), 'h3');
+};
+
+const lookedInto: Story = async (db, cluster) => {
+  const onH3 = (script: string) => cluster.lab.must('h3', ['sh', '-c', script]);
+  await cluster.swarm('service', 'scale', `${db.name}=0`);
+  await onH3(`cp -a ${db.folder} /var/lib/saved; docker container prune --force; docker volume rm ${db.name}
+    docker run --rm -v ${db.name}:/d busybox ls /d`);
+  await cluster.swarm('service', 'scale', '--detach', `${db.name}=1`);
+  assert.match(await db.outcome(), /had data on node h3, but that is gone/);
+  const status = await db.status();
+  assert.match((await cluster.trySwarm('volume', 'backup', db.name)).stderr, /its data is missing on h3/);
+  assert.match(await cluster.swarm('volume', 'ls'), /^h3 +looked_db .* true \(missing\)/m);
+  assert.match((await cluster.trySwarm('volume', 'use', db.name, 'h3')).stderr, /is empty/);
+
+  await onH3(`cp -a /var/lib/saved/. ${db.folder}`);
+  await db.follow(status, 'volume use');
+  await db.hasAllOn('h3');
+  assert.equal(await db.status(), '');
+  assert.equal(await onH3(`ls -A ${db.folder}`), 'log\n', 'the mark is not among the files');
+};
+
+const emptied: Story = async (db, cluster) => {
+  await cluster.swarm('service', 'stop', db.name);
+  await cluster.swarm('volume', 'backup', db.name);
+  await cluster.lab.must('h3', ['rm', `${db.folder}/log`]);
+  for (let run = 0; run < 3; run++) await cluster.trySwarm('volume', 'backup', db.name);
+  assert.match(await db.status(), /swarm volume backup --accept emptied_db/);
+  assert.doesNotMatch(await cluster.swarm('volume', 'backups'), /^emptied_db .* ok$/m);
+
+  const { code, stderr } = await cluster.trySwarm('volume', 'restore', '--replace', db.name);
+  if (code !== 0) await db.follow(stderr.replace('restore ', 'restore --replace '), 'volume restore');
+  await cluster.swarm('service', 'start', db.name);
+  await db.hasAllOn('h3');
+  await cluster.swarm('volume', 'backup', db.name);
+  assert.equal(await db.status(), '');
+};
+
+const cutOff: Story = async (db, cluster) => {
+  await cluster.swarm('volume', 'backup', db.name);
+  await cluster.lab.cut('h3');
+  await isDown(cluster, 'h3');
+  await cluster.swarm('volume', 'restore', '--node', 'h2', db.name);
+  await db.runsOn('h2');
+  await cluster.lab.heal('h3');
+  await until('the old task has stopped', async () =>
+    (await cluster.containers('h3', db.name)).every(({ running }) => !running),
+  );
+  await isKept(db, cluster, 'h3', 'h2');
+  assert.match(await db.status(), /is split \(.*?\) h3:cut_db \(a backup was restored in place of newer data\)/);
+  await cluster.swarm('volume', 'backup', db.name);
+
+  // A stale copy is looked at again before it is removed.
+  await cluster.swarm('volume', 'use', db.name, 'h2');
+  await cluster.lab.must('h3', ['sh', '-c', `sleep 1; echo late >> ${db.folder}/log`]);
+  await isKept(db, cluster, 'h3', 'h2');
+  assert.match(await db.status(), /h3:cut_db \(it was written after it had been replaced\)/);
+  await cluster.swarm('volume', 'rm', '--force', `h3:${db.name}`);
+  assert.equal(await db.status(), '');
+};
+
+const renamed: Story = async (db, cluster) => {
+  const plan = await cluster.trySwarm(...db.deployment({ volume: 'pgdata' }), '--dry-run');
+  assert.match(plan.stdout + plan.stderr, /renamed_pgdata.* empty.*renamed_db|renamed_db.*renamed_pgdata.* empty/);
+
+  for (const { name } of cluster.lab.hosts) await cluster.lab.must(name, ['mkdir', '/var/lib/uploads']);
+  await cluster.swarm(...db.deployment({ mounts: ['/var/lib/uploads:/uploads'] }));
+  assert.match((await cluster.trySwarm('volume', 'move', db.name, 'h2')).stderr, /Warning: .*\/var\/lib\/uploads/);
+  await db.hasAllOn('h2');
+  assert.equal(await cluster.swarm('volume', 'rm', '--stale', db.name), 'h3:renamed_db\n');
+};
+
+const rejoined: Story = async (db, cluster) => {
+  await cluster.swarm('volume', 'backup', db.name);
+  const left = await cluster.tryOn('h3', 'leave');
+  const removed = await cluster.trySwarm('node', 'rm', '--force', 'h3');
+  await cluster.join('h3', await cluster.token());
+  for (const { stdout, stderr } of [left, removed]) assert.match(stdout + stderr, /rejoined_db/);
+  let advice = '';
+  await until('the advice names the copy', async () => (advice = await db.outcome()).includes('rejoined_db h3'));
+  assert.match(advice, /"swarm volume use rejoined_db h3", or restore the last backup/);
+  assert.doesNotMatch(await db.follow(advice, 'volume use'), /Stale/);
+  await db.hasAllOn('h3');
+  assert.equal(await db.status(), '');
+};
+
+const recovered: Story = async (db, cluster, t) => {
+  const { lab } = cluster;
+  const file = join(dirname(folder(t)('empty')), 'managers');
+  await cluster.swarm('backup', file);
+  await cluster.swarm('volume', 'move', db.name, 'h2');
+  await db.runsOn('h2');
+  await lab.powerOff('h2');
+  await lab.kill('h1', 'swarmd');
+  await lab.must('h1', ['rm', '-r', '/var/lib/swarm']);
+  const restored = await cluster.trySwarm('restore', '--advertise-addr', cluster.address('h1'), file);
+  const old = cluster.running(db.name).map(({ id }) => id);
+  await cluster.until(
+    'the task of the backup has ended',
+    () => !cluster.running(db.name).some(({ id }) => old.includes(id)),
+  );
+  await isDown(cluster, 'h2');
+  assert.match(await db.outcome(), /may have newer data on .*h2/);
+  assert.match(restored.stdout + restored.stderr, /volume/);
+  assert.match(await db.status(), /swarm node rm --force .*h2/);
+
+  await boot(cluster, 'h2');
+  // The host of the manager had no container, so it is a new node. The one that it was never answers.
+  let advice = '';
+  await until('only that one is awaited', async () => /newer data on h1, from/.test((advice = await db.status())));
+  await db.follow(advice, 'node rm');
+  await db.hasAllOn('h2');
+  assert.match(await db.status(), /is split \(.*?\) h3:recovered_db/);
+};
+
+const STORIES: [string, string, Story, Changes?][] = [
+  ['scaled', 'a second replica while its node is down does not take the place of its data', scaled],
+  ['looked', 'a look into a volume that was removed does not let it start empty', lookedInto],
+  ['emptied', 'empty backups are reported, and cost no good one', emptied],
+  ['cut', 'writes on a node that was cut off are reported, and only removed by force', cutOff],
+  ['renamed', 'plans say what they leave behind', renamed, { settings: {} }],
+  ['rejoined', 'after its host has left and joined again, the advice leads to the data', rejoined],
+  ['recovered', 'after a restore of the managers, it waits for the node with the data', recovered, { settings: {} }],
+];
+
+test('data in doubt: the cluster waits or says so', async (t) => {
+  const restic = await available(t, resticImage());
+  if (restic === undefined) return;
+  const cluster = await Cluster.up(t, 3);
+  await loadImage(cluster.lab, restic);
+  const password = folder(t)('password', 'a long password');
+  await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+  for (const [stack, title, story, changes] of STORIES) {
+    await t.test(title, async (t) => {
+      const db = await Ledger.start(t, cluster, stack, { on: 'h3', settings: BACKED_UP, ...changes });
+      await story(db, cluster, t).finally(() => db.remove());
+    });
+  }
+});

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { Lab } from '../../lab/lab.js';
+import { until } from '../../lab/run.js';
+import { folder } from '../folder.js';
+
+const SERVES = 'httpd -f -h /www';
+const KEEPS = "sh -c 'date >>/data/starts; trap exit TERM; sleep 100000 & wait'";
+
+test('migrate: a stack of a Docker Swarm continues in a new swarm, with its secrets, addresses and data', async (t) => {
+  const lab = await Lab.up({ name: `e2e-${process.pid}-migrate`, hosts: 2, owned: true });
+  t.after(() => lab.down());
+  const write = folder(t);
+  const on = (host: string, command: string): Promise<string> => lab.must(host, ['bash', '-c', command]);
+  const password = write('password', 'päss', '');
+  const page = write('page', 'hello');
+  const stack = write(
+    'shop.yml',
+    'version: "3.8"',
+    'services:',
+    `  web: {image: busybox, command: ${SERVES}, ports: ["8080:80"], secrets: [password], networks: [front],`,
+    '    configs: [{source: page, target: /www/index.html}], deploy: {replicas: 2}, stop_signal: SIGKILL}',
+    `  db: {image: busybox, command: "${KEEPS}", volumes: ["data:/data"], networks: [front],`,
+    '    deploy: {placement: {constraints: [node.labels.disk==ssd]}}}',
+    'volumes: {data: {}}',
+    'networks: {front: {ipam: {config: [{subnet: 10.9.8.0/24}]}}}',
+    `secrets: {password: {file: ${password}}}`,
+    `configs: {page: {file: ${page}}}`,
+  );
+  const file = '/run/swarm.json';
+
+  await on('h1', 'docker swarm init --advertise-addr eth0');
+  const token = (await on('h1', 'docker swarm join-token -q worker')).trim();
+  await on('h2', `docker swarm join --token ${token} h1:2377`);
+  await on('h1', `docker node update --label-add disk=ssd h2 && docker stack deploy -c ${stack} shop`);
+  const started = 'docker exec $(docker ps -q -f name=shop_db) cat /data/starts';
+  await until('the stack runs in the old swarm', async () => {
+    const states = await on('h1', 'docker stack ps -f desired-state=running --format "{{.CurrentState}}" shop');
+    return states.match(/^Running/gm)?.length === 3;
+  });
+  const before = await on('h2', started);
+  const services = await on('h1', 'docker service ls -q');
+  await on('h1', `swarm migrate save ${file}`);
+  assert.equal(await on('h1', 'docker service ls -q'), services, 'nothing is left in the old swarm');
+  assert.match(await on('h1', `stat -c %a ${file}`), /^600$/m);
+
+  await on('h1', 'docker node ls -q | xargs -n 1 docker node update --availability drain');
+  await until('the services have stopped', async () => {
+    const left = await Promise.all(['h1', 'h2'].map((host) => on(host, 'docker ps -q')));
+    return left.join('') === '';
+  });
+  for (const host of ['h1', 'h2']) await on(host, 'docker swarm leave --force');
+  await Promise.all(['h1', 'h2'].map((host) => lab.startSwarmd(host)));
+  await on('h1', 'swarm init --advertise-addr eth0');
+  await on('h2', `swarm join --token ${(await on('h1', 'swarm join-token -q worker')).trim()} h1:2377`);
+  await on('h1', `swarm migrate load ${file}`);
+
+  const after = await on('h2', started);
+  assert.ok(after.startsWith(before) && after.length > before.length, 'the data is that of before');
+  assert.equal((await on('h1', 'wget -qO- http://h2:8080/')).trim(), 'hello');
+  assert.equal(await on('h1', 'swarm exec shop_web cat /run/secrets/password'), await on('h1', `cat ${password}`));
+  assert.match(await on('h1', 'swarm network inspect -f "{{json .IPAM}}" shop_front'), /"10\.9\.8\.0\/24"/);
+  assert.match(await on('h1', 'swarm stack ls'), /^shop +2$/m);
+  const again = await lab.exec('h1', ['swarm', 'migrate', 'load', file]);
+  assert.deepEqual([again.code, again.stdout], [0, '']);
+  assert.match(again.stderr, /^Nothing to create/m);
+});

@@ -1,0 +1,76 @@
+/** The beginning of the guide on HTTPS, as it is printed, with the real proxy and Debian's pebble. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { endWell, NODES, OUTSIDE, Site } from '../../routes/site.js';
+import { chapters } from '../chapters.js';
+import { folder } from '../folder.js';
+
+test('https: one line serves a website at every node', async (t) => {
+  const site = await Site.prepare(t);
+  if (!site) return;
+  const { cluster, pebble } = site;
+  const chapter = chapters(t);
+
+  await chapter('three nodes and one name make one order, and all serve its certificate', async () => {
+    assert.match(await site.deployAsPrinted(t), /^shop\.example\.com +.*shop_web +8080 +3\/3 /m);
+    assert.equal(new Set(await site.certificates()).size, 1);
+    assert.equal((await pebble.counts()).orders, 1);
+  });
+
+  await chapter('no request fails in an update, and tasks see the visitor', async () => {
+    const loads = await Promise.all(NODES.map((host) => site.visit(host, { rate: 30, kept: 2, form: 'a=1' })));
+    const change = ['--env-add', 'VERSION=2', '--update-parallelism', '2', '--update-monitor', '1s'];
+    await cluster.swarm('service', 'update', ...change, 'shop_web');
+    await Promise.all(loads.map((load) => load.answers(10)));
+    for (const { clients, versions } of await endWell(loads)) {
+      assert.deepEqual(Object.keys(clients), [cluster.lab.address(OUTSIDE)]);
+      assert.ok(versions['2']);
+    }
+  });
+
+  const write = folder(t);
+
+  await chapter('a release that answers its visitors with 500 is taken back', async () => {
+    const file = write(
+      'bad.yml',
+      'services:',
+      '  web: {image: shop/web:2, environment: {STATUS: 500}, deploy: {replicas: 3, x-route: "shop.example.com:8080",',
+      '    update_config: {parallelism: 0, monitor: 1s}}}',
+    );
+    const load = await site.visit('h1', { rate: 10 });
+    const { code, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', file, '--rollback-on-failure', 'shop');
+    assert.ok((await load.stop()).failed > 0);
+    assert.match(stderr, /has failed: service shop_web answers worse than before: \d+ of \d+ requests failed/);
+    assert.equal(code, 1);
+    const later = await site.visit('h2', { rate: 30 });
+    await later.answers(30);
+    await endWell([later]);
+  });
+
+  const deploy = (version: number, ports: string) => {
+    const common = `image: busybox, init: true, environment: {V: ${version}}`;
+    const path = write(
+      'app.yml',
+      'services:',
+      `  web: {${common}, command: sleep 1d, ports: [${ports}], x-pre-deploy: [sh, -c, 'sleep 1; test $$V != 3'],`,
+      '    deploy: {x-route: "app.internal:80", update_config: {monitor: 1s}}}',
+      `  worker: {${common}, command: sleep 1d, depends_on: [web], deploy: {update_config: {monitor: 1s}}}`,
+      `  init: {${common}, command: 'true', restart: on-failure, deploy: {update_config: {monitor: 2s}}}`,
+    );
+    return cluster.swarm('stack', 'deploy', '-c', path, '--timeout', '5m', 'app');
+  };
+
+  await chapter('a route takes the place of a published port, and no task restarts', async () => {
+    await deploy(1, '"8100:80"');
+    const ids = (): string[] => cluster.running('app_web').map(({ id }) => id);
+    const before = ids();
+    await deploy(1, '');
+    assert.deepEqual([ids(), cluster.service('app_web').endpoint?.ports ?? []], [before, []]);
+  });
+
+  await chapter('a changed service that exits with 0 is deployed, and workers wait for the migration', async () => {
+    await deploy(2, '');
+    await assert.rejects(deploy(3, ''), /app_worker: it waits for service app_web-pre-deploy, which has failed/);
+    assert.match(await cluster.swarm('exec', 'app_worker', 'env'), /^V=2$/m);
+  });
+});

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { toBatches } from '../../../agent/network/batches.js';
+import { planMtuErrors } from '../../../agent/network/mtu-errors.js';
+import { entry } from '../../../agent/network/program.js';
+import { readDevices } from '../../../agent/network/readback.js';
+import { tableText } from '../../../agent/network/table.js';
+import { Lab } from '../../lab/lab.js';
+import { foldersOf, INSTALLED } from '../../lab/software.js';
+import { available } from '../available.js';
+
+test('networks: the oldest supported nft accepts our table', async (t) => {
+  const software = { engine: INSTALLED, tools: 'bullseye', node: INSTALLED };
+  if (!(await available(t, foldersOf(software)))) return;
+  const lab = await Lab.up({ name: `tools-${process.pid}`, hosts: 1, owned: true, software });
+  t.after(() => lab.down());
+  assert.match(await lab.must('h1', ['nft', '--version']), / v0\.9\.8 /);
+  const chains = ['n2_10.0.1.2', 'p2_tcp_80', 'a2_127.0.0.1_udp_53', 'N2', 'P2', 'A2', 'from_c9'].map((name) => ({
+    key: entry.chain(name),
+    have: undefined,
+    want: '',
+  }));
+  const bridge = 'link add sw-1001 type bridge\nlink add vx-1001 master sw-1001 type vxlan id 4097 dstport 4789\n';
+  await lab.must('h1', ['ip', '-batch', '-'], { input: bridge });
+  const devices = readDevices(await lab.must('h1', ['ip', '-json', '-details', 'address', 'show']));
+  const errors = planMtuErrors({ devices, routes: [], chains: undefined });
+  await lab.must('h1', ['ip', '-batch', '-'], { input: [...errors.ip, ''].join('\n') });
+  const input = [tableText(), ...toBatches(chains).nft, ...errors.nft, ''].join('\n');
+  await lab.must('h1', ['sh', '-c', 'cat | nft -f -'], { input }); // nft reads files and pipes, but not sockets
+});

@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+import { Lab } from '../../lab/lab.js';
+import { until } from '../../lab/run.js';
+
+const stack = (more = ''): string => `
+services:
+  web:
+    image: busybox
+    command: [sleep, "100000"]
+    stop_grace_period: 0s
+    environment: { KEY: hunter2 }
+    secrets: [key]
+    deploy: { placement: { constraints: [node.hostname==h2] } }
+    ${more}
+secrets:
+  key: { file: key.txt }
+`;
+
+test('roles: swarm and the docker command get what their certificates allow, on a real engine', async (t) => {
+  const lab = await Lab.up({ name: `roles-${process.pid}`, hosts: 3, owned: true });
+  t.after(() => lab.down());
+  const dir = mkdtempSync(join(tmpdir(), 'roles-')); // visible on all hosts
+  t.after(() => rmSync(dir, { recursive: true }));
+  const file = join(dir, 'stack.yml');
+  writeFileSync(join(dir, 'key.txt'), 'the key');
+  writeFileSync(file, stack());
+  await lab.startSwarmd('h1', ['--api', ':2376']);
+  await lab.startSwarmd('h2');
+  await lab.swarm('h1', ['init', '--advertise-addr', lab.address('h1')]);
+  const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
+  await lab.swarm('h2', ['join', '--token', token, `${lab.address('h1')}:2377`]);
+  await lab.swarm('h1', ['stack', 'deploy', '-c', file, 'bank']);
+  await lab.must('h1', [
+    'docker',
+    'volume',
+    'create',
+    '-o',
+    'type=cifs',
+    '-o',
+    'device=//x',
+    '-o',
+    'o=password=hunter2',
+    'nas',
+  ]);
+
+  /** Returns what runs a line of the shell on h3, which is no member. */
+  const holder = async (name: string, ...rights: string[]) => {
+    const folder = (await lab.swarm('h1', ['access', 'add', name, ...rights, '--out', join(dir, name)])).trim();
+    const host = `tcp://${lab.address('h1')}:2376`;
+    const ofDocker = { DOCKER_HOST: host, DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: folder };
+    const env = { ...ofDocker, SWARM_HOST: host, SWARM_CREDENTIALS: folder, SWARM_AUTHOR: 'job-7' };
+    const run = (line: string) => lab.exec('h3', ['bash', '-o', 'pipefail', '-c', `cd ${dir} && ${line}`], { env });
+    return {
+      run,
+      does: async (line: string): Promise<string> => {
+        const { code, stdout, stderr } = await run(line);
+        assert.equal(code, 0, `${line}: ${stderr}`);
+        return stdout.trim();
+      },
+      isRefused: async (line: string, why: RegExp): Promise<void> => {
+        const { code, stdout, stderr } = await run(line);
+        assert.notEqual(code, 0, line);
+        assert.match(stdout + stderr, why, line);
+      },
+    };
+  };
+  const ci = await holder('ci', '--role', 'deploy', '--stack', 'shop,blog');
+  const vera = await holder('vera', '--role', 'view');
+  await until('the API is served', async () => (await vera.run('docker version')).code === 0);
+
+  await t.test('deploy works in its own stacks', async () => {
+    await ci.does('swarm stack deploy -c stack.yml shop');
+    await ci.does('docker stack deploy --detach=false -c stack.yml blog');
+    for (const line of ['swarm exec shop_web', 'docker exec blog_web.1'])
+      assert.equal(await ci.does(`${line} cat /run/secrets/key`), 'the key');
+    assert.match(await ci.does('swarm top shop_web'), /sleep 100000/);
+    assert.match(await ci.does('swarm service inspect shop_web'), /KEY=hunter2/);
+    writeFileSync(join(dir, 'key.txt'), 'another key');
+    await ci.does('swarm stack deploy -c stack.yml shop && swarm stack rollback shop');
+    await ci.does('swarm service scale shop_web=2 && swarm stack stop shop && swarm stack start shop');
+    assert.match(await vera.does('swarm timeline shop'), /ci \(job-7\)/);
+    await ci.does('docker stack rm blog');
+  });
+
+  await t.test('deploy reaches neither a host nor another stack', async () => {
+    writeFileSync(join(dir, 'root.yml'), stack('volumes: ["/:/host"]'));
+    await ci.isRefused('swarm stack deploy -c root.yml shop', /shop_web: it mounts \/ of its node/);
+    await ci.isRefused('docker stack deploy -c root.yml blog', /blog_web: it mounts \/ of its node/);
+    for (const line of ['swarm stack deploy -c stack.yml bank', 'swarm stack rm bank', 'swarm exec bank_web id'])
+      await ci.isRefused(line, /ci may change only the stacks shop, blog/);
+    await ci.isRefused('docker exec bank_web.1 id', /ci may change only/);
+    for (const line of [
+      'swarm exec --privileged shop_web id',
+      'docker run --rm busybox id',
+      'swarm join-token worker',
+      'swarm backup stolen',
+      'swarm access add more --role admin',
+    ])
+      await ci.isRefused(line, /needs the role admin/);
+
+    const images = () => lab.must('h2', ['docker', 'images', '-q', 'proxy:3']);
+    await lab.must('h3', ['docker', 'tag', 'busybox', 'proxy:3']);
+    await lab.must('h3', ['docker', 'save', '-o', join(dir, 'image.tar'), 'proxy:3']);
+    await ci.isRefused('docker -H $DOCKER_HOST/node/h2 load -i image.tar', /and not the image proxy:3/);
+    assert.equal(await images(), '');
+  });
+
+  await t.test('view reads, and sees no password', async () => {
+    const reads = [
+      ...['status', 'info', 'node ls', 'node ps h2', 'service ls', 'stack ls', 'stack ps bank', 'stack history bank'],
+      ...['service inspect bank_web', 'service inspect --pretty bank_web', 'service history bank_web', 'logs bank_web'],
+      ...['task why bank_web.1', 'timeline', 'stats --no-stream', 'secret ls', 'network ls', 'volume ls', 'alert ls'],
+    ].map((words) => `swarm ${words}`);
+    for (const line of [
+      ...reads,
+      'docker service inspect bank_web',
+      'docker stack ps bank',
+      'docker info',
+      'curl -fsS --cacert vera/ca.pem --cert vera/cert.pem --key vera/key.pem ${DOCKER_HOST/tcp/https}/volumes | grep nas',
+    ])
+      assert.doesNotMatch(await vera.does(line), /hunter2|SWMTKN/, line);
+    for (const line of ['swarm service scale bank_web=0', 'swarm exec bank_web id', 'docker service rm bank_web'])
+      await vera.isRefused(line, /needs the role deploy, and vera has the role view/);
+  });
+
+  await t.test('one certificate is revoked, and the other stays', async () => {
+    assert.match(await lab.swarm('h1', ['access', 'ls']), /ci +deploy +shop, blog +certificate/);
+    await lab.swarm('h1', ['access', 'revoke', 'ci']);
+    for (const line of ['swarm service ls', 'docker service ls'])
+      await ci.isRefused(line, /the certificate of ci was revoked/);
+    await vera.does('swarm service ls');
+  });
+});

@@ -1,0 +1,81 @@
+/** The state and the backups that a version without marks has written, and its running database. */
+import assert from 'node:assert/strict';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { loadImage } from '../../images/load.js';
+import { resticImage } from '../../images/restic.js';
+import { releaseOf } from '../../lab/release.js';
+import { until } from '../../lab/run.js';
+import { available } from '../available.js';
+import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+import { Ledger } from '../ledger.js';
+
+const WITHOUT_MARKS = '4d6771e6';
+
+test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its backups open', async (t) => {
+  const [old, restic] = (await available(t, Promise.all([releaseOf(WITHOUT_MARKS), resticImage()]))) ?? [];
+  if (old === undefined || restic === undefined) return;
+  const cluster = await Cluster.up(t, 2, 0);
+  const { lab } = cluster;
+  for (const { name } of lab.hosts) lab.install(name, old);
+  await cluster.form(2, 1);
+  await Promise.all([cluster.waitLongForNodes(), loadImage(lab, restic)]);
+  const password = folder(t)('password', 'a long password');
+  const managers = join(dirname(folder(t)('empty')), 'managers');
+  await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+  const settings = { 'x-backup': { to: 'vault', method: 'live' } };
+  const db = await Ledger.start(t, cluster, 'shop', { on: 'h1', settings });
+  await cluster.swarm('volume', 'move', db.name, 'h2');
+  const backedUp = db.confirmed;
+  await cluster.swarm('volume', 'backup', db.name);
+  await cluster.swarm('backup', managers);
+
+  const chapter = chapters(t);
+  const upgrade = async (host: string): Promise<void> => {
+    lab.install(host);
+    await lab.kill(host, 'swarmd', 'SIGTERM');
+    await lab.startSwarmd(host);
+    await cluster.until(`${host} is upgraded`, () => cluster.node(host).description?.feature_level === FEATURE_LEVEL);
+  };
+  const isMarked = async (): Promise<boolean> =>
+    (await lab.exec('h2', ['test', '-s', join(dirname(db.folder), 'swarm-mark')])).code === 0;
+
+  await chapter('the new manager restarts the task on the old worker', async () => {
+    const before = await cluster.containers('h2', db.name);
+    await upgrade('h1');
+    await db.hasAllOn('h2');
+    assert.deepEqual(await cluster.containers('h2', db.name), before);
+    await cluster.swarm('service', 'update', '--force', db.name);
+    await db.hasAllOn('h2');
+  });
+
+  await chapter('the upgraded worker marks the volume, and no task stops', async () => {
+    const before = await cluster.containers('h2', db.name);
+    await upgrade('h2');
+    await until('the volume has a mark', isMarked);
+    await db.hasAllOn('h2');
+    assert.deepEqual([await cluster.containers('h2', db.name), await db.status()], [before, '']);
+    assert.match(await cluster.swarm('volume', 'ls'), /^h1 +shop_db .* stale/m);
+  });
+
+  await chapter('the old backup of the managers is restored, and the task returns to its data', async () => {
+    const ids = cluster.tasks(db.name).map(({ id }) => id);
+    await lab.kill('h1', 'swarmd');
+    await lab.must('h1', ['rm', '-r', '/var/lib/swarm']);
+    await cluster.swarm('restore', '--advertise-addr', cluster.address('h1'), managers);
+    for (const { id, manager_status, description } of cluster.nodes)
+      if (description?.hostname === 'h1' && !manager_status) await cluster.swarm('node', 'rm', '--force', id);
+    await cluster.until('a new task runs', () => cluster.running(db.name).some(({ id }) => !ids.includes(id)));
+    await db.hasAllOn('h2');
+  });
+
+  await chapter('the old backup of the volume is restored', async () => {
+    await cluster.swarm('volume', 'restore', '--replace', db.name);
+    await db.runsOn('h2');
+    const missing = await db.missingOn('h2');
+    assert.ok(missing.length > 0 && !missing.some((id) => backedUp.includes(id)));
+  });
+});
