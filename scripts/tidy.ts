@@ -1,7 +1,7 @@
 import { generatedDocs } from './docs/generated.js';
 import { checkCalls } from './tidy/calls.js';
 import { checkGeneratedDocs, checkGeneratedTypes } from './tidy/generated.js';
-import { checkFileLists } from './tidy/file-lists.js';
+import { checkNamedFiles } from './tidy/named-files.js';
 import { checkImports } from './tidy/imports.js';
 import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
@@ -26,7 +26,7 @@ const checks = [
   checkWords,
   checkNames,
   checkPages,
-  checkFileLists,
+  checkNamedFiles,
   checkLinks,
   checkUnused,
   checkGeneratedTypes,

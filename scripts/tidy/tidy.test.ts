@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { checkCalls } from './calls.js';
 import { checkGeneratedDocs, compareGenerated } from './generated.js';
-import { checkFileLists } from './file-lists.js';
+import { checkNamedFiles } from './named-files.js';
 import { checkImports } from './imports.js';
 import { checkLinks } from './links.js';
 import { checkNames } from './names.js';
@@ -58,16 +58,13 @@ test('names: retired words are found in identifiers and file names, but not insi
   );
 });
 
-test('file lists: named files exist, and a table of files is complete', () => {
-  const findings = checkFileLists([
+test('named files: those that a page names exist, and it need not name all', () => {
+  const findings = checkNamedFiles([
     file('lib/README.md', '| file | what |', '| `a.ts`, `gone.ts` | see `raft/core.ts` |'),
     file('raft/README.md', 'No table.'),
     ...['lib/a.ts', 'lib/b.ts', 'lib/b.test.ts', 'lib/deeper/c.ts', 'raft/core.ts'].map((path) => file(path)),
   ]);
-  assert.deepEqual(lines(findings), [
-    'lib/README.md:2: names gone.ts, which does not exist',
-    'lib/README.md:1: its table of files lacks b.ts',
-  ]);
+  assert.deepEqual(lines(findings), ['lib/README.md:2: names gone.ts, which does not exist']);
 });
 
 test('shape: length, depth, names', () => {
