@@ -14,6 +14,7 @@ import { parseListenAddr } from '../../proto/rpc/address.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { NetworkSpec, Node, Route, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
+import { hasTarget } from './targets.js';
 
 export interface Named {
   name: string;
@@ -182,6 +183,7 @@ export class OwnStacks {
   #mayUse(use: Use): boolean {
     const { kind, name } = use;
     if (kind === 'port' && this.#isOpen(Number(name))) return true;
+    if (kind === 'target') return this.#isShared(kind, name) || hasTarget(this.#view, this, name);
     if (use.isPrefix) return this.has(this.#stackByName(name)) && !this.#beginsOtherStack(name);
     const [stored, named] = [this.#stored(use), this.#stored({ kind, name })];
     if (kind === 'network' && !stored && ID.test(name)) return true;
@@ -216,7 +218,7 @@ export class OwnStacks {
   }
 
   #stored({ kind, name, id = name }: Use): Named | undefined {
-    if (kind === 'port' || kind === 'volume') return undefined;
+    if (kind === 'port' || kind === 'volume' || kind === 'target') return undefined;
     const table = this.#view[`${kind}s`];
     return (table.get(id) ?? table.byName(name))?.spec;
   }

@@ -14,7 +14,7 @@ import type {
 import { isEngineNetwork } from '../network/needs.js';
 import { hasOwnCertificate, type SecretName } from '../route/secrets.js';
 
-export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host'] as const;
+export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host', 'target'] as const;
 
 /** Something that a specification uses. Only the store knows whose it is. */
 export interface Use {
@@ -201,11 +201,15 @@ function ofVolume(source: string, service: string): Finding {
     : `names the volume ${source} by a template other than .Service.Name, .Task.Slot or .Node.ID`;
 }
 
-/** A policy may delete the volume's backups, and its commands run in the tasks of the service that it names. */
+/**
+ * A policy may delete the volume's backups, and its commands run in the tasks of the service that it names. The volume's
+ * node gets the keys of its target.
+ */
 function ofPolicy({ source, backup }: VolumePolicy, service: string): Finding[] {
   const volume = ofVolume(source, service);
   return [
     typeof volume === 'string' ? volume : { ...volume, isChanged: true },
     ...(backup?.service ? [{ kind: 'service', name: backup.service } as const] : []),
+    ...(backup ? [{ kind: 'target', name: backup.target } as const] : []),
   ];
 }
