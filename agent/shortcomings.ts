@@ -2,12 +2,12 @@
  * Finds out what this host lacks to be a node, for `swarm node inspect`. The check starts programs, and hosts seldom
  * change. So it runs after the start, each hour, and when another part of the agent notices a change.
  */
-import type { Clock, Millis } from '../lib/clock.js';
+import { HOUR, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import { pause } from './pause.js';
 
-const PERIOD: Millis = 3_600_000;
+const PERIOD: Millis = HOUR;
 /**
  * Longest time that the first check waits for a session. After a crash of the daemon, the node is down unless it has
  * one within seconds, and the check's programs would delay it.

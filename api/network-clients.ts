@@ -2,14 +2,14 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { parseTime, rfc3339, type Clock, type Millis } from '../lib/clock.js';
+import { HOUR, parseTime, rfc3339, type Clock, type Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { asAuthor } from '../proto/rpc/author.js';
 import type { Holder } from '../proto/rpc/caller.js';
 
-const WARN_EVERY: Millis = 3_600_000;
+const WARN_EVERY: Millis = HOUR;
 
 interface Options {
   /** Throws while this host is not a manager. */

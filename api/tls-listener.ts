@@ -7,7 +7,7 @@ import { createServer, type Server, type ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import type { TLSSocket } from 'node:tls';
-import { type Cancel, type Clock, type Millis } from '../lib/clock.js';
+import { DAY, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
@@ -30,7 +30,7 @@ const RETRY: Millis = 1_000;
 const SILENCE: Millis = 120_000;
 /** Errors of a host that has no manager, and will get none by itself. */
 const NO_MANAGER = ['NOT_A_MANAGER', 'NO_MANAGER', 'NODE_REMOVED'] as const;
-const RENEW_EVERY: Millis = 24 * 3_600_000;
+const RENEW_EVERY: Millis = DAY;
 /** The answer of Go's servers. The docker command shows it instead of "EOF". */
 const NOT_TLS =
   'HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n' +

@@ -1,13 +1,12 @@
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
-import type { Millis } from '../lib/clock.js';
+import { DAY, MINUTE, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
-import { DAY } from '../lib/time-zone.js';
 import { sizeOf } from '../manager/sealed-db.js';
 import { UsageWorld } from '../manager/testing/usage.js';
-import { Block, keyOf, MINUTE } from '../manager/usage/history/block.js';
+import { Block, keyOf } from '../manager/usage/history/block.js';
 import { pointOfMinute } from '../manager/usage/history/point.js';
 import type { UsageBlock } from '../proto/gen/swarm/v1/UsageBlock.js';
 

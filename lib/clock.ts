@@ -1,6 +1,11 @@
 /** Milliseconds. A point in time counts from the Unix epoch. */
 export type Millis = number;
 
+export const SECOND: Millis = 1_000;
+export const MINUTE: Millis = 60 * SECOND;
+export const HOUR: Millis = 60 * MINUTE;
+export const DAY: Millis = 24 * HOUR;
+
 /** Nanoseconds, the unit of durations in specs (Docker Engine API). */
 export type Nanos = number;
 

@@ -1,4 +1,5 @@
 import type { Millis } from './clock.js';
+import { formatBytes } from './format.js';
 
 /** Returns a duration in the words of Docker's lists: "About a minute", "3 hours". */
 export function humanDuration(ms: Millis): string {
@@ -19,13 +20,8 @@ export function humanDuration(ms: Millis): string {
 }
 
 /** Returns a size in units of 1024 with four digits, such as "1.938GiB". */
-export function bytesSize(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-  let unit = 0;
-  let size = bytes;
-  for (; size >= 1024 && unit < units.length - 1; unit++) size /= 1024;
-  return `${Number(size.toPrecision(4))}${units[unit]}`;
-}
+export const bytesSize = (bytes: number): string =>
+  formatBytes(bytes, { round: (value) => String(Number(value.toPrecision(4))), space: '' });
 
 /** Returns a word of the API as Docker's lists show it: "Running" for "running". */
 export function capital(word: string): string {

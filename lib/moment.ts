@@ -1,6 +1,5 @@
 /** Points in time as users write them, in flags and in the page's address. */
-import { parseTime, type Millis } from './clock.js';
-import { DAY } from './time-zone.js';
+import { DAY, parseTime, type Millis } from './clock.js';
 import { parseDuration } from './units.js';
 
 export const MOMENT_FORMS = 'a time such as 2026-01-02T15:04:05Z, or a duration such as 10m or 1h30m before now';

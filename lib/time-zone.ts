@@ -1,11 +1,11 @@
-/** Time zones, by the rules that are built into Node.js. */
-import type { Millis } from './clock.js';
+/**
+ * Time zones, by the rules that are built into Node.js. No zone changes its clocks twice within two days, or by more
+ * than a day.
+ */
+import { DAY, type Millis } from './clock.js';
 
 /** Returns how far the clocks of a zone are ahead of UTC at a moment. */
 export type Zone = (at: Millis) => Millis;
-
-/** No zone changes its clocks twice within two days, or by more than a day. */
-export const DAY: Millis = 86_400_000;
 
 const OFFSET = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?$/;
 /** By names in lower case, of which there are a few hundred. A format is expensive to create. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { must } from './assert.js';
-import { rfc3339 } from './clock.js';
-import { DAY, zoneNamed, type Zone } from './time-zone.js';
+import { DAY, rfc3339 } from './clock.js';
+import { zoneNamed, type Zone } from './time-zone.js';
 import { parseZoneFile } from './zone-file.js';
 import { zoneFileWith } from './testing/zone-file.js';
 

@@ -1,10 +1,9 @@
 /** Reads the rules of a time zone from a file below /usr/share/zoneinfo (TZif, RFC 8536). Pure. */
-import type { Millis } from './clock.js';
-import { DAY, type Zone } from './time-zone.js';
+import { DAY, HOUR, type Millis } from './clock.js';
+import type { Zone } from './time-zone.js';
 
 const HEADER_BYTES = 44;
 const TYPE_BYTES = 6;
-const HOUR: Millis = 3_600_000;
 
 /** Returns undefined if the file is damaged, or has a form that today's zones do not use. */
 export function parseZoneFile(file: Buffer): Zone | undefined {

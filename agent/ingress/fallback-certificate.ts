@@ -1,7 +1,5 @@
-import type { Millis } from '../../lib/clock.js';
+import { DAY, type Millis } from '../../lib/clock.js';
 import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
-
-const DAY: Millis = 86_400_000;
 
 /** Returns a certificate and its key that stand for no site. With it, health checks and answers to unknown names work. */
 export async function fallbackPem(now: Millis): Promise<string> {

@@ -1,7 +1,6 @@
-import { rfc3339, type Clock, type Millis, type Nanos } from '../../lib/clock.js';
+import { DAY, rfc3339, type Clock, type Millis, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { MOMENT_FORMS, momentOf, spanOf } from '../../lib/moment.js';
-import { DAY } from '../../lib/time-zone.js';
 import * as units from '../../lib/units.js';
 
 /**

@@ -1,3 +1,4 @@
+import { counted } from '../../lib/format.js';
 import type { Backup } from '../../proto/backup-file.js';
 
 /** Describes a backup for people. `more`: further lines. The digest has its own line, for scripts. */
@@ -75,5 +76,3 @@ function comeback(names: readonly string[], majority: number): string {
     `Before swarmd starts there, run ${FORGET}. Where it runs already, stop it first.\n`
   );
 }
-
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;

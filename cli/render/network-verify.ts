@@ -1,3 +1,4 @@
+import { counted } from '../../lib/format.js';
 import type { NodeNetworks } from '../../proto/gen/swarm/v1/NodeNetworks.js';
 import { toApiJson, toTemplateValue } from '../../proto/api-json.js';
 import { parseTemplate } from './template.js';
@@ -20,13 +21,11 @@ function describe(node: NodeNetworks): string[] {
   const { hostname, node_id, facts, missing, surplus, err } = node;
   const name = hostname || node_id;
   if (err !== '') return [`${name}: ${err}`];
-  if (isAsItShouldBe(node)) return [`${name}: ok, ${count(facts, 'fact')}`];
+  if (isAsItShouldBe(node)) return [`${name}: ok, ${counted(facts, 'fact')}`];
   return [
-    `${name}: ${count(missing.length + surplus.length, 'difference')}, of ${count(facts, 'fact')}`,
+    `${name}: ${counted(missing.length + surplus.length, 'difference')}, of ${counted(facts, 'fact')}`,
     ...missing.map((line) => `  missing: ${line}`),
     ...surplus.map((line) => `  surplus: ${line}`),
   ];
 }
-
-const count = (number: number, thing: string): string => `${number} ${thing}${number === 1 ? '' : 's'}`;
 const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');

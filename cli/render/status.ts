@@ -1,7 +1,7 @@
 /** The screen of `swarm status`. */
 import { parseTime } from '../../lib/clock.js';
+import { counted, formatSpan } from '../../lib/format.js';
 import { silencedText } from '../../model/health/muting.js';
-import { counted, spanText } from '../../model/health/times.js';
 import { errorsText, latencyText } from '../../lib/answer-words.js';
 import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
 import { beyondTitle, lastingText } from '../../lib/trouble-words.js';
@@ -30,7 +30,7 @@ export function renderStatus(health: Health, trunc: boolean): string {
     const [lead, ...others] = problems;
     const marks = [
       severity,
-      ...(since ? [lastingText({ since, until }, now, spanText)] : []),
+      ...(since ? [lastingText({ since, until }, now, formatSpan)] : []),
       ...(is_muted ? ['no alerts'] : []),
     ];
     return [
@@ -63,7 +63,7 @@ function trialLines({ service, stable, canary }: Trial): string[] {
     answers.requests === 0
       ? `  ${side}: no requests`
       : `  ${side}: ${counted(answers.requests, 'request')}, errors ${errorsText(answers)}, latency ${latencyText(answers)}`;
-  const title = `Canaries of ${service}, in the last ${spanText(canary.seconds * 1000)}:`;
+  const title = `Canaries of ${service}, in the last ${formatSpan(canary.seconds * 1000)}:`;
   return ['', title, line('canary', canary), line('stable', stable)];
 }
 
@@ -77,6 +77,6 @@ function countsText(counts: NonNullable<Health['counts']>): string {
 
 function silenceLine(silence: Silence, now: number): string {
   const { until, author, comment } = silence;
-  const rest = spanText(parseTime(until) - now);
+  const rest = formatSpan(parseTime(until) - now);
   return `${silencedText(silence)}, for another ${rest}${author && `, by ${author}`}${comment && `: ${comment}`}`;
 }

@@ -1,5 +1,6 @@
 /** The timeline as text: a heading for each day, and a line for each item with its details below. */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { plural } from '../../lib/format.js';
 import type { Zone } from '../../lib/time-zone.js';
 import { briefly } from '../../model/timeline/briefly.js';
 import { sentenceOf, toneOf, type Tone } from '../../model/timeline/sentences.js';
@@ -120,7 +121,7 @@ export class TimelineText {
     const shown = all.slice(from, to).map((line) => (details ? line : ellipsis(line, LINE_WIDTH)));
     const lines = shown.map((line) => `| ${line.replaceAll('\t', '    ')}`.trimEnd());
     const more = (count: number, where: string): string[] =>
-      count > 0 ? [`${count} ${where} ${count === 1 ? 'line' : 'lines'} (--details)`] : [];
+      count > 0 ? [`${count} ${where} ${plural(count, 'line')} (--details)`] : [];
     return [...more(from, 'earlier'), ...lines, ...more(all.length - to, 'later')];
   }
 

@@ -1,5 +1,5 @@
 /** Limits of access by name and role. */
-const DAY = 24 * 3_600_000;
+import { DAY } from '../clock.js';
 
 export const access = {
   /** How long a sign-in lasts, unless its link says otherwise. */

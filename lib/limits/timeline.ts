@@ -1,5 +1,6 @@
+import { DAY } from '../clock.js';
+
 const MIB = 2 ** 20;
-const DAY = 24 * 3_600_000;
 
 /** Limits of the timeline, and of the databases for history. docs/internals/timeline.md explains them. */
 export const timeline = {

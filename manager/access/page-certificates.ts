@@ -1,5 +1,5 @@
 /** Certificates with which a manager serves the page. It signs them from its own copy, so that it needs no majority. */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { DAY, type Clock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.js';
@@ -7,7 +7,7 @@ import { signerOf } from '../ca/cluster.js';
 import { createRoot, issueForApi, type Root } from '../ca/issue.js';
 import type { Store } from '../store/types.js';
 
-const LIFETIME: Millis = 30 * 24 * 3_600_000;
+const LIFETIME: Millis = 30 * DAY;
 
 /** In PEM, as TLS servers take them. */
 export interface KeyPair {

@@ -5,12 +5,13 @@
  * Writes: the cluster, and a notice for the channels that got no such report.
  */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import { capital } from '../../lib/human.js';
 import { newId } from '../../lib/id.js';
 import { OUTAGES_LEVEL } from '../../model/features/table.js';
 import { activeSilences } from '../../model/health/muting.js';
 import { lengthOf, outageText, WAS_DOWN } from '../../model/health/outage.js';
-import { spanText, timesOf } from '../../model/health/times.js';
+import { timesOf } from '../../model/health/times.js';
 import { makeNotice } from '../../proto/alert-objects.js';
 import type { Downtime } from '../../proto/gen/swarm/v1/Downtime.js';
 import type { Notice } from '../../proto/types.js';
@@ -102,7 +103,7 @@ const noticeOf = (outage: Downtime, id: string, channel_ids: string[]): Notice =
     rule: WAS_DOWN,
     severity: 'critical',
     since: outage.from,
-    title: `The swarm was down for ${spanText(lengthOf(outage))}`,
+    title: `The swarm was down for ${formatSpan(lengthOf(outage))}`,
     text: `${capital(outageText(outage))}. Containers on hosts that stayed up kept running, but none was replaced.\nUse "swarm timeline --problems" to see what was hurt.`,
     channel_ids,
   });

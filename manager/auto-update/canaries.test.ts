@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
-import { canariesOf, canaryWorld, imageOf, MINUTE, phaseOf, rest, stableOf } from '../testing/canary.js';
+import { canariesOf, canaryWorld, imageOf, phaseOf, rest, stableOf } from '../testing/canary.js';
 import { AutoUpdater } from './auto-update.js';
 
 const digest = (version: number): string => `sha256:${String(version).repeat(64)}`;

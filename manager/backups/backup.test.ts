@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
+import { DAY, HOUR, MINUTE, rfc3339 } from '../../lib/clock.js';
 import { metricsText, printers } from '../../lib/metrics.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
 import { setStopped } from '../control/stop-start.js';
 import { BACKUP_METRICS } from '../metrics/backups.js';
 import { SERVICE_STOPPED } from '../orchestrator/plan.js';
-import { BackupWorld, DAY, HOUR, MINUTE, NEVER } from './testing/backup-world.js';
+import { BackupWorld, NEVER } from './testing/backup-world.js';
 
 const isSecondPass = (request: object): boolean => JSON.stringify(request).includes('"atRest":true');
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { HOUR, MINUTE } from '../../lib/clock.js';
 import { stale, withTrueCopy } from '../../model/volume/copies.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import { awaitsVolume } from '../volumes/waits.js';
-import { BackupWorld, HOUR, MINUTE } from './testing/backup-world.js';
+import { BackupWorld } from './testing/backup-world.js';
 
 const RESTORE: VolumePolicyInput = { on_loss: 'restore', backup: { target: 'vault', method: 'live' } };
 

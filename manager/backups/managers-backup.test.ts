@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { DAY, MINUTE } from '../../lib/clock.js';
 import { managersBackupProblems } from '../../model/volume/backup-health.js';
 import { makeBackupTarget } from '../../proto/objects.js';
-import { BackupWorld, DAY, MINUTE } from './testing/backup-world.js';
+import { BackupWorld } from './testing/backup-world.js';
 
 async function scheduled(prepare?: (world: BackupWorld) => void): Promise<BackupWorld> {
   const world = await BackupWorld.open();

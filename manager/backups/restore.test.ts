@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseTime, rfc3339 } from '../../lib/clock.js';
+import { DAY, HOUR, parseTime, rfc3339 } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { copyOn, stale, withCopy } from '../../model/volume/copies.js';
 import { makeSecret, makeService } from '../../proto/objects.js';
-import { BackupWorld, DAY, HOUR, NEVER } from './testing/backup-world.js';
+import { BackupWorld, NEVER } from './testing/backup-world.js';
 
 /** Returns a world with a backup of "rows", whose volume has "later rows" by now. */
 async function backedUp(): Promise<BackupWorld> {

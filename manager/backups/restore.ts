@@ -1,7 +1,8 @@
 /** The steps of a restore, and of its test. */
 import { must } from '../../lib/assert.js';
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { MINUTE, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { formatSpan } from '../../lib/format.js';
 import { bytesSize } from '../../lib/human.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -188,12 +189,7 @@ function labelsOf(view: StoreView, { name }: Volume): Record<string, string> {
 const described = ({ snapshot, time, suspect }: StoredBackup, now: Millis): string =>
   `the ${suspect ? 'suspect ' : ''}backup ${shortSnapshot(snapshot)} of ${time.replace(/\.\d+/, '')} (${age(now - parseTime(time))} old)`;
 
-function age(ms: Millis): string {
-  const minutes = Math.max(0, Math.round(ms / 60_000));
-  if (minutes < 2) return 'about a minute';
-  if (minutes < 120) return `${minutes} minutes`;
-  return minutes < 48 * 60 ? `${Math.round(minutes / 60)} hours` : `${Math.round(minutes / 1440)} days`;
-}
+const age = (ms: Millis): string => (ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms));
 
 /** Says where the data is that the restore has replaced. */
 function oldData(

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { DAY, HOUR, MINUTE } from '../../lib/clock.js';
 import { metricsText, printers } from '../../lib/metrics.js';
 import { MARKS_LEVEL } from '../../model/features/table.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
@@ -7,7 +8,7 @@ import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeBackupTarget, makeNode, makeService } from '../../proto/objects.js';
 import { BACKUP_METRICS } from '../metrics/backups.js';
-import { BackupWorld, DAY, HOUR, MINUTE, NEVER, VAULT } from './testing/backup-world.js';
+import { BackupWorld, NEVER, VAULT } from './testing/backup-world.js';
 
 const FULL = 'x'.repeat(4000);
 const DUMP: BackupPolicyInput = { method: 'dump', dump: ['pg_dump'], load: ['psql'] };

@@ -1,7 +1,7 @@
 /** Creates certificates: the root's, once, and those of nodes. Callers pass the root and its key. */
 import type { webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { Millis } from '../../lib/clock.js';
+import { HOUR, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
@@ -26,7 +26,6 @@ import {
   X509CertificateGenerator,
 } from '../../proto/x509.js';
 
-const HOUR: Millis = 3_600_000;
 const ROOT_LIFETIME: Millis = 20 * 365 * 24 * HOUR; // swarmkit's
 /** Certificates become valid before they are created, so that a node whose clock is behind can use its own at once. */
 const BACKDATE: Millis = HOUR;

@@ -5,7 +5,7 @@
  * new root. Pure, except for the creation of keys.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { DAY, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
@@ -23,7 +23,7 @@ import { signNextRoot, type SignOptions } from './sign.js';
 import { rotateJoinToken } from './tokens.js';
 
 /** As in swarmkit. A root that expires sooner would soon have to be rotated again. */
-const LIFETIME_MIN: Millis = 365 * 24 * 3_600_000;
+const LIFETIME_MIN: Millis = 365 * DAY;
 
 /**
  * Returns a rotation to the requested root. `cluster`: with its new specification. Throws ROOT_INVALID, EXTERNAL_CA.

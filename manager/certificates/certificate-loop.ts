@@ -7,7 +7,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { Turns } from '../../lib/turns.js';
 import { issuerAt } from '../../model/route/certificate-report.js';
 import { formerSite } from '../../model/route/former-certificate.js';
@@ -21,7 +21,7 @@ import { keysOfIssuer, newKey, signOwn } from './issuers.js';
 import { Lookout } from './lookout.js';
 import { nextStep, type Job, type Step } from './next-step.js';
 import { OrderRun, withNewOrder } from './order.js';
-import { HOUR, lastOutage, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
+import { lastOutage, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
 import type { Probe } from './probe.js';
 import { wishFor, type Wish } from './wish.js';
 import { write, type Writes } from './write.js';

@@ -1,12 +1,12 @@
 /** A certificate that has arrived, and the time of its renewal. */
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { DAY, HOUR, MINUTE, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import type { Random } from '../../lib/random.js';
 import type { SitePem } from '../../model/route/certificate-pem.js';
 import { lifetimeOf, renewalByLifetime, validityOf } from '../../model/route/certificate-times.js';
 import type { IssuedCertificate, SiteCertificate } from '../../proto/types.js';
 import { AuthorityKeyIdentifierExtension, X509Certificate } from '../../proto/x509.js';
 import type { Advice } from './authority.js';
-import { DAY, HOUR, MINUTE, withExpense } from './pace.js';
+import { withExpense } from './pace.js';
 
 const ADVICE_EVERY: Millis = 12 * HOUR;
 

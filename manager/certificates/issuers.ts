@@ -1,6 +1,6 @@
 /** The keys of issuers, and the certificates that the cluster's own authority signs. */
 import { assert } from '../../lib/assert.js';
-import type { Millis } from '../../lib/clock.js';
+import { DAY, type Millis } from '../../lib/clock.js';
 import type { Random } from '../../lib/random.js';
 import { readSitePem } from '../../model/route/certificate-pem.js';
 import type { IssuedCertificate, Issuer } from '../../proto/types.js';
@@ -8,7 +8,6 @@ import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.j
 import { createRoot, issueForApi } from '../ca/issue.js';
 import { thumbprintOf } from './acme/jws.js';
 import { issuedFrom } from './issued.js';
-import { DAY } from './pace.js';
 import { isInternal, type Wish } from './wish.js';
 
 const OWN_LIFETIME: Millis = 90 * DAY;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY, HOUR, MINUTE, SECOND } from '../../lib/clock.js';
 import { AuthorityFailure } from './authority.js';
-import { DAY, HOUR, MINUTE, SECOND } from './pace.js';
 import { World } from './testing/world.js';
 
 const SHOP = 'shop.example.com';

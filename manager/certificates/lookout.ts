@@ -1,9 +1,9 @@
 /** Remembers what this leader has seen of each host, and sets the time of the next look. */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { HOUR, MINUTE, type Clock, type Millis } from '../../lib/clock.js';
 import type { SiteCertificate } from '../../proto/types.js';
 import type { Store } from '../store/types.js';
 import type { Look, Seen } from './next-step.js';
-import { HOUR, MINUTE, pauseAfter } from './pace.js';
+import { pauseAfter } from './pace.js';
 import type { Probe } from './probe.js';
 import { look, nodeAddressesAmong } from './sight.js';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '../../lib/assert.js';
+import { HOUR, MINUTE, SECOND } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';
-import { HOUR, MINUTE, SECOND } from './pace.js';
 import { NODES, SILENT, World, WRONG } from './testing/world.js';
 
 const SHOP = 'shop.example.com';

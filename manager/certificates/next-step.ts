@@ -1,12 +1,12 @@
 /** Decides what to do next for one host. */
 import { isDeepStrictEqual } from 'node:util';
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { DAY, HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import type { SitePem } from '../../model/route/certificate-pem.js';
 import { isStaging } from '../../model/route/settings.js';
 import type { CertificateOrder } from '../../proto/gen/swarm/v1/CertificateOrder.js';
 import type { IssuedCertificate, Issuer, SiteCertificate } from '../../proto/types.js';
 import { inherited } from './issued.js';
-import { DAY, holdOf, HOUR, lastValidation, retryAtOf, VALIDATIONS, type Hold } from './pace.js';
+import { holdOf, lastValidation, retryAtOf, VALIDATIONS, type Hold } from './pace.js';
 import { CLEAR, type Sight } from './sight.js';
 import { isInternal, type Wish } from './wish.js';
 

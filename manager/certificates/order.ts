@@ -2,7 +2,7 @@
  * Takes an order one request further. The authority knows how far the order is, so each step begins by reading it. A
  * request that changes something there is sent only once the store has its step.
  */
-import { parseTime, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { HOUR, MINUTE, parseTime, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { covers, readSitePem } from '../../model/route/certificate-pem.js';
 import type { CertificateOrder } from '../../proto/gen/swarm/v1/CertificateOrder.js';
 import type { SiteCertificate } from '../../proto/types.js';
@@ -10,7 +10,7 @@ import { requestForHost } from '../../proto/x509.js';
 import { AuthorityFailure, type Authority } from './authority.js';
 import { expectingAdvice, issuedFrom, withIssued } from './issued.js';
 import type { Job } from './next-step.js';
-import { HOUR, MINUTE, pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
+import { pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
 import type { Sight } from './sight.js';
 
 /** For each step. */

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '../../lib/assert.js';
-import { rfc3339 } from '../../lib/clock.js';
+import { DAY, HOUR, MINUTE, rfc3339, SECOND } from '../../lib/clock.js';
 import { checkSitePem } from '../../model/route/certificate-pem.js';
 import { makeSecret } from '../../proto/objects.js';
 import { AuthorityFailure } from './authority.js';
-import { DAY, HOUR, MINUTE, SECOND } from './pace.js';
 import { ownCertificate } from './testing/own-certificate.js';
 import { DIRECTORY, World } from './testing/world.js';
 

@@ -1,14 +1,9 @@
 /** How long the leader waits: after failures, and to stay within the limits of Let's Encrypt. */
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { DAY, HOUR, MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../lib/clock.js';
 import { lifetimeOf, validityOf } from '../../model/route/certificate-times.js';
 import type { Expense } from '../../proto/gen/swarm/v1/Expense.js';
 import type { Setback } from '../../proto/gen/swarm/v1/Setback.js';
 import type { Issuer, SiteCertificate } from '../../proto/types.js';
-
-export const SECOND: Millis = 1_000;
-export const MINUTE: Millis = 60 * SECOND;
-export const HOUR: Millis = 60 * MINUTE;
-export const DAY: Millis = 24 * HOUR;
 
 interface Limit {
   count: number;

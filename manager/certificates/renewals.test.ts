@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { must } from '../../lib/assert.js';
-import { parseTime } from '../../lib/clock.js';
+import { DAY, HOUR, MINUTE, parseTime, SECOND } from '../../lib/clock.js';
 import { covers } from '../../model/route/certificate-pem.js';
 import { issuerAt } from '../../model/route/certificate-report.js';
 import { AuthorityFailure } from './authority.js';
-import { DAY, HOUR, MINUTE, SECOND } from './pace.js';
 import { World } from './testing/world.js';
 
 const SHOP = 'shop.example.com';

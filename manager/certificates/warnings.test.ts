@@ -1,6 +1,7 @@
 /** What users are told about certificates: by the rules of alerts, the timeline and the metrics. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY, HOUR, MINUTE, SECOND } from '../../lib/clock.js';
 import { metricsText, printers } from '../../lib/metrics.js';
 import { atOnce } from '../../lib/slices.js';
 import { NOTHING_MEASURED } from '../../model/health/problem.js';
@@ -13,7 +14,6 @@ import { CERTIFICATE_METRICS } from '../metrics/certificates.js';
 import { entriesOf } from '../timeline/derive/commit.js';
 import { positionAfter } from '../timeline/keys.js';
 import { AuthorityFailure } from './authority.js';
-import { DAY, HOUR, MINUTE, SECOND } from './pace.js';
 import { ownCertificate } from './testing/own-certificate.js';
 import { World } from './testing/world.js';
 

@@ -1,4 +1,4 @@
-import { millisToNanos, type Clock, type Millis } from '../../lib/clock.js';
+import { DAY, millisToNanos, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -12,7 +12,6 @@ import { checkRequest, issueForApi } from '../ca/issue.js';
 import type { Store } from '../store/types.js';
 import { GrantApi } from './grants.js';
 
-const DAY: Millis = 24 * 3_600_000;
 const DAYS_MAX = limits.certificate_ms_max / DAY;
 
 interface Options {

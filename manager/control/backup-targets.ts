@@ -1,4 +1,5 @@
 import { swarmError } from '../../lib/errors.js';
+import { plural } from '../../lib/format.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
@@ -136,7 +137,7 @@ const accessOf = (spec: BackupTargetSpec): BackupTargetSpec => ({
 
 function usersOf(view: StoreView, target: string): string | undefined {
   const listed = (kind: string, names: string[]): string | undefined =>
-    names.length === 0 ? undefined : `${kind}${names.length > 1 ? 's' : ''}: ${someOf(names.sort())}`;
+    names.length === 0 ? undefined : `${plural(names.length, kind)}: ${someOf(names.sort())}`;
   const services = [...view.services.values()]
     .filter(({ spec }) => spec.volumes.some(({ backup }) => backup?.target === target))
     .map(({ spec }) => spec.name);

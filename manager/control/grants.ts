@@ -1,6 +1,6 @@
 /** Serves the users' requests for grants. manager/access/ serves those who hold them. */
 import { X509Certificate } from 'node:crypto';
-import { millisToNanos, nanosToMillis, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { DAY, millisToNanos, nanosToMillis, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -28,8 +28,6 @@ interface Options {
 interface Selection {
   with_certificates?: boolean | undefined;
 }
-
-const DAY: Millis = 24 * 3_600_000;
 
 export class GrantApi {
   readonly #options: Options;

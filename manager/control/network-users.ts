@@ -1,5 +1,6 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { plural } from '../../lib/format.js';
 import { taskName } from '../../model/task/name.js';
 import type { AttachedContainer, Network, Node, Service, Task } from '../../proto/types.js';
 import { attachedFault } from '../attached.js';
@@ -114,5 +115,5 @@ const believed = (node: Node, view: StoreView): AttachedContainer[] =>
 function listed(what: string, names: readonly string[]): string {
   if (names.length === 0) return '';
   const more = names.length > NAMED_MOST ? ` and ${names.length - NAMED_MOST} more` : '';
-  return `${what}${names.length === 1 ? '' : 's'}: ${names.toSorted().slice(0, NAMED_MOST).join(', ')}${more}`;
+  return `${plural(names.length, what)}: ${names.toSorted().slice(0, NAMED_MOST).join(', ')}${more}`;
 }

@@ -1,6 +1,7 @@
 /** The common rules for secrets and configs: names, sizes, allowed changes and users. The messages are swarmkit's. */
 import { timingSafeEqual } from 'node:crypto';
 import { swarmError } from '../../lib/errors.js';
+import { plural } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { checkTemplate } from '../../model/template/template.js';
 import type { ConfigSpec, SecretSpec, Service } from '../../proto/types.js';
@@ -79,7 +80,7 @@ export function isLeftOver(view: StoreView, kind: PayloadKind, id: string): bool
 export function checkUnused(view: StoreView, kind: PayloadKind, object: { id: string; spec: { name: string } }): void {
   const names = usersOf(view, kind, object.id).map(({ spec }) => spec.name);
   if (names.length === 0) return;
-  const users = `${names.length === 1 ? 'service' : 'services'}: ${names.sort().join(', ')}`;
+  const users = `${plural(names.length, 'service')}: ${names.sort().join(', ')}`;
   throw swarmError('IN_USE', { kind, name: object.spec.name, users });
 }
 

@@ -1,6 +1,7 @@
 /** What users and Docker's clients may ask of a service with canaries, and what they see of it. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../../lib/clock.js';
 import { assess } from '../../model/convergence/converge.js';
 import { failLooping } from '../../model/convergence/blocked.js';
 import { emptyObserved, observe, type Verdict } from '../../model/convergence/observed.js';
@@ -12,7 +13,7 @@ import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { Promotion } from '../../proto/gen/swarm/v1/Promotion.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, makeStackRevision } from '../../proto/objects.js';
-import { BLUE_GREEN, canaryWorld, imageOf, MINUTE, pass, phaseOf, promote, rest } from '../testing/canary.js';
+import { BLUE_GREEN, canaryWorld, imageOf, pass, phaseOf, promote, rest } from '../testing/canary.js';
 import { ROUTED } from '../testing/requests.js';
 import type { World } from '../testing/orchestrator.js';
 import { failsOn, setImage } from '../testing/update.js';

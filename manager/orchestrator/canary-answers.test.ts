@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Millis } from '../../lib/clock.js';
+import { MINUTE, type Millis } from '../../lib/clock.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { UpdateConfig } from '../../proto/types.js';
-import { canaryWorld, MINUTE, pass, phaseOf, picture, rest } from '../testing/canary.js';
+import { canaryWorld, pass, phaseOf, picture, rest } from '../testing/canary.js';
 import { requestSample, ROUTED, WITH_PROXY } from '../testing/requests.js';
 import { setImage, state } from '../testing/update.js';
 import { RecentUse } from '../usage/recent-use.js';

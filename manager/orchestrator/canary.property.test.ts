@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { rfc3339 } from '../../lib/clock.js';
+import { MINUTE, rfc3339 } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { awaitsPromotion, canaryPhase } from '../../model/service/canary.js';
 import type { Task } from '../../proto/types.js';
 import { isServing } from '../sessions/networks/records.js';
-import { canariesOf, canaryWorld, imageOf, MINUTE, pass, promote, stableOf } from '../testing/canary.js';
+import { canariesOf, canaryWorld, imageOf, pass, promote, stableOf } from '../testing/canary.js';
 import type { World } from '../testing/orchestrator.js';
 import { setImage } from '../testing/update.js';
 import { reap, slotRef } from './reap.js';

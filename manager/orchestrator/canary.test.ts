@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
+import { MINUTE, rfc3339 } from '../../lib/clock.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
@@ -9,7 +9,6 @@ import {
   canariesOf,
   canaryWorld,
   imageOf,
-  MINUTE,
   pass,
   phaseOf,
   picture,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BLUE_GREEN, canaryWorld, MINUTE, pass, phaseOf, picture, promote, rest } from '../testing/canary.js';
+import { MINUTE } from '../../lib/clock.js';
+import { BLUE_GREEN, canaryWorld, pass, phaseOf, picture, promote, rest } from '../testing/canary.js';
 import type { World } from '../testing/orchestrator.js';
 import { start, stopAndSettle, verdictOf } from '../testing/stop.js';
 import { failsOn, setImage, state } from '../testing/update.js';

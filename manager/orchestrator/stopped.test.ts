@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../../lib/clock.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceDependency } from '../../proto/types.js';
 import { taskCounts } from '../../model/service/task-counts.js';
-import { MINUTE, pass, rest } from '../testing/canary.js';
+import { pass, rest } from '../testing/canary.js';
 import { World } from '../testing/orchestrator.js';
 import { start, stopAndSettle, verdictOf } from '../testing/stop.js';
 

@@ -1,12 +1,12 @@
 /** Finds out which times of a schedule have come, for jobs and automatic updates. Pure. */
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { HOUR, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import type { ScheduleStatus } from '../../proto/gen/swarm/v1/ScheduleStatus.js';
 import { nextTime } from '../../model/service/schedule.js';
 
 /**
  * How late a run may start. A backup or an update may be a little late, but must not run in the middle of the next day.
  */
-const LATE_MAX: Millis = 3_600_000;
+const LATE_MAX: Millis = HOUR;
 /** The clock may be set while the job waits. */
 export const LOOK_AGAIN: Millis = 600_000;
 

@@ -5,10 +5,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { DAY, HOUR, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { DAY, zoneNamed, type Zone } from '../../lib/time-zone.js';
+import { zoneNamed, type Zone } from '../../lib/time-zone.js';
 import { parseZoneFile } from '../../lib/zone-file.js';
 import { zoneOf } from '../../model/service/schedule.js';
 import type { Service } from '../../proto/types.js';
@@ -22,7 +22,7 @@ const AHEAD: Millis = 366 * DAY;
 /** All of today's zones change at whole quarters of an hour. */
 const STEP: Millis = 900_000;
 /** The host's rules may be updated at any time. */
-const CHECK_EVERY: Millis = 3_600_000;
+const CHECK_EVERY: Millis = HOUR;
 
 /** Keeps the service's `zone_warning` true. Returns true if it changes the service. */
 export function noteZoneWarning(plan: Plan, service: Service, warningOf: ZoneWarning): boolean {

@@ -1,5 +1,6 @@
 /** Explains why a task is where it is, for each node and in a summary. */
 import type { Millis } from '../../lib/clock.js';
+import { formatWait } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
 import { taskReason } from '../../model/reasons.js';
@@ -13,7 +14,6 @@ import type { Node, Service, Task } from '../../proto/types.js';
 import { lastWithData } from '../orchestrator/data-node.js';
 import { startsAt } from '../orchestrator/wait.js';
 import type { StoreView } from '../store/types.js';
-import { formatDuration } from './figures.js';
 import { Demands } from './demands.js';
 import { nodeWithout } from './place.js';
 import { VolumeTerms } from './volume-terms.js';
@@ -144,7 +144,7 @@ function waiting(task: Task, on: string, verdicts: readonly NodeVerdict[]): stri
 function startOf(task: Task, now: Millis): string {
   if (task.desired_state !== 'ready') return '';
   const at = startsAt(task, now);
-  if (at > now) return `It starts at the earliest in ${formatDuration(at - now)}, at ${task.start_after}`;
+  if (at > now) return `It starts at the earliest in ${formatWait(at - now)}, at ${task.start_after}`;
   return 'It starts when the task that it replaces has stopped';
 }
 

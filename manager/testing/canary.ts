@@ -1,5 +1,5 @@
 /** For tests of canaries: a service `web` whose image identifies its versions, in a cluster that keeps revisions. */
-import type { Millis } from '../../lib/clock.js';
+import { MINUTE, type Millis } from '../../lib/clock.js';
 import { canaryPhase, isUp } from '../../model/service/canary.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -8,7 +8,6 @@ import { promotion } from '../control/promotion.js';
 import { isServing } from '../sessions/networks/records.js';
 import { World } from './orchestrator.js';
 
-export const MINUTE: Millis = 60_000;
 export const BLUE_GREEN = { tasks: 0, traffic: 0 };
 
 /** Version v1 has run well. */

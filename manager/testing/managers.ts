@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../lib/assert.js';
-import { SystemClock, type Clock } from '../../lib/clock.js';
+import { DAY, SystemClock, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { silentLog, type Log } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
@@ -27,7 +27,6 @@ import type { StoreChange } from '../store/types.js';
 
 const clock = new SystemClock();
 const random = new SystemRandom();
-const DAY = 24 * 3_600_000;
 
 /** A registry that does not answer. */
 const noRegistry: Registry = {

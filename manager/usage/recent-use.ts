@@ -4,7 +4,7 @@
  * Owns: the samples. Watches: what the dispatcher passes on. Writes: nothing; it tells its listeners each minute's sums.
  * Never: believes a node about a task of another one, or keeps more than one sample of a node for each period.
  */
-import { sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
+import { MINUTE, sleep, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { eachInSteps, inSlices } from '../../lib/slices.js';
 import type { Period } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY, SAMPLES_RETURN, type Use } from '../../model/usage/use.js';
@@ -16,7 +16,6 @@ import { Frame } from './frame.js';
 import { MinuteSums, type Minute } from './minute.js';
 import { RecentRequests } from './recent-requests.js';
 
-const MINUTE: Millis = 60_000;
 const WINDOW: Millis = 15 * MINUTE;
 /** An older sample does not describe the present. Two may be lost. */
 const FRESH: Millis = 3.5 * SAMPLE_EVERY;

@@ -1,6 +1,7 @@
 /** The procedure of a move. docs/internals/volumes.md has the steps and their reasons. */
 import { millisToNanos, nanosToMillis, rfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { formatBytes, formatWait } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { loginFor } from '../../model/image/registry-login.js';
 import { graceOf } from '../../model/service/defaults.js';
@@ -8,7 +9,6 @@ import type { Changes } from '../../model/volume/calls/transfer.js';
 import { copyOn, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
 import type { Volume } from '../../proto/types.js';
 import { isLost } from '../orchestrator/task.js';
-import { formatBytes, formatDuration } from '../scheduler/figures.js';
 import { shownNode, tasksOn } from './find.js';
 import { Pace } from './move-pace.js';
 import { planMove, type MovePlan } from './move-plan.js';
@@ -49,7 +49,7 @@ class Move {
     const expected = await this.#copyWhileRunning();
     await this.#prepareImages(); // a deploy may have brought others
     const limit = this.#limitFor(expected);
-    run.report({ step: `stopping its tasks, for at most ${formatDuration(limit)}` });
+    run.report({ step: `stopping its tasks, for at most ${formatWait(limit)}` });
     await run.hold(limit);
     await this.#copy(await this.#scan(true), true, `copying the rest to ${this.#node}`);
     this.#plan();
@@ -120,7 +120,7 @@ class Move {
   #limitFor(expected: Millis): Millis {
     const asked = nanosToMillis(this.#run.operation.max_pause);
     if (asked > 0 && expected > asked)
-      throw swarmError('MOVE_PAUSE_TOO_LONG', { expected: formatDuration(expected), limit: formatDuration(asked) });
+      throw swarmError('MOVE_PAUSE_TOO_LONG', { expected: formatWait(expected), limit: formatWait(asked) });
     const grace = graceOf(this.#plan().followers.map(({ task }) => task.spec));
     return asked || grace + Math.max(limits.move_pause_least_ms, 1000 * Math.ceil((LEEWAY * expected) / 1000));
   }

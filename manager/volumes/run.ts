@@ -10,12 +10,12 @@ import {
   type Millis,
 } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { formatWait } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import type { Task, Volume, VolumeOperation, VolumeProgress } from '../../proto/types.js';
 import { isLost } from '../orchestrator/task.js';
 import { waitsUntil } from '../orchestrator/wait.js';
-import { formatDuration } from '../scheduler/figures.js';
 import type { Store, StoreView } from '../store/types.js';
 import { tasksOn } from './find.js';
 import { ended, markOf, released, sharingOperation, updated } from './operation.js';
@@ -124,7 +124,7 @@ export class Run {
     while (!this.view.volumes.get(this.volume.id)?.hold) {
       await this.#until(
         () => !job(),
-        () => swarmError('VOLUME_JOB_RUNS', { name, job: job()?.service_name ?? '', limit: formatDuration(max) }),
+        () => swarmError('VOLUME_JOB_RUNS', { name, job: job()?.service_name ?? '', limit: formatWait(max) }),
         max,
       );
       const hold = { since: rfc3339(this.clock.now()), max: millisToNanos(max) };
@@ -169,7 +169,7 @@ export class Run {
   #limitHold(since: Millis, max: Millis): void {
     const now = this.clock.now();
     this.#cancelDeadline = this.clock.after(Math.max(0, waitsUntil(since, max, now) - now), () =>
-      this.abort(swarmError('VOLUME_PAUSE_OVER', { name: this.volume.name, limit: formatDuration(max) })),
+      this.abort(swarmError('VOLUME_PAUSE_OVER', { name: this.volume.name, limit: formatWait(max) })),
     );
   }
 

@@ -1,4 +1,5 @@
 /** The progress of a drain, from the node's tasks and their replacements. Pure. */
+import { counted } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { taskName } from '../task/name.js';
 import { isTerminal, isWanted } from '../task/state.js';
@@ -32,7 +33,7 @@ export function remainders(node: Node, tasks: readonly Task[], nameOf: (nodeId: 
  */
 export function drainLines(node: Node, tasks: readonly Task[], nameOf: (nodeId: string) => string): string[] {
   return remainders(node, tasks, nameOf).flatMap(({ service, left }) => [
-    `${service}: ${left.length === 1 ? '1 task' : `${left.length} tasks`} left`,
+    `${service}: ${counted(left.length, 'task')} left`,
     ...left.flatMap(({ task, reason }) => (reason === undefined ? [] : [`  ${taskName(task)}: ${reason}`])),
   ]);
 }

@@ -1,11 +1,12 @@
 /** The rules in plain words, for those who want to know what they will be told. */
+import { formatSpan } from '../../lib/format.js';
 import type { Incident } from '../../proto/types.js';
 import { FULL, percent } from './nodes.js';
 import { MOST_FAIL, SOME_FAIL } from './requests.js';
 import { RULES } from './rules.js';
 import { START_MAX } from './slots.js';
 import { LOOP_MIN, SHORT_LIFE } from './tasks.js';
-import { spanText, type Times } from './times.js';
+import type { Times } from './times.js';
 
 type Group = keyof typeof RULES;
 
@@ -19,11 +20,11 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   memory_full: `a node uses more than ${percent(FULL)} of its memory`,
   certificate_overdue: 'a node has not renewed its certificate in time',
   out_of_memory: 'the kernel has killed a task that ran out of memory',
-  crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${spanText(SHORT_LIFE)} of its start`,
+  crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${formatSpan(SHORT_LIFE)} of its start`,
   job_failed: 'a job has given up, or keeps failing',
   awaits_data: 'a task cannot run where its volume is',
   no_task: 'no task of a service is ready',
-  too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${spanText(START_MAX)}`,
+  too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${formatSpan(START_MAX)}`,
   task_pending: 'no node fits a task',
   most_requests_fail: `${percent(MOST_FAIL)} or more of the requests to a service get an answer from 500 to 599`,
   some_requests_fail: `${percent(SOME_FAIL)} or more of the requests to a service get such an answer`,
@@ -66,6 +67,6 @@ export const describeRules = ({ delay }: Times): DescribedRule[] =>
       group,
       severity,
       text: WORDS[code],
-      waits: spanText(waits * delay),
+      waits: formatSpan(waits * delay),
     })),
   );

@@ -1,5 +1,6 @@
 /** Tells what somebody changed before a problem. It never claims that the change is the cause. */
 import { parseTime } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { parseBytes } from '../../lib/units.js';
 import type { ServiceRevision } from '../../proto/types.js';
@@ -9,7 +10,6 @@ import { hasFailed, titleOf } from '../revision/stack-history.js';
 import { serviceDifferences, type Difference } from '../words/differences.js';
 import type { Facts, Problem } from './problem.js';
 import { lastRollback } from './releases.js';
-import { spanText } from './times.js';
 import { RECENT } from './way-back.js';
 
 const SHOWN_MAX = 3;
@@ -27,7 +27,7 @@ const NAMES: ReadonlyMap<string, string> = new Map([
 /** Returns a sentence such as "2 minutes before, ana lowered its memory limit from 512M to 128M (revision 7 of …)". */
 export function changeBefore({ subject, since }: Problem, facts: Facts): string | undefined {
   const { view } = facts;
-  const told = (at: string, what: string): string => `${spanText(since - parseTime(at))} before, ${what}`;
+  const told = (at: string, what: string): string => `${formatSpan(since - parseTime(at))} before, ${what}`;
   if (subject.kind === 'stack') {
     const deploy = view.stackRevisions.byStack(subject.id).findLast(hasFailed);
     return deploy && told(deploy.created_at, `${deploy.author || 'somebody'} began it (${titleOf(deploy)})`);

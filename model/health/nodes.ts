@@ -1,13 +1,13 @@
 /** The rules about nodes. */
 import { X509Certificate } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Task } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { nodeReason } from '../reasons.js';
 import type { Facts, Finding } from './problem.js';
 import { wasLostWith } from './slots.js';
-import { spanText } from './times.js';
 
 export const FULL = 0.9;
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
@@ -86,7 +86,7 @@ export function certificateOverdue(node: Node, { now }: Facts): Finding | undefi
   const title = `node ${nodeName(node)} has not renewed its certificate`;
   return {
     title,
-    text: `${title}, which expires in ${spanText(end - now)}`,
+    text: `${title}, which expires in ${formatSpan(end - now)}`,
     since: due,
     advice:
       'Look for the reason in the log of its swarmd, and check its clock. Without a certificate it must join again',

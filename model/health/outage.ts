@@ -1,9 +1,8 @@
 /** The words about a time without a leader, which its message and `swarm status` share. */
-import { parseTime, type Millis } from '../../lib/clock.js';
-import { DAY } from '../../lib/time-zone.js';
+import { DAY, parseTime, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import type { Downtime } from '../../proto/gen/swarm/v1/Downtime.js';
 import type { Facts } from './problem.js';
-import { spanText } from './times.js';
 
 /** The rule of the message about an outage that nobody could report while it lasted. */
 export const WAS_DOWN = 'swarm_was_down';
@@ -14,7 +13,7 @@ export const lengthOf = ({ from, to }: Downtime): Millis => parseTime(to) - pars
 export function outageText(outage: Downtime): string {
   const [from, to] = [dayAndClock(outage.from), dayAndClock(outage.to)];
   const end = from[0] === to[0] ? to.slice(1) : to;
-  return `the swarm was down from ${from.join(' ')} to ${end.join(' ')} UTC: it had no leader for ${spanText(lengthOf(outage))}`;
+  return `the swarm was down from ${from.join(' ')} to ${end.join(' ')} UTC: it had no leader for ${formatSpan(lengthOf(outage))}`;
 }
 
 const dayAndClock = (time: string): string[] => time.slice(0, '2026-01-31T03:12:10'.length).split('T');

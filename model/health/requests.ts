@@ -1,5 +1,6 @@
 /** The rules about the answers of services with routes. */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { routePortsOf } from '../route/ports.js';
@@ -9,7 +10,6 @@ import { SAMPLE_EVERY } from '../usage/use.js';
 import { percent } from './nodes.js';
 import type { Facts, Finding } from './problem.js';
 import type { ServiceState } from './slots.js';
-import { spanText } from './times.js';
 import { orGoBack } from './way-back.js';
 
 /** The shares of errors at which the two rules begin. */
@@ -34,7 +34,7 @@ export const requestsFail =
     const { name } = service.spec;
     const title = `${least < MOST_FAIL ? 'some' : 'most'} requests to ${name} fail`;
     const figures = `${percent(errorShare(tally))} of ${Math.round(tally.requests)}`;
-    const text = `${title}: in the last ${spanText(now - from)}, ${figures} got an answer from 500 to 599`;
+    const text = `${title}: in the last ${formatSpan(now - from)}, ${figures} got an answer from 500 to 599`;
     const [since, until] = [beginningOf(periods, from), endOf(periods)];
     if (tally.timed > 0 || up === 0)
       return {

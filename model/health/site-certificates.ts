@@ -1,11 +1,11 @@
 /** The rules about the certificates of a service's routes. */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import { certificateReport } from '../route/certificate-report.js';
 import type { Facts, Finding } from './problem.js';
 import type { ServiceState } from './slots.js';
-import { spanText } from './times.js';
 
 /** Time for the proxies to start, and for a first order. */
 const FIRST_ORDER: Millis = 2 * 60_000;
@@ -14,7 +14,7 @@ type Bad = Exclude<CertificateReport['state'], 'valid'>;
 
 const WORDS: Record<Bad, (hosts: string, left: Millis) => [title: string, more: string]> = {
   expired: (hosts) => [`the certificate of ${hosts} has expired`, 'Browsers refuse the site'],
-  overdue: (hosts, left) => [`the certificate of ${hosts} is overdue`, `It expires in ${spanText(left)}`],
+  overdue: (hosts, left) => [`the certificate of ${hosts} is overdue`, `It expires in ${formatSpan(left)}`],
   pending: (hosts) => [`there is no certificate for ${hosts}`, 'Visitors cannot use HTTPS'],
 };
 

@@ -1,6 +1,7 @@
 /** The words about one cause, which alerts and `swarm status` share. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
+import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { someOf } from '../../lib/some-of.js';
@@ -9,7 +10,6 @@ import { STACK_LABEL } from '../labels.js';
 import { changeBefore } from './change-before.js';
 import { keyOf, type Facts, type Problem, type Subject } from './problem.js';
 import { earliest } from './tasks.js';
-import { spanText } from './times.js';
 
 export interface Story {
   /** The problem that tells most. */
@@ -78,7 +78,7 @@ export const afterwardsOf = (problems: readonly Problem[]): string | undefined =
 export function allClearOf({ title, afterwards }: Incident, lasted: Millis): { title: string; text: string } {
   return {
     title: cut(`Over: ${title}`, limits.notice_title_bytes_max),
-    text: `Over after ${spanText(lasted)}: ${title}.${afterwards && ` ${afterwards}.`}`,
+    text: `Over after ${formatSpan(lasted)}: ${title}.${afterwards && ` ${afterwards}.`}`,
   };
 }
 

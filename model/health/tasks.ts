@@ -1,6 +1,7 @@
 /** The rules about the tasks of services and jobs. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
+import { counted } from '../../lib/format.js';
 import type { Service, Task } from '../../proto/types.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
 import { nodeName } from '../node/name.js';
@@ -11,7 +12,6 @@ import { isTerminal, isWanted } from '../task/state.js';
 import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
 import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
-import { counted } from './times.js';
 import { orGoBack } from './way-back.js';
 
 /** So many short lives in a row are a loop. */

@@ -27,17 +27,3 @@ export function checkAlertDelay(delay: Nanos): void {
   if (delay >= 1e9 && delay <= 600e9) return;
   throw swarmError('INVALID_FIELD', { field: 'alert-delay', value: formatDuration(delay), expected: '1s to 10m' });
 }
-
-const UNITS = [
-  ['day', 86_400_000],
-  ['hour', 3_600_000],
-  ['minute', 60_000],
-] as const;
-
-/** Returns "40 seconds", "2 minutes" or "3 days". */
-export function spanText(span: Millis): string {
-  const [unit, size] = UNITS.find(([, length]) => span >= 2 * length) ?? ['second', 1_000];
-  return counted(Math.max(1, Math.round(span / size)), unit);
-}
-
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

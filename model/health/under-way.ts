@@ -1,5 +1,6 @@
 /** Sentences about planned work. It is no problem, but explains why the cluster is not at rest. */
 import { parseTime } from '../../lib/clock.js';
+import { counted, formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume } from '../../proto/types.js';
 import { leftOn } from '../convergence/drain.js';
@@ -15,7 +16,6 @@ import type { Facts } from './problem.js';
 import type { StackState } from './releases.js';
 import type { Survey } from './rules.js';
 import type { ServiceState } from './slots.js';
-import { counted, spanText } from './times.js';
 
 export function underWay({ services, stacks }: Survey, facts: Facts): string[] {
   const { nodes, volumes } = facts.view;
@@ -36,7 +36,7 @@ function ofStack({ name, history }: StackState, { now }: Facts): string | undefi
   if (!last || !isUnderWay(last)) return undefined;
   const work = last.cause === 'rolled_back' ? 'rolled back' : 'deployed';
   const by = last.author && ` by ${last.author}`;
-  return `stack ${name} is being ${work}${by} (revision ${last.number}, for ${spanText(now - parseTime(last.created_at))})`;
+  return `stack ${name} is being ${work}${by} (revision ${last.number}, for ${formatSpan(now - parseTime(last.created_at))})`;
 }
 
 function ofNode(node: Node, { view }: Facts): string | undefined {

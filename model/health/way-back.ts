@@ -1,4 +1,4 @@
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Service, ServiceRevision, ServiceSpec, StackRevision } from '../../proto/types.js';
@@ -10,7 +10,7 @@ import { isSameTask } from '../revision/version.js';
 import type { Facts, HealthView, Problem } from './problem.js';
 
 /** A version that has run well for longer is not suspected. */
-export const RECENT: Millis = 6 * 3_600_000;
+export const RECENT: Millis = 6 * HOUR;
 
 /** Returns the rollback that undoes the change before a problem. Null: there is none, or that change was one itself. */
 export function wayBackFrom({ subject }: Pick<Problem, 'subject'>, { view }: Facts): WayBack | null {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
-import { DAY } from '../../manager/certificates/pace.js';
+import { DAY } from '../../lib/clock.js';
 import { ownCertificate } from '../../manager/certificates/testing/own-certificate.js';
 import { checkSitePem, readSitePem } from './certificate-pem.js';
 

@@ -1,8 +1,6 @@
 /** When a certificate is renewed, and when its renewal is overdue. */
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { DAY, parseTime, type Millis } from '../../lib/clock.js';
 import type { IssuedCertificate } from '../../proto/types.js';
-
-const DAY: Millis = 86_400_000;
 
 export interface Validity {
   notBefore: Millis;

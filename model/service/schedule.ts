@@ -8,9 +8,9 @@
  * rule takes some fixed times for intervals.
  */
 import { Cron } from 'croner';
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { DAY, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { DAY, momentsOf, reachedAt, zoneNamed, type Zone } from '../../lib/time-zone.js';
+import { momentsOf, reachedAt, zoneNamed, type Zone } from '../../lib/time-zone.js';
 import type { ScheduleStatus } from '../../proto/gen/swarm/v1/ScheduleStatus.js';
 
 const FORM = /^\s*(?:(?:CRON_)?TZ=(?<zone>\S+)\s+)?(?<times>@\w+|\S+(?:\s+\S+){4})\s*$/i;

@@ -1,5 +1,5 @@
 /** Arranges entries for people: a deploy is one item, repeats are one item, and a failure has its last lines. */
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
 export interface Item {
@@ -17,7 +17,7 @@ const REPEATING: ReadonlySet<string> = new Set<EntryType>([
   'job.completed',
 ]);
 /** After a longer pause, the same failure is news again. */
-const PAUSE_MAX: Millis = 3_600_000;
+const PAUSE_MAX: Millis = HOUR;
 
 export class Story {
   readonly items: Item[] = [];

@@ -1,5 +1,6 @@
 /** Warnings about routes: what keeps them from serving, and what they change beside the websites. */
 import { SwarmError } from '../../lib/errors.js';
+import { plural } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
@@ -76,7 +77,7 @@ export async function ingressRoomWarnings({ services, forecast }: Proposal, acce
   const specs = services.filter(becomesRouted).map(({ spec }) => spec);
   const { ingressShortage: missing } = forecast ?? (await forecastOrNone(specs, access));
   if (missing === 0) return [];
-  const lack = `${missing} ${missing === 1 ? 'address' : 'addresses'}`;
+  const lack = `${missing} ${plural(missing, 'address', 'addresses')}`;
   const advice = howToMakeRoom({ spec: { name: 'ingress', ingress: true } });
   return [`the ingress network lacks ${lack} for this change, so tasks will wait. ${advice}`];
 }

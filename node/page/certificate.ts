@@ -1,11 +1,11 @@
 /** Where the certificate of `swarmd --ui` comes from. */
 import { readFile } from 'node:fs/promises';
-import type { Clock, Millis } from '../../lib/clock.js';
+import { DAY, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import { standInCertificate, type KeyPair, type PageCertificates } from '../../manager/access/page-certificates.js';
 
-const RENEW_EVERY: Millis = 7 * 24 * 3_600_000;
+const RENEW_EVERY: Millis = 7 * DAY;
 
 /** Calls `use` if there is a new certificate. If that throws, the next call offers it again. Throws PAGE_CERTIFICATE. */
 export type Renewal = (names: readonly string[], use: (pair: KeyPair) => void) => Promise<void>;

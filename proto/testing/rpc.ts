@@ -1,5 +1,5 @@
 /** For tests and benches: certificates of a cluster that does not exist. */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { HOUR, type Clock } from '../../lib/clock.js';
 import type { NodeRole } from '../types.js';
 import {
   BasicConstraintsExtension,
@@ -12,8 +12,6 @@ import {
 } from '../x509.js';
 import { ROLE_UNITS } from '../rpc/certificate.js';
 import type { Identity } from '../rpc/identity.js';
-
-const HOUR: Millis = 3_600_000;
 
 /** A root, and the identities that it signs. */
 export class TestRoot {

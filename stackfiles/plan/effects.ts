@@ -1,4 +1,5 @@
 /** What a change would do to tasks, in words. */
+import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { isOneOffJob } from '../../model/service/mode.js';
 import type { Operation, Plan } from './operations.js';
@@ -22,7 +23,7 @@ export interface Effect {
   text: string;
 }
 
-export const tasksText = (count: number): string => (count === 1 ? '1 task' : `${count} tasks`);
+export const tasksText = (count: number): string => counted(count, 'task');
 
 /** `most`: how many tasks are named. */
 export function effectsOf(outlook: ServiceOutlook, most = Infinity): Effect[] {

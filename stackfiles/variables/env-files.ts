@@ -1,5 +1,6 @@
 /** Env files whose variables stack files may refer to. */
 import { join, relative } from 'node:path';
+import { plural } from '../../lib/format.js';
 import { parseDotenv } from './dotenv.js';
 import type { Remark, Variables } from '../origin.js';
 import type { StackFile } from '../problems.js';
@@ -46,7 +47,7 @@ export function addEnvFiles(base: Variables, files: readonly StackFile[], warnin
 function linesText(lines: readonly number[]): string {
   const named = lines.slice(0, LINES_NAMED).join(', ');
   const more = lines.length - LINES_NAMED;
-  return `line${lines.length === 1 ? '' : 's'} ${named}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${plural(lines.length, 'line')} ${named}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /** Returns a file's name for messages: a relative path if the file is in the current folder. */

@@ -1,7 +1,8 @@
+import { formatSpan } from '../../lib/format.js';
 import { naturalOrder } from '../../lib/human.js';
 import { describeRules } from '../../model/health/catalog.js';
 import { channelState } from '../../model/health/channel-state.js';
-import { spanText, timesOf } from '../../model/health/times.js';
+import { timesOf } from '../../model/health/times.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
 import type { AlertCalls, AlertChannelSummary } from '../protocol/alerts.js';
 import type { Context } from './context.js';
@@ -34,7 +35,7 @@ export const alertRows: Rows<AlertCalls> = {
     nothing,
     async (_, { cluster, call }) => {
       const times = timesOf(await cluster.getCluster({}, call));
-      return { rules: describeRules(times), calm: spanText(times.calm) };
+      return { rules: describeRules(times), calm: formatSpan(times.calm) };
     },
     { least: 10_000, most: 10_000 },
   ),

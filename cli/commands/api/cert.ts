@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { DAY, rfc3339 } from '../../../lib/clock.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import { unary } from '../../call.js';
 import { parseCount } from '../../flags/units.js';
@@ -7,8 +7,6 @@ import { exact } from '../../render/visible.js';
 import { dockerContextCommand, writeCertificate } from '../access/certificate-files.js';
 import { whereServed } from '../access/served.js';
 import type { AddCommand } from '../shared.js';
-
-const DAY: Millis = 24 * 3_600_000;
 
 interface Options {
   out?: string;

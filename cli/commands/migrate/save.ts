@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { DEFAULT_ENGINE, engineOf } from '../../../engine/address.js';
 import { EngineClient, EngineFailure } from '../../../engine/client.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
+import { counted } from '../../../lib/format.js';
 import type { App, Io } from '../../app.js';
 import { socketPath } from '../../connect.js';
 import { exitCodes } from '../../exit-codes.js';
@@ -112,13 +113,12 @@ async function read(app: App, addr: string, image: string): Promise<Reading> {
 const isReadable = ({ Spec }: DockerPayload): boolean => !Spec.Templating && !Spec.Driver;
 
 function contents({ services, networks, secrets, configs, nodes }: DockerSwarm): string {
-  const count = (number: number, word: string): string => `${number} ${word}${number === 1 ? '' : 's'}`;
   const own = networks.filter(({ Ingress, Driver }) => !Ingress && Driver === 'overlay');
   const parts = [
-    count(services.length, 'service'),
-    count(own.length, 'network'),
-    count(secrets.length, 'secret'),
-    count(configs.length, 'config'),
+    counted(services.length, 'service'),
+    counted(own.length, 'network'),
+    counted(secrets.length, 'secret'),
+    counted(configs.length, 'config'),
   ];
-  return `${parts.join(', ')}, and the labels of ${count(nodes.length, 'node')}`;
+  return `${parts.join(', ')}, and the labels of ${counted(nodes.length, 'node')}`;
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/format.js';
 import type { RevisionNumbers } from '../../../proto/gen/swarm/v1/RevisionNumbers.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
 import { contextOf } from '../../cluster-client.js';
@@ -22,4 +23,4 @@ export function addPayloadRm(kind: PayloadKind): AddCommand {
 }
 
 const named = ({ kind, name, numbers }: RevisionNumbers): string =>
-  `revision${numbers.length > 1 ? 's' : ''} ${numbers.join(', ')} of ${kind} ${name}`;
+  `${plural(numbers.length, 'revision')} ${numbers.join(', ')} of ${kind} ${name}`;

@@ -1,7 +1,7 @@
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { DAY, parseTime, rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
-import { DAY, zoneNamed, type Zone } from '../../../lib/time-zone.js';
+import { zoneNamed, type Zone } from '../../../lib/time-zone.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { KINDS, typesOf } from '../../../model/timeline/kinds.js';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { SystemClock } from '../../../lib/clock.js';
+import { HOUR, SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
-import { BackupWorld, HOUR, NEVER } from '../../../manager/backups/testing/backup-world.js';
+import { BackupWorld, NEVER } from '../../../manager/backups/testing/backup-world.js';
 import { resolveVolume } from '../../../manager/volumes/find.js';
 import type { BackupVolumeRequest } from '../../../proto/gen/swarm/v1/BackupVolumeRequest.js';
 import type { GetRequest } from '../../../proto/gen/swarm/v1/GetRequest.js';

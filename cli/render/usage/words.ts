@@ -1,5 +1,6 @@
 /** Amounts and times of the resource history, as short texts. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { counted, formatBytes } from '../../../lib/format.js';
 import type { Zone } from '../../../lib/time-zone.js';
 import type { KeptMeasure, Usage } from '../../../model/usage/history.js';
 
@@ -13,12 +14,13 @@ export interface Style {
 
 const digits = (value: number): string => value.toFixed(value > 0 && value < 9.95 ? 1 : 0);
 
-function size(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let [value, unit] = [bytes, 0];
-  for (; value >= 999.5 && unit < units.length - 1; unit++) value /= 1024;
-  return `${unit === 0 ? value.toFixed(0) : digits(value)}${units[unit]}`;
-}
+/** Has at most three digits, so that it fits beside a chart. */
+const size = (bytes: number): string =>
+  formatBytes(bytes, {
+    round: (value, unit) => (unit === 'B' ? value.toFixed(0) : digits(value)),
+    space: '',
+    nextFrom: 999.5,
+  });
 
 /** One request in a minute must not look like none. */
 const perSecond = (count: number): string => `${count > 0 && count < 0.095 ? count.toPrecision(1) : digits(count)}/s`;
@@ -60,7 +62,7 @@ export function spanInWords(usage: Usage, zone: Zone): string {
 function stepInWords(minutes: number): string {
   const [count, unit] =
     minutes % 1440 === 0 ? [minutes / 1440, 'day'] : minutes % 60 === 0 ? [minutes / 60, 'hour'] : [minutes, 'minute'];
-  return `${count} ${unit}${count === 1 ? '' : 's'}`;
+  return counted(count, unit);
 }
 
 export const HOLE = '·';

@@ -18,9 +18,6 @@ import { VolumeTracker } from '../../volumes/tracker.js';
 import { isUp } from '../nodes.js';
 import { FakeNodes } from './fake-nodes.js';
 
-export const MINUTE: Millis = 60_000;
-export const HOUR: Millis = 60 * MINUTE;
-export const DAY: Millis = 24 * HOUR;
 export const NEVER = new AbortController().signal;
 export const VAULT = { name: 'vault', address: '/backups', credentials: { password: 'hunter2' } };
 

@@ -5,13 +5,12 @@ import type { OutgoingHttpHeaders } from 'node:http';
 import { createServer } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
-import { SimClock, SystemClock } from '../../../lib/clock.js';
+import { DAY, HOUR, SimClock, SystemClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { freePort } from '../../../lib/testing/free-port.js';
 import { makeAcmeSettings } from '../../../proto/blank.js';
 import { AuthorityFailure } from '../authority.js';
 import { newKey } from '../issuers.js';
-import { DAY, HOUR } from '../pace.js';
 import { ownCertificate } from '../testing/own-certificate.js';
 import { AcmeClient } from './client.js';
 

@@ -1,5 +1,5 @@
 /** The requests to one ACME authority: its directory, nonces and signatures. They are sent one at a time. */
-import type { Clock, Millis } from '../../../lib/clock.js';
+import { HOUR, type Clock, type Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { Turns } from '../../../lib/turns.js';
@@ -11,7 +11,7 @@ import { publicJwk, signedByAccount } from './jws.js';
 
 /** An authority may refuse any nonce. Its refusal has the next one. */
 const NONCE_TRIES = 10;
-const DIRECTORY_MS: Millis = 3_600_000;
+const DIRECTORY_MS: Millis = HOUR;
 
 export class Session {
   readonly #settings: AcmeSettings;

@@ -1,11 +1,10 @@
 /** An authority in virtual time. It signs real certificates, and records what it is asked. */
 import { must } from '../../../lib/assert.js';
-import type { Clock, Millis } from '../../../lib/clock.js';
+import { DAY, HOUR, type Clock, type Millis } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { Pkcs10CertificateRequest } from '../../../proto/x509.js';
 import { createRoot, issueForApi } from '../../ca/issue.js';
 import { AuthorityFailure, type Advice, type Authority, type OrderState } from '../authority.js';
-import { DAY, HOUR } from '../pace.js';
 
 const ROOT = await createRoot('fake', 0, new SeededRandom(1));
 

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { plural } from '../../../lib/format.js';
 import { secretsOf } from '../../../model/route/secrets.js';
 import type { Config, ContainerSpec, FileTarget, Secret, Service } from '../../../proto/types.js';
 import { isRemoved, isUser, type PayloadKind } from '../../store/references.js';
@@ -88,5 +89,5 @@ export function checkReferencesExist(view: StoreView, { id, spec }: Pick<Service
 }
 
 function refuseMissing(kind: 'secret' | 'config', names: readonly string[]): void {
-  if (names.length > 0) throw problem(`${kind}${names.length === 1 ? '' : 's'} not found: ${names.join(', ')}`);
+  if (names.length > 0) throw problem(`${plural(names.length, kind)} not found: ${names.join(', ')}`);
 }

@@ -1,3 +1,4 @@
+import { counted } from '../../../lib/format.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { NodeInfo } from '../node-info.js';
@@ -23,4 +24,4 @@ export type Filter = (task: Task, networks: Networks) => Demand | undefined;
 export type Networks = Pick<StoreView['networks'], 'get' | 'values'>;
 
 /** Returns for example "1 node" or "2 nodes". */
-export const nodes = (count: number): string => (count === 1 ? '1 node' : `${count} nodes`);
+export const nodes = (count: number): string => counted(count, 'node');

@@ -1,6 +1,8 @@
-import { formatBytes, formatCpus } from '../figures.js';
+import { formatBytes, twoDecimals } from '../../../lib/format.js';
 import { asksOf, kindsOf, namesOf } from '../generic-resources.js';
 import { nodes, type Filter } from './filter.js';
+
+const formatCpus = (nanos: number): string => twoDecimals(nanos / 1e9);
 
 /** The node has what the task reserves: processors, memory and generic resources. */
 export const resources: Filter = (task) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BLUE_GREEN, canaryWorld, imageOf, MINUTE, pass, promote, rest } from '../../testing/canary.js';
+import { MINUTE } from '../../../lib/clock.js';
+import { BLUE_GREEN, canaryWorld, imageOf, pass, promote, rest } from '../../testing/canary.js';
 import { NetworkProjection } from './projection.js';
 
 test('networks: a write of the service alone changes who serves, for all nodes and for the tasks’ own', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { ROUTES_LEVEL } from '../../../model/features/table.js';
 import { PROXY_LABEL } from '../../../model/route/settings.js';
@@ -10,7 +11,7 @@ import { codec } from '../../../proto/messages.js';
 import { makeSecret } from '../../../proto/objects.js';
 import type { SiteCertificate } from '../../../proto/types.js';
 import { createRoot } from '../../ca/issue.js';
-import { canaryWorld, imageOf, MINUTE, pass, promote, rest } from '../../testing/canary.js';
+import { canaryWorld, imageOf, pass, promote, rest } from '../../testing/canary.js';
 import type { World } from '../../testing/orchestrator.js';
 import { NodeNetworks } from './node-networks.js';
 import { NetworkProjection } from './projection.js';

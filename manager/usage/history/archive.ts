@@ -4,24 +4,13 @@
  * Owns: a sealed database with two shelves and a journal. A minute is one record of the journal. When one of another
  * hour arrives, the journal moves into the blocks of both shelves. Readers see it as if it had moved already.
  */
-import type { Millis } from '../../../lib/clock.js';
+import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { Turns } from '../../../lib/turns.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import type { HistoryDb, OpenDb } from '../../sealed-db.js';
-import {
-  Block,
-  COARSE,
-  cover,
-  FINE,
-  MINUTE,
-  namesIn,
-  placeInStepsOf,
-  roundDown,
-  type Names,
-  type Tier,
-} from './block.js';
+import { Block, COARSE, cover, FINE, namesIn, placeInStepsOf, roundDown, type Names, type Tier } from './block.js';
 import { blockCodec, Shelf, timeKey } from './shelf.js';
 
 export const ONE_MINUTE = { step: MINUTE, span: MINUTE };

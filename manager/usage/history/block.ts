@@ -1,12 +1,10 @@
 /** The points of all nodes and services in a span of time: a minute, an hour of minutes, or a day of half hours. */
-import { nextTurn, type Millis } from '../../../lib/clock.js';
+import { MINUTE, nextTurn, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { Buckets, MINUTES, WIDTH } from './point.js';
-
-export const MINUTE: Millis = 60_000;
 
 /** One resolution of the history. */
 export interface Tier {

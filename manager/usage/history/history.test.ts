@@ -3,7 +3,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { MINUTE, rfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -17,7 +17,7 @@ import { startCluster, until, type TestHost } from '../../testing/managers.js';
 import { localCall } from '../../testing/timeline.js';
 import { UsageWorld } from '../../testing/usage.js';
 import type { Minute, NodeMinute } from '../minute.js';
-import { Block, keyOf, MINUTE } from './block.js';
+import { Block, keyOf } from './block.js';
 import type { UsageHistory } from './history.js';
 import { pack, pointOfMinute, unpack } from './point.js';
 

@@ -4,7 +4,7 @@
  * Owns: the archive, and the exchange with the other managers. Watches: the minutes that the leader finishes.
  * Writes: only to its own database. Never: needs a majority; stops the manager.
  */
-import type { Millis } from '../../../lib/clock.js';
+import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
@@ -15,7 +15,7 @@ import type { StoreView } from '../../store/types.js';
 import type { Minute } from '../minute.js';
 import { answer } from './answer.js';
 import { Archive, ONE_MINUTE } from './archive.js';
-import { Block, MINUTE, roundDown, TIERS } from './block.js';
+import { Block, roundDown, TIERS } from './block.js';
 import { Copies, type CopiesOptions, type Copy } from './copies.js';
 import { blockOf } from './minute-block.js';
 import { queryOf } from './query.js';

@@ -1,11 +1,12 @@
 /** Gives a minute's sums the names and limits that their nodes and services have now. Pure. */
+import { MINUTE } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { Service } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { Minute } from '../minute.js';
-import { Block, keyOf, MINUTE } from './block.js';
+import { Block, keyOf } from './block.js';
 import { pointOfMinute, type Values } from './point.js';
 import { pointOfRequests } from './request-point.js';
 

@@ -1,5 +1,5 @@
 /** What a request asks for: which series, and in which steps. Pure. */
-import { parseTime, type Millis } from '../../../lib/clock.js';
+import { DAY, MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
@@ -10,7 +10,7 @@ import { KEPT_MEASURES, SERIES_KINDS, type KeptMeasure, type SeriesKind } from '
 import type { GetUsageRequest } from '../../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { resolveNode, resolveService } from '../../resolve.js';
 import type { StoreView } from '../../store/types.js';
-import { keyOf, MINUTE, roundDown, subjectOf } from './block.js';
+import { keyOf, roundDown, subjectOf } from './block.js';
 
 export interface Query {
   ref: string;
@@ -62,7 +62,6 @@ export interface Steps {
 
 /** They divide a day, so a chart keeps its points while it moves with the time. Longer steps are whole days. */
 const ROUND_MINUTES = [1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 60, 90, 120, 180, 240, 360, 480, 720];
-const DAY: Millis = 24 * 60 * MINUTE;
 
 /** Returns the shortest round steps, in multiples of `unit`, of which at most `points` cover the time. */
 export function stepsOf({ since, until, points }: Pick<Query, 'since' | 'until' | 'points'>, unit: Millis): Steps {

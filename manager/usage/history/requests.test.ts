@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import type { Millis } from '../../../lib/clock.js';
+import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { Usage } from '../../../model/usage/history.js';
 import { NO_REQUESTS } from '../../../model/usage/requests.js';
@@ -11,7 +11,6 @@ import { makeService } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
 import { UsageWorld } from '../../testing/usage.js';
 import { MinuteSums, type Minute } from '../minute.js';
-import { MINUTE } from './block.js';
 import { blockOf } from './minute-block.js';
 
 /** The folder that version 0.7.0 has left after the minutes 58 to 61, and what that version answered from it. */

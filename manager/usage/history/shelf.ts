@@ -4,13 +4,13 @@
  * A block is a summary, a list of its names, and pages with the chunks of 32 names each. So a reader of one service
  * opens one page of it, and no name is in a key, which is not sealed.
  */
-import type { Millis } from '../../../lib/clock.js';
+import { MINUTE, type Millis } from '../../../lib/clock.js';
 import type { StoredUsageBlock } from '../../../proto/gen/swarm/v1/StoredUsageBlock.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { codec } from '../../../proto/messages.js';
 import type { HistoryDb, Write } from '../../sealed-db.js';
-import { Block, codesOf, MINUTE, namesIn, type Names, type Tier } from './block.js';
+import { Block, codesOf, namesIn, type Names, type Tier } from './block.js';
 import { WIDTH } from './point.js';
 
 const CHUNKS_A_PAGE = 32;

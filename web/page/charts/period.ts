@@ -1,7 +1,6 @@
 /** A stretch of time on an axis, and how it is written in the address. Pure. */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { DAY, HOUR, MINUTE, rfc3339, type Millis } from '../../../lib/clock.js';
 import { momentOf } from '../../../lib/moment.js';
-import { DAY } from '../../../lib/time-zone.js';
 import { dateText, minuteText, secondText } from '../story/times.js';
 
 export interface Period {
@@ -12,8 +11,6 @@ export interface Period {
 /** Times, or spans before now. Without `until`, it follows the time. */
 export type Range = { since: string; until: string };
 
-const MINUTE: Millis = 60_000;
-const HOUR: Millis = 60 * MINUTE;
 const SHORTEST: Millis = 10_000;
 /** Nothing is kept for longer. */
 const LONGEST: Millis = 90 * DAY;

@@ -1,5 +1,5 @@
 /** The arithmetic of the waterfall. */
-import type { Millis } from '../../../lib/clock.js';
+import { HOUR, type Millis } from '../../../lib/clock.js';
 import type { Bar } from '../../protocol/services.js';
 
 /** Returns "0.4 s", "12 s", "1 min 20 s" or "2 h 5 min": more exact than the age of something. */
@@ -13,7 +13,6 @@ export function tookText(span: Millis): string {
 
 const STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600].map((step) => step * 1_000);
 const STEPS_MAX = 5;
-const HOUR = 3_600_000;
 
 /** Returns round times from 0 to at least `span`. While the span grows, they change only now and then. */
 export function ticksOf(span: Millis): Millis[] {

@@ -2,8 +2,8 @@
 import { useComputed } from '@preact/signals';
 import { History } from 'lucide-preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { DAY } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { DAY } from '../../../lib/time-zone.js';
 import type { Happening, Kind } from '../../protocol/timeline.js';
 import { addressWith } from '../address.js';
 import type { Axis } from '../charts/axis.js';

@@ -1,7 +1,7 @@
 /** Changes, failures and load on one time axis, and below it the same as sentences. */
+import { DAY } from '../../../lib/clock.js';
 import './timeline.css';
 import { useMemo } from 'preact/hooks';
-import { DAY } from '../../../lib/time-zone.js';
 import type { Kind } from '../../protocol/timeline.js';
 import { param, setParams } from '../address.js';
 import { InvalidRange, RangeChoice, rangeInAddress, rangeText, Ticks, useAxis, type Axis } from '../charts/axis.js';

@@ -1,8 +1,8 @@
 /** `swarm alert add`, `test` and `rm`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
+import { counted } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
-import { counted } from '../../../model/health/times.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { AlertChannelSummary, ChannelKind } from '../../protocol/alerts.js';
 import { listChannels } from '../alerts.js';

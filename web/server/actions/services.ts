@@ -1,8 +1,8 @@
 /** `swarm service scale` and `swarm service update`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
+import { counted } from '../../../lib/format.js';
 import { familiarImage } from '../../../lib/human.js';
-import { counted } from '../../../model/health/times.js';
 import { withTag } from '../../../model/image/reference.js';
 import { isJob } from '../../../model/service/mode.js';
 import { scaled } from '../../../model/service/scaling.js';

@@ -2,9 +2,9 @@
 import * as v from 'valibot';
 import { nanosToMillis, parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { formatSpan } from '../../../lib/format.js';
 import { parseDuration } from '../../../lib/units.js';
 import { checkSilence, silencedText } from '../../../model/health/muting.js';
-import { spanText } from '../../../model/health/times.js';
 import { makeSilence } from '../../../proto/alert-objects.js';
 import type { Silence } from '../../../proto/types.js';
 import type { Context } from '../context.js';
@@ -19,7 +19,7 @@ async function silenceOf({ cluster, call }: Context, ref: string): Promise<Silen
   return silences.find(({ id }) => id === ref) ?? silences.find(({ name }) => name === ref);
 }
 
-const restOf = ({ until }: Silence, { clock }: Context): string => spanText(parseTime(until) - clock.now());
+const restOf = ({ until }: Silence, { clock }: Context): string => formatSpan(parseTime(until) - clock.now());
 
 export const silenceKinds: Kinds<'silence' | 'end-silence'> = {
   silence: {
@@ -31,7 +31,7 @@ export const silenceKinds: Kinds<'silence' | 'end-silence'> = {
       checkSilence(duration, comment);
       const old = await silenceOf(context, ref);
       const flags = ['--for', span, ...(comment === '' ? [] : ['--comment', comment])];
-      const length = spanText(nanosToMillis(duration));
+      const length = formatSpan(nanosToMillis(duration));
       const differences = [
         { key: 'ends in', old: old ? restOf(old, context) : null, new: length },
         { key: 'comment', old: old?.comment || null, new: comment || null },

@@ -1,6 +1,7 @@
 /** How far an update or the run of a job is, and where its time went. The verdict is that of model/convergence. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
+import { counted, plural } from '../../../lib/format.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { assess, slotErrors } from '../../../model/convergence/converge.js';
 import { emptyObserved, type Verdict } from '../../../model/convergence/observed.js';
@@ -35,8 +36,8 @@ function updateOf(service: Service, state: State, now: Millis): Progress | null 
   const since = parseTime(status.started_at);
   const of = status.state.startsWith('rollback') ? 'rollback' : 'update';
   const [noun, verb] = verdict.ofCanaries
-    ? [verdict.wanted === 1 ? 'canary' : 'canaries', 'up']
-    : [verdict.wanted === 1 ? 'task' : 'tasks', `on the ${of === 'update' ? 'new' : 'earlier'} version`];
+    ? [plural(verdict.wanted, 'canary', 'canaries'), 'up']
+    : [plural(verdict.wanted, 'task'), `on the ${of === 'update' ? 'new' : 'earlier'} version`];
   const own = all.filter(({ created_at }) => parseTime(created_at) >= since);
   return {
     of,
@@ -82,7 +83,7 @@ function runOf(service: Service, state: State): Progress | null {
     state: !isOver ? 'under_way' : verdict.phase === 'failed' ? 'failed' : 'completed',
     done: verdict.running,
     wanted: verdict.wanted,
-    count: `${verdict.running} of ${verdict.wanted} ${verdict.wanted === 1 ? 'task' : 'tasks'} done`,
+    count: `${verdict.running} of ${counted(verdict.wanted, 'task')} done`,
     sentences: sentencesOf(...(isOver ? [verdict.message] : obstaclesOf(verdict))),
     since,
     ...waterfallOf(run, state, isOver ? ends.reduce((a, b) => Math.max(a, b), since) : null),

@@ -1,4 +1,4 @@
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { HOUR, rfc3339, type Millis } from '../../../lib/clock.js';
 import { CAUSES, changesBefore, surroundingsOf } from '../../../model/timeline/before.js';
 import type { Suspect, TimelineCalls } from '../../protocol/timeline.js';
 import type { Context } from '../context.js';
@@ -6,7 +6,7 @@ import { happeningOf } from './happening.js';
 import { readPast } from './reading.js';
 
 /** The last change of the service itself counts at any age. Those around it count if they are this recent. */
-const RECENT: Millis = 6 * 3_600_000;
+const RECENT: Millis = 6 * HOUR;
 /** Times come from the clocks of several managers, so a change may seem later than what followed it. */
 const CLOCKS_DIFFER: Millis = 60_000;
 const ENTRIES_MAX = 500;

@@ -1,8 +1,7 @@
 /** Keeps a tab's copy of the story current. Each call begins with all of it, so a lost connection doubles nothing. */
-import { parseTime, rfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
+import { DAY, parseTime, rfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { DAY } from '../../../lib/time-zone.js';
 import { typesOf } from '../../../model/timeline/kinds.js';
 import { ENTRY_TYPES } from '../../../model/timeline/sentences.js';
 import { Story, type Item } from '../../../model/timeline/story.js';
