@@ -4,11 +4,13 @@ import { keepBusy } from '../e2e/lab/busy.js';
 import { labProblem } from '../e2e/lab/ready.js';
 import { Lab } from '../e2e/lab/lab.js';
 import { takeTurns } from '../e2e/lab/priority.js';
+import { CHECKOUT } from '../e2e/lab/programs.js';
 import { foldersOf, useSoftware, usualSoftware } from '../e2e/lab/software.js';
 import { messageOf } from '../lib/errors.js';
 import type { Tally } from './run-tests.js';
 import { runTests } from './run-tests.js';
-import { compiledFiles } from './unit.js';
+import { TimeRecord } from './test-record.js';
+import { compiledFiles, type Selection } from './unit.js';
 
 /*
  * Runs the end-to-end tests: `npm run e2e`, or some of them: `npm run e2e -- drain scenarios/data`. `--engine
@@ -21,113 +23,14 @@ import { compiledFiles } from './unit.js';
 /** Each file has a cluster of three or four hosts, which waits as much as it works. */
 const FILES_PER_CORE = 1;
 
-/**
- * Tests that `npm test` leaves out to stay short. `npm run test:all` and `npm run e2e` run them too. They need all
- * cores for minutes, cover rare faults, or try other programs with ours.
- */
-const LONG = [
-  'acme',
-  'alerts',
-  'auto-update',
-  'autolock',
-  'autoscale',
-  'busy',
-  'canary',
-  'certificates',
-  'chaos',
-  'clones',
-  'container-lost',
-  'containers',
-  'copies',
-  'damage',
-  'data-loss',
-  'demo',
-  'deploys',
-  'disk-space',
-  'docker-api-events',
-  'docker-api-load',
-  'docker-clients',
-  'encrypted',
-  'engine',
-  'firewalls',
-  'five-managers',
-  'flushed',
-  'followers',
-  'full-disk',
-  'graceful',
-  'history',
-  'https-load',
-  'images',
-  'ingress-grows',
-  'installed',
-  'ipv6-only',
-  'join-tokens',
-  'lying-worker',
-  'manager-crash',
-  'memory',
-  'mesh-ipv6',
-  'migrate',
-  'migrate-networks',
-  'mixed-versions',
-  'moved',
-  'name-servers',
-  'narrow-path',
-  'network-safety',
-  'never-stale',
-  'node-add',
-  'overlay',
-  'page-actions',
-  'page-routes',
-  'page-team',
-  'page-tours',
-  'placement',
-  'prometheus',
-  'proxy-2.6',
-  'proxy-3',
-  'proxy-hosts',
-  'ready',
-  'rebalance',
-  'recipes',
-  'recipes-traefik',
-  'recovery',
-  'registry',
-  'releases-load',
-  'remote',
-  'repairs',
-  'restart-and-leave',
-  'restic',
-  'roles',
-  'root-rotation',
-  'route-canary',
-  'route-guide',
-  'samples',
-  'schedule',
-  'shutdown',
-  'stack-history',
-  'stack-plan',
-  'status',
-  'stop-start',
-  'timeline-copies',
-  'timeline-views',
-  'upgrade',
-  'usage',
-  'volume-backups',
-  'volume-move',
-  'volume-options',
-  'volumes',
-].map((name) => `/${name}.e2e.js`);
-
-interface Options {
-  short?: boolean;
+interface Options extends Selection {
   /** How often each file runs. */
   times?: number;
 }
 
-/** Runs the files whose path contains one of the words. Without words, runs all files, or all `short` ones. */
-export async function e2e(wanted: readonly string[] = [], { short = false, times = 1 }: Options = {}): Promise<Tally> {
-  const isShort = (file: string): boolean => !LONG.some((name) => file.endsWith(name));
-  const files = compiledFiles('.e2e.js', wanted).filter((file) => !short || isShort(file));
-  if (files.length === 0) throw new Error(`no end-to-end test matches ${wanted.join(' ')}`);
+export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> {
+  const files = compiledFiles('.e2e.js', selection);
+  if (files.length === 0) throw new Error(`no end-to-end test matches ${selection.words?.join(' ')}`);
   const problem = labProblem();
   if (problem !== undefined) {
     const inCi = process.env['CI'] === 'true';
@@ -137,7 +40,8 @@ export async function e2e(wanted: readonly string[] = [], { short = false, times
   await Lab.sweep((line) => console.log(line));
   const rounds = Array.from({ length: times }, () => files).flat();
   const yieldAgain = takeTurns();
-  const tally = await runTests({ files: rounds, perCore: FILES_PER_CORE, verbose: true }).finally(yieldAgain);
+  const run = { files: rounds, perCore: FILES_PER_CORE, verbose: true, journal: selection.journal };
+  const tally = await runTests({ ...run, record: new TimeRecord(CHECKOUT) }).finally(yieldAgain);
   await Lab.sweep(console.log); // cleans up after files that were killed
   return tally;
 }
@@ -156,7 +60,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     useSoftware({ ...usualSoftware(), ...software });
     await foldersOf(usualSoftware()); // prepares them once, before all tests need them at the same time
     const rest = keepBusy(count('busy', busy) ?? 0);
-    const { failed } = await e2e(positionals, { times: count('times', times) ?? 1 }).finally(rest);
+    const { failed } = await e2e({ words: positionals, times: count('times', times) ?? 1 }).finally(rest);
     if (failed > 0) process.exitCode = 1;
   } catch (error) {
     console.error(messageOf(error));

@@ -1,8 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { processTimes } from '../e2e/lab/processes.js';
-
-/** The unit of `/proc`, on every Linux that Node.js supports (sysconf(3), _SC_CLK_TCK). */
-const TICKS_PER_SECOND = 100;
+import { processTimes, TICKS_PER_SECOND } from '../e2e/lab/processes.js';
 
 /** Seconds of processor time that were used since the machine started. */
 export interface Stock {

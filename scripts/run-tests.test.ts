@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import test, { type TestContext } from 'node:test';
 
 interface Prepared {
   dir: string;
-  /** A program that runs these files. */
+  /** A program that runs these files, one at a time. */
   program: string;
 }
 
@@ -21,22 +21,28 @@ function prepare(t: TestContext, files: Record<string, string>): Prepared {
     writeFileSync(path, `import test from 'node:test';\nimport assert from 'node:assert/strict';\n${text}\n`);
     return path;
   });
+  mkdirSync(join(dir, 'dist'));
   const program = join(dir, 'program.mjs');
-  const options = JSON.stringify({ files: paths, perCore: 1, verbose: false });
+  const options = JSON.stringify({ files: paths, perCore: 0, verbose: false }).slice(1, -1);
   const lines = [
     `import { runTests } from "${import.meta.resolve('./run-tests.js')}";`,
-    `console.log(JSON.stringify(await runTests(${options})));`,
+    `import { Journal, TimeRecord } from "${import.meta.resolve('./test-record.js')}";`,
+    `const record = new TimeRecord(import.meta.dirname);`,
+    `const journal = Journal[process.argv[2] ?? 'begin'](import.meta.dirname + '/journal');`,
+    `console.log(JSON.stringify(await runTests({ ${options}, record, journal })));`,
   ];
   writeFileSync(program, lines.join('\n'));
   return { dir, program };
 }
 
-/** Returns what runTests prints and counts for these test files. */
-function runTestsOn(t: TestContext, files: Record<string, string>): { output: string; tally: unknown } {
-  const { stdout, stderr } = spawnSync(process.execPath, [prepare(t, files).program], { encoding: 'utf8' });
+/** Returns what runTests prints and counts. */
+function run({ program }: Prepared, journal: 'begin' | 'resume' = 'begin'): { output: string; tally: unknown } {
+  const { stdout, stderr } = spawnSync(process.execPath, [program, journal], { encoding: 'utf8' });
   const said = stdout.trimEnd().split('\n');
   return { output: said.slice(0, -1).join('\n'), tally: JSON.parse(said.at(-1) ?? stderr) };
 }
+
+const runTestsOn = (t: TestContext, files: Record<string, string>) => run(prepare(t, files));
 
 test('run-tests: counts passed, failed and skipped tests, and prints only those that did not pass', (t) => {
   const { output, tally } = runTestsOn(t, {
@@ -61,6 +67,38 @@ test('run-tests: a file that crashes, or fails after its last test, is a failure
   assert.deepEqual(tally, { passed: 1, failed: 2, skipped: 0 });
   assert.match(output, /✖ .*crashes\.mjs/);
   assert.match(output, /✖ .*late\.mjs/);
+});
+
+test('run-tests: records the processor time of a file with that of its children, and starts long files first', (t) => {
+  const work = 'while (process.cpuUsage().user < 5e5);';
+  const prepared = prepare(t, {
+    'short.mjs': "test('short', { skip: true });",
+    'long.mjs': `
+      import { spawnSync } from 'node:child_process';
+      test('long', () => void spawnSync(process.execPath, ['-e', '${work}']));`,
+  });
+  assert.match(run(prepared).output, /slowest files\n(.*\.mjs\n){2}.*all 2 files/);
+  const path = join(prepared.dir, 'dist/test-times.tsv');
+  const [, wall, processor, name = ''] = /^(.*)\t(.*)\t(.*long\.mjs)$/m.exec(readFileSync(path, 'utf8')) ?? [];
+  assert.ok(Number(processor) >= 0.5 && Number(wall) > 0, `${wall} ${processor}`);
+
+  writeFileSync(path, `60\t1\t${name}\n`);
+  writeFileSync(join(prepared.dir, 'long.mjs'), "throw new Error('first');");
+  assert.match(run(prepared).output, /Error: first[^]*short: skipped/);
+});
+
+test('run-tests: a run that continues leaves out only the files that have passed', (t) => {
+  const prepared = prepare(t, {
+    'good.mjs': "test('fine', () => undefined);",
+    'bad.mjs': "test('bad', () => assert.fail());",
+    'skipped.mjs': "test('left out', { skip: true });",
+  });
+  const all = { passed: 1, failed: 1, skipped: 1 };
+  assert.deepEqual(run(prepared).tally, all);
+  const { output, tally } = run(prepared, 'resume');
+  assert.deepEqual(tally, { ...all, passed: 0 });
+  assert.match(output, /^1 of 3 files have passed before/);
+  assert.deepEqual(run(prepared).tally, all);
 });
 
 test('run-tests: when it is killed, its files end too', async (t) => {

@@ -1,9 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
+import { CHECKOUT } from '../e2e/lab/programs.js';
 import { filesAtATime, takeStock } from './processor-time.js';
-import { TestFile } from './test-file.js';
+import { TestFile, type Outcome } from './test-file.js';
+import { Progress } from './test-progress.js';
+import type { Journal, TimeRecord } from './test-record.js';
 import type { Told } from './test-reporter.js';
-import { ROOT } from './tidy/project.js';
 
 export interface Tally {
   passed: number;
@@ -18,6 +20,10 @@ export interface TestRun {
   perCore: number;
   /** Whether to print a line for every test, or only for those that did not pass. */
   verbose: boolean;
+  /** Gets the time of each file. Long files start first, so that none runs alone at the end. */
+  record: TimeRecord;
+  /** Gets the files that pass. Those that it already has are left out. */
+  journal?: Journal | undefined;
 }
 
 const LOOK_MS = 1000;
@@ -28,15 +34,23 @@ const FIRST_LOOK_MS = 200;
  */
 const WEIGHT = 0.3;
 
+const nameOf = (path: string): string =>
+  relative(CHECKOUT, path)
+    .replace(/^dist\//, '')
+    .replace(/\.js$/, '.ts');
+
 /** Runs test files, and prints each failed test with its place and reason. */
-export async function runTests({ files, perCore, verbose }: TestRun): Promise<Tally> {
+export async function runTests({ files: all, perCore, verbose, record, journal }: TestRun): Promise<Tally> {
   const tally = { passed: 0, failed: 0, skipped: 0 };
+  const files = all
+    .filter((path) => !journal?.hasPassed(nameOf(path)))
+    .sort((a, b) => record.expected(nameOf(b)) - record.expected(nameOf(a)));
+  if (files.length < all.length) console.log(`${all.length - files.length} of ${all.length} files have passed before`);
   if (files.length === 0) return tally;
+  const progress = new Progress(files.length, verbose);
   const failures: string[] = [];
   const note = (path: string, told: Told): void => {
-    const where = `${relative(ROOT, path)
-      .replace(/^dist\//, '')
-      .replace(/\.js$/, '.ts')}: `;
+    const where = `${nameOf(path)}: `;
     switch (told.type) {
       case 'begun':
         return;
@@ -59,14 +73,26 @@ export async function runTests({ files, perCore, verbose }: TestRun): Promise<Ta
       }
     }
   };
-  await runAll(files, perCore, (path) => new TestFile(path, verbose, (told) => note(path, told)));
+  const start = (path: string): TestFile => new TestFile(path, verbose, (told) => note(path, told));
+  await runAll(files, perCore, start, (path, { times, hasPassed }) => {
+    progress.add(nameOf(path), times);
+    if (!hasPassed) return;
+    record.add(nameOf(path), times);
+    journal?.add(nameOf(path));
+  });
+  progress.printSlowest();
   if (failures.length > 1) console.log(`${failures.length} failures:\n\n${failures.join('\n')}`);
   console.log(`${tally.passed} of ${tally.passed + tally.failed} tests in ${files.length} files passed`);
   return tally;
 }
 
 /** Runs as many files at a time as the machine has room for, which is measured every second. */
-function runAll(paths: readonly string[], perCore: number, start: (path: string) => TestFile): Promise<void> {
+function runAll(
+  paths: readonly string[],
+  perCore: number,
+  start: (path: string) => TestFile,
+  onEnd: (path: string, outcome: Outcome) => void,
+): Promise<void> {
   const cores = availableParallelism();
   const waiting = [...paths];
   const running = new Set<TestFile>();
@@ -81,10 +107,13 @@ function runAll(paths: readonly string[], perCore: number, start: (path: string)
         if (path === undefined) break;
         const file = start(path);
         running.add(file);
-        file.ended.then(() => {
-          running.delete(file);
-          fill();
-        }, reject);
+        file.ended
+          .then((outcome) => {
+            onEnd(path, outcome);
+            running.delete(file);
+            fill();
+          })
+          .catch(reject);
       }
       if (running.size > 0) return;
       clearTimeout(timer);

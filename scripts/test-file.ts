@@ -1,7 +1,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { PATIENCE_S, Silence, type Waiting } from '../e2e/lab/patience.js';
-import type { Told } from './test-reporter.js';
+import type { UsedByLab } from '../e2e/lab/cgroups.js';
+import type { Times } from './test-record.js';
+import type { Told, Used } from './test-reporter.js';
 
 const REPORTER = join(import.meta.dirname, 'test-reporter.js');
 /** How many characters of a file's output to keep for its failure. */
@@ -17,6 +19,14 @@ const REST = 0.02;
  */
 const WAITING = 0.25;
 
+export interface Outcome {
+  times: Times;
+  /** False if a test has failed or was skipped. */
+  hasPassed: boolean;
+}
+
+type Message = Told | Waiting | Used | UsedByLab;
+
 /** Runs one test file in its own process, and ends it when it hangs: see e2e/lab/patience.ts. */
 export class TestFile {
   readonly #child: ChildProcess;
@@ -25,20 +35,23 @@ export class TestFile {
   /** The test that began last. */
   #test = '';
   #hasFailed = false;
+  #hasSkipped = false;
   #isWaiting = false;
+  readonly #used = { own: 0, children: 0, labs: 0 };
   #output = '';
   /** Resolves when the process has ended. */
-  readonly ended: Promise<void>;
+  readonly ended: Promise<Outcome>;
 
   /** `output`: whether to show what the file prints. */
   constructor(path: string, output: boolean, onTold: (told: Told) => void) {
     this.#onTold = onTold;
+    const begin = performance.now();
     const flags = ['--enable-source-maps', `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     // Also sets the flag in the environment, for programs that the tests start.
     env['NODE_OPTIONS'] = '--enable-source-maps';
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });
-    this.#child.on('message', (message) => this.hear(message as Told | Waiting));
+    this.#child.on('message', (message) => this.hear(message as Message));
     for (const name of ['stdout', 'stderr'] as const) {
       this.#child[name]?.setEncoding('utf8').on('data', (text: string) => {
         this.#silence.break();
@@ -51,7 +64,10 @@ export class TestFile {
       this.#child.once('close', (code, signal) => {
         const how = signal ?? `exit code ${code}`;
         if (code !== 0 && !this.#hasFailed) this.#fail(`the file itself`, `${how}\n${this.#output}`);
-        resolve();
+        const { own, children, labs } = this.#used;
+        // Not their sum, because commands in a lab are children too.
+        const times = { wall: (performance.now() - begin) / 1000, processor: own + Math.max(children, labs) };
+        resolve({ times, hasPassed: !this.#hasFailed && !this.#hasSkipped });
       });
     });
   }
@@ -70,7 +86,15 @@ export class TestFile {
   }
 
   /** Handles a message of the process. */
-  hear(message: Told | Waiting): void {
+  hear(message: Message): void {
+    if (message.type === 'used') {
+      [this.#used.own, this.#used.children] = [message.own, message.children];
+      return;
+    }
+    if (message.type === 'used by lab') {
+      this.#used.labs += message.seconds;
+      return;
+    }
     if (message.type === 'waiting') {
       this.#isWaiting = true;
       if (message.news) this.#silence.break();
@@ -79,6 +103,7 @@ export class TestFile {
     this.#silence.break();
     if (message.type === 'begun') this.#test = message.name;
     if (message.type === 'failed') this.#hasFailed = true;
+    if (message.type === 'skipped') this.#hasSkipped = true;
     this.#onTold(message);
   }
   #fail(name: string, reason: string): void {

@@ -1,5 +1,6 @@
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
+import { processTimes, TICKS_PER_SECOND } from '../e2e/lab/processes.js';
 
 /*
  * Runs in a test process as its reporter, and sends the results to the process that started it (test-file.ts).
@@ -13,6 +14,13 @@ export type Told =
   /** An error outside of any test, such as one after the last test. */
   | { type: 'warned'; message: string };
 
+/** The last message: seconds of processor time of the process, and of its children that have ended. */
+export interface Used {
+  type: 'used';
+  own: number;
+  children: number;
+}
+
 export default async function* report(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   process.on('disconnect', () => process.exit(1)); // no process reads the results any more
   process.channel?.unref();
@@ -20,6 +28,9 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
     const told = toldOf(event);
     if (told) process.send?.(told);
   }
+  const { user, system } = process.cpuUsage();
+  const children = (processTimes('/proc/self')?.children ?? 0) / TICKS_PER_SECOND;
+  process.send?.({ type: 'used', own: (user + system) / 1e6, children } satisfies Used);
   yield ''; // no output for people: the other process prints the results
 }
 

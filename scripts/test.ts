@@ -1,16 +1,22 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { parseArgs } from 'node:util';
+import { CHECKOUT } from '../e2e/lab/programs.js';
 import { e2e } from './e2e.js';
 import { e2eMatrix } from './e2e-matrix.js';
 import type { Tally } from './run-tests.js';
-import { ROOT } from './tidy/project.js';
+import { Journal } from './test-record.js';
+import { TIERS, type Tier } from './tiers.js';
 import { unit } from './unit.js';
 
 /*
  * `npm test`: types, unit tests, end-to-end tests and lint, in this order, until one of them fails. The last line says
  * how many tests passed, failed and were skipped. If a part without tests fails, it counts as one failure. `npm run
- * test:all` adds the long tests, and the end-to-end tests on other engines and tools.
+ * test:promises` runs only the tests of the second tier (tiers.ts). `npm run test:all` runs all tiers, and end-to-end
+ * tests on other engines and tools. With `--continue`, each leaves out the files that have passed since its last start
+ * without that flag.
  */
 
 type Part = [name: string, run: () => Promise<Tally>];
@@ -20,52 +26,66 @@ const tallyOf = (status: number | null): Tally => (status === 0 ? NOTHING : { ..
 
 const build = (): Promise<Tally> => {
   const line = 'bash scripts/build.sh && node dist/scripts/bundle.js';
-  return Promise.resolve(tallyOf(spawnSync('bash', ['-c', line], { cwd: ROOT, stdio: 'inherit' }).status));
+  return Promise.resolve(tallyOf(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
 };
 
-/** Lint takes minutes on one core. At the lowest priority, it uses the time in which the end-to-end tests wait. */
+/** Lint takes minutes and can use only one core, so it runs beside the tests. */
 async function lint(): Promise<{ output: string; tally: Tally }> {
-  const child = spawn('nice', ['-n', '19', 'bash', '-c', 'npm run --silent lint 2>&1'], {
-    cwd: ROOT,
+  const child = spawn('bash', ['-c', 'npm run --silent lint 2>&1'], {
+    cwd: CHECKOUT,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   return { output, tally: tallyOf(child.exitCode) };
 }
 
-const isWhole = process.argv.includes('--all');
-let linting: ReturnType<typeof lint> | undefined;
+function partsOf(command: 'main' | 'promises' | 'all', journal: Journal): Part[] {
+  const tiers: readonly Tier[] = command === 'all' ? TIERS : [command];
+  const unitTests = (): Promise<Tally> => unit({ tiers, journal });
+  const scenarios: Part = ['end-to-end tests', () => e2e({ tiers, journal })];
+  if (command === 'promises') return [['unit tests', unitTests], scenarios];
+  let linting: ReturnType<typeof lint> | undefined;
+  const parts: Part[] = [
+    ['types', build],
+    [
+      'unit tests',
+      () => {
+        linting = lint();
+        return unitTests();
+      },
+    ],
+    scenarios,
+    [
+      'lint',
+      async () => {
+        const { output, tally } = await (linting ?? lint());
+        process.stdout.write(output);
+        return tally;
+      },
+    ],
+  ];
+  if (command === 'all') parts.push(['end-to-end tests on other engines and tools', () => e2eMatrix(journal)]);
+  return parts;
+}
 
-const parts: Part[] = [
-  ['types', build],
-  ['unit tests', () => unit([], { short: !isWhole })],
-  [
-    'end-to-end tests',
-    () => {
-      linting = lint();
-      return e2e([], { short: !isWhole });
-    },
-  ],
-  [
-    'lint',
-    async () => {
-      const { output, tally } = await (linting ?? lint());
-      process.stdout.write(output);
-      return tally;
-    },
-  ],
-  ...(isWhole ? [['end-to-end tests on other engines and tools', e2eMatrix] satisfies Part] : []),
-];
+const flag = { type: 'boolean' } as const;
+const { values } = parseArgs({ options: { all: flag, promises: flag, continue: flag } });
+const command = values.all ? 'all' : values.promises ? 'promises' : 'main';
+const journalPath = join(CHECKOUT, `dist/passed-${command}.txt`);
 
 const begin = performance.now();
 const total = { ...NOTHING };
-for (const [name, part] of parts) {
+for (const [name, part] of partsOf(
+  command,
+  values.continue ? Journal.resume(journalPath) : Journal.begin(journalPath),
+)) {
   const start = performance.now();
   console.log(`\n== ${name}`);
   const tally = await part();
   for (const key of ['passed', 'failed', 'skipped'] as const) total[key] += tally[key];
   console.log(`== ${name}: ${tally.failed > 0 ? 'failed' : 'done'} after ${seconds(start)} s`);
   if (tally.failed > 0) {
+    console.log('To run only the files that have not passed, add "-- --continue" to the command.');
     process.exitCode = 1;
     break;
   }

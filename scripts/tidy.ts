@@ -8,6 +8,7 @@ import { checkMessages } from './tidy/messages.js';
 import { checkNames } from './tidy/names.js';
 import { checkPages } from './tidy/pages.js';
 import { projectFiles } from './tidy/project.js';
+import { checkPromises } from './tidy/promises.js';
 import { checkShape } from './tidy/shape.js';
 import { checkUnused } from './tidy/unused.js';
 import { checkWords } from './tidy/words.js';
@@ -28,6 +29,7 @@ const checks = [
   checkPages,
   checkNamedFiles,
   checkLinks,
+  checkPromises,
   checkUnused,
   checkGeneratedTypes,
 ];

@@ -1,3 +1,4 @@
+// Tier: rest
 /** Tests the checks of the simulator: it must find each of the mistakes in mutations/. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

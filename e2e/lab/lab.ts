@@ -1,7 +1,7 @@
 import type { ChildProcess, StdioOptions } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { killAll, removeCgroups } from './cgroups.js';
+import { killAll, removeCgroups, usedByLab } from './cgroups.js';
 import * as hosts from './host.js';
 import { makeLocalImage } from './image.js';
 import type { ProcessId } from './processes.js';
@@ -242,6 +242,7 @@ export class Lab {
 
   /** Removes the lab with everything in it. */
   async down(): Promise<void> {
+    if (process.connected) process.send?.(usedByLab(this.name));
     await remove(this.name);
   }
 

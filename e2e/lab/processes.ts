@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
 
-const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
+export const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
 
 /** Identifies a process of this machine, even if its pid is used again later. */
 export interface ProcessId {

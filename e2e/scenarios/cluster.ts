@@ -2,6 +2,7 @@ import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { TestContext } from 'node:test';
 import { isNotFound } from '../../agent/engine/docker-errors.js';
 import { emptyObserved, observe, type Observed } from '../../model/convergence/observed.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { must } from '../../lib/assert.js';
 import { messageOf } from '../../lib/errors.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
@@ -297,6 +298,17 @@ export class Cluster {
   /** Calls `look` after each event, until the test ends. */
   onEvent(look: () => void): void {
     this.#onEvent.add(look);
+  }
+
+  /** Removes all stacks and services, and waits until their containers are gone. Ends the calls of `onEvent`. */
+  async clear(): Promise<void> {
+    this.#onEvent.clear();
+    await this.caughtUp();
+    const stacks = new Set(this.services.flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []));
+    if (stacks.size > 0) await this.swarm('stack', 'rm', ...stacks);
+    if (this.services.length > 0) await this.swarm('service', 'rm', ...this.services.map(({ id }) => id));
+    for (const { name } of this.lab.hosts)
+      await until(`${name} has no containers`, async () => (await this.containers(name)).length === 0);
   }
 
   engine(host: string): EngineApi {

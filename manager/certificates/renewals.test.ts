@@ -1,3 +1,4 @@
+// Tier: rest
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';

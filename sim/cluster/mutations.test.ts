@@ -1,3 +1,4 @@
+// Tier: rest
 /** Tests the rules of the simulated clusters: they must find each of the mistakes in mutations/cluster.ts. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** Runs docs/guides/databases.md as it is printed. Only the address and the keys of the S3 server are the lab's. */
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';

@@ -1,3 +1,4 @@
+// Tier: rest
 /** Backups of PostgreSQL under writes, with real restic and a real S3 server, and what breaks them off. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

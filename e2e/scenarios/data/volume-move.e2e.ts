@@ -1,3 +1,4 @@
+// Tier: rest
 /** Moves of PostgreSQL under writes, and what breaks them off. */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Tier: rest
 import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
 import test from 'node:test';

@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: Your Docker tools keep working
+// Failure: swarmd is killed under a container that uses its socket
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: rest
 import { after, before } from 'node:test';
 import { DockerEngine } from '../../../agent/engine/docker.js';
 import { engineSuite } from '../../../agent/engine/engine.suite.js';

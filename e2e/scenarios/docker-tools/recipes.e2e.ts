@@ -1,3 +1,4 @@
+// Tier: rest
 /** Runs stack files from the manual exactly as they are printed there. Each represents a kind of program. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

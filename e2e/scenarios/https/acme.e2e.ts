@@ -1,3 +1,4 @@
+// Tier: rest
 /** The leader's loop with its real client and checks, against Debian's pebble on loopback. No host of a lab is needed. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';

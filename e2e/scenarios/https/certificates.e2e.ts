@@ -1,3 +1,4 @@
+// Tier: rest
 /** Certificates by ACME, with three managers, the real proxy, and Debian's pebble on a fourth host. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: rest
 /** Visitors at every node, through all that happens to a website. Its tasks end at SIGTERM, whatever they are doing. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: HTTPS by one line
+// Failure: a release answers its visitors with errors
 /** The beginning of the guide on HTTPS, as it is printed, with the real proxy and Debian's pebble. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

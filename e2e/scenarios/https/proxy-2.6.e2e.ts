@@ -1,3 +1,4 @@
+// Tier: rest
 import test from 'node:test';
 import { proxySuite } from '../../proxy/suite.js';
 

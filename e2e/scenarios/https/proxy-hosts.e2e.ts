@@ -1,3 +1,4 @@
+// Tier: rest
 /** The proxies of a real cluster, through what happens to their hosts. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

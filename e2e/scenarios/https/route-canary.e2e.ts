@@ -1,3 +1,4 @@
+// Tier: rest
 /** What the proxies count, and what follows from it: the share and the abort of canaries, alerts, metrics, history. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

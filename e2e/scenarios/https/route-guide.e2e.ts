@@ -1,3 +1,4 @@
+// Tier: rest
 /** The rest of the guide on HTTPS, with the real proxy and the docker command. No name here is ordered by ACME. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

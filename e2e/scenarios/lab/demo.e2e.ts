@@ -1,3 +1,4 @@
+// Tier: rest
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

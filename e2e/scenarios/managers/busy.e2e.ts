@@ -1,3 +1,4 @@
+// Tier: rest
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: rest
 /** What a user sees when files on a manager's disk are damaged, and the command that `swarm info` recommends. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: rest
 /** The effect of a full disk on a manager. The rest of its host and of the cluster continues to work. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: You can lose a manager
+// Failure: a follower and the leader are killed
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../../lab/run.js';

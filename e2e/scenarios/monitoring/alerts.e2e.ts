@@ -1,3 +1,4 @@
+// Tier: rest
 /** Alerts from a cluster to real receivers: Alertmanager, and a mail server and ntfy where they can be fetched. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';

@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: You see what happened
+// Failure: a new version crashes
 /** Runs the tour of docs/guides/monitoring.md as it is printed. Only the address of ntfy is the lab's. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

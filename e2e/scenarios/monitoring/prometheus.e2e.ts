@@ -1,3 +1,4 @@
+// Tier: rest
 /** The files in docs/prometheus, with a real Prometheus that scrapes three managers and a worker. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Tier: rest
 /** The firewall rules of a node are flushed, as the service "nftables" does when it restarts. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

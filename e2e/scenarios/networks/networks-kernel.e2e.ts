@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: Published ports work on every node
+// Failure: a container ends under its clients, and the agent is killed
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
 import { must } from '../../../lib/assert.js';

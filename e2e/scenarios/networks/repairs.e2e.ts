@@ -1,3 +1,4 @@
+// Tier: rest
 /** A client that keeps sending from one UDP port follows every change of a published port, and outlasts a flush. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

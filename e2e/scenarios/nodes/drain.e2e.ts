@@ -1,9 +1,15 @@
+// Tier: promises
+// Promise: Maintenance without lost requests
+// Failure: the manager is killed while a drain waits for a place
 import assert from 'node:assert/strict';
-import test from 'node:test';
-import { Cluster } from '../cluster.js';
+import { loadProbeImage } from '../../load/probe-image.js';
+import { hostOf } from '../probe.js';
+import { stories } from '../stories.js';
+import { ServiceUnderLoad } from '../under-load.js';
 
-test('node: draining moves its tasks away, and an active node gets new ones', async (t) => {
-  const cluster = await Cluster.up(t, 3);
+const story = stories(3);
+
+story('node: draining moves its tasks away, and an active node gets new ones', async (cluster) => {
   const loop = ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
   await cluster.swarm('service', 'create', '--name', 'web', '--replicas', '6', 'busybox', ...loop);
   await cluster.swarm('service', 'create', '--name', 'everywhere', '--mode', 'global', 'busybox', ...loop);
@@ -38,4 +44,22 @@ test('node: draining moves its tasks away, and an active node gets new ones', as
   assert.equal(on('h2', 'web'), 0, 'running tasks are not moved back');
   await cluster.swarm('service', 'scale', 'web=9');
   assert.deepEqual([on('h1', 'web'), on('h2', 'web'), on('h3', 'web')], [3, 3, 3]);
+});
+
+story('drain: no request fails, although the manager is killed before the only task has moved', async (cluster) => {
+  const { lab } = cluster;
+  await Promise.all([loadProbeImage(lab), cluster.waitLongForNodes()]);
+  const allow = (host: string) => cluster.swarm('node', 'update', '--label-add', 'web=yes', host);
+  await allow('h2');
+  const web = await ServiceUnderLoad.create(cluster, 'h3', ['--constraint', 'node.labels.web==yes'], 50);
+  await web.during('a drain', async () => {
+    await cluster.swarm('node', 'update', '--availability', 'drain', '--deadline', '1h', 'h2');
+    await lab.kill('h1', 'swarmd');
+    await lab.startSwarmd('h1');
+    await allow('h3');
+    await cluster.until('only h3 runs it', () => {
+      const running = cluster.tasks('web').filter(({ status }) => status.state === 'running');
+      return running.map((task) => hostOf(cluster, task)).join() === 'h3';
+    });
+  });
 });

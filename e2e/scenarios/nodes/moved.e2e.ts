@@ -1,3 +1,4 @@
+// Tier: rest
 /** Hosts whose address changes while they run, for example by DHCP. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: rest
 /** The actions of the page that take a while, in a browser. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

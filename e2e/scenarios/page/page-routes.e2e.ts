@@ -1,3 +1,4 @@
+// Tier: rest
 /** Routes in a browser, with the real proxy. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: rest
 import test from 'node:test';
 import { browserProblem } from '../../page/browser.js';
 import { STEP_PATIENCE } from '../../page/tab.js';

@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: A page with nothing to install
+// Failure: the service changes while a button shows its plan
 import test from 'node:test';
 import { browserProblem } from '../../page/browser.js';
 import { STEP_PATIENCE } from '../../page/tab.js';

@@ -1,3 +1,6 @@
+// Tier: main
+// Promise: Work from a laptop or a pipeline
+// Failure: the manager in use dies
 /** A team's first day, from a machine that is no node: by ssh, and then with the workflow files of docs/guides/ci.md. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

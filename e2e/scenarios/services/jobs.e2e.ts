@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: What Swarm's users asked for
+// Failure: tasks of jobs fail, and the daemon of their node is killed
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isTerminal } from '../../../model/task/state.js';

@@ -1,3 +1,6 @@
+// Tier: promises
+// Promise: A stack goes forward and back as a whole
+// Failure: a release is bad
 /** Runs docs/guides/releases.md as it is printed. */
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';

@@ -1,3 +1,4 @@
+// Tier: main
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Cluster } from '../cluster.js';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** The state and the backups that a version without marks has written, and its running database. */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';

@@ -1,3 +1,4 @@
+// Tier: rest
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -8,10 +9,9 @@ import { FEATURE_LEVEL, VERSION } from '../../../lib/version.js';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
 import { Machine } from '../../lab/machine.js';
-import { packageOf, packageWith } from '../../lab/packages.js';
+import { ownBuild, packageOf, packageThat, packageWith } from '../../lab/packages.js';
 import { patiently } from '../../lab/patience.js';
-import { mainFile } from '../../lab/programs.js';
-import { must as run, until, type Result } from '../../lab/run.js';
+import { until, type Result } from '../../lab/run.js';
 import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
 import { loadProbeImage } from '../../load/probe-image.js';
 import { available } from '../available.js';
@@ -29,14 +29,6 @@ const RATE = 50;
 /** Enough for a busy machine. */
 const PATIENT = ['--yes', '--timeout', '5m'];
 
-const ownBuild = async (): Promise<string> =>
-  /\d+\.\S+/.exec(await run([process.execPath, mainFile('node'), '--version']))?.[0] ?? '';
-
-/** Returns a package whose swarmd tells its version, and else runs `code`. */
-const packageThat = (build: string, code: string): Promise<Buffer> =>
-  packageWith({
-    [PROGRAMS.swarmd]: `if (process.argv.includes('--version')) console.log('${build}'); else { ${code} }`,
-  });
 const ENDS = `throw new Error('the daemon is broken');`;
 const NEVER_WELL = `const path = '/run/swarm/swarm.sock';
   (await import('node:fs')).rmSync(path, { force: true });
