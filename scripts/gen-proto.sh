@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Generates the TypeScript types of proto/*.proto, schema.ts with their whole content, and blanks.ts with empty
-# messages, into proto/gen (or into the folder named as the first argument). Programs read the schema, because parsing
-# the .proto files would take 0.1 s at each start.
+# Generates the TypeScript types of proto/*.proto, schema.ts with their whole content, blanks.ts with empty messages,
+# and calls.ts with the methods of Control, into proto/gen (or into the folder named as the first argument). Programs
+# read the schema, because parsing the .proto files would take 0.1 s at each start.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 out=${1:-proto/gen}
@@ -37,3 +37,11 @@ node -e '
   for (const type of root.lookup("swarm.v1").nestedArray) if (type.fieldsArray) add(type, type.name);
   console.log("// The values of an empty message.\nexport const blanks: Readonly<Record<string, () => object>> = {\n" + lines.join("\n") + "\n};");
 ' "${files[@]/#/proto/}" >"$out/blanks.ts"
+node -e '
+  const { Root } = require("protobufjs");
+  const { methodsArray } = new Root().loadSync(process.argv.slice(1), { keepCase: true }).lookup("swarm.v1.Control");
+  const type = (name) => `import("./swarm/v1/${name}.js").${name}`;
+  const rows = methodsArray.map(({ name, requestType, responseType, responseStream = false }) =>
+    `  ${name}: { request: ${type(requestType)}; answer: ${type(responseType)}; answerName: "${responseType}"; isStream: ${responseStream} };`);
+  console.log("// The methods of Control.\nexport interface ControlCalls {\n" + rows.join("\n") + "\n}");
+' "${files[@]/#/proto/}" >"$out/calls.ts"

@@ -10,16 +10,9 @@ import {
 } from '../../model/access/hiding.js';
 import { hiddenEntry } from '../../model/access/open-keys.js';
 import type { CallsOf } from '../../model/access/table.js';
-import type { ClusterApi, Sink } from '../../model/cluster-api.js';
+import type { AnswerOf } from '../../model/cluster-api.js';
 import type { Config, Network, Secret, Service, StackRevision, Task } from '../../proto/types.js';
 import type { OwnStacks } from './own-stacks.js';
-
-/** The answer of a call, or a message of its stream. */
-type Answer<Name extends keyof ClusterApi> = ClusterApi[Name] extends (request: never, call: never) => infer Result
-  ? Awaited<Result>
-  : ClusterApi[Name] extends (request: never, call: never, sink: Sink<infer Message>) => unknown
-    ? Message
-    : never;
 
 type Shown<Value> = (value: Value, own: OwnStacks) => Value;
 
@@ -34,7 +27,7 @@ const task: Shown<Task> = (one, own) =>
 const stackRevision: Shown<StackRevision> = (one, own) =>
   own.has(one.stack) ? one : { ...one, services: one.services.map(hiddenSpec) };
 
-export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<Answer<Name>> } = {
+export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<AnswerOf<Name>> } = {
   getCluster: (cluster) => ({
     ...cluster,
     root_ca: { ...cluster.root_ca, worker_join_token: '', manager_join_token: '' },

@@ -1,13 +1,24 @@
 import { limitedHolder } from '../../model/access/roles.js';
-import { CLUSTER_CALLS } from '../../model/access/table.js';
-import type { Call, ClusterApi, ClusterMethod, Sink, TaskContainers } from '../../model/cluster-api.js';
+import {
+  methodsFrom,
+  type AnswerOf,
+  type AnyMethod,
+  type Call,
+  type ClusterApi,
+  type ClusterMethod,
+  type ClusterMethods,
+  type RequestTo,
+  type TaskContainers,
+} from '../../model/cluster-api.js';
 import { knownFeatures, type Features } from '../../model/features/features.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { inSlices } from '../../lib/slices.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
+import type { CallRow } from '../../proto/rpc/calls.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
+import { isForReaders } from '../../proto/rpc/policy.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
 import type { Task } from '../../proto/types.js';
 import { guarded } from '../access/guard.js';
@@ -79,28 +90,50 @@ interface Options extends LeaderOptions, HealthOptions {
  * manager/access/ decides what the roles of users allow.
  */
 export function clusterApi(options: Options): ClusterApi {
-  type Untyped = (request: object, call: Call, sink?: Sink<unknown>) => Promise<unknown>;
-  const method =
-    (name: ClusterMethod): Untyped =>
-    (request, call, sink) => {
-      const serve = (store: Store, to = sink): Promise<unknown> => {
-        const signing = signed(store, () => ({ author: call.author ?? '' }));
-        return (methodsOn({ ...options, store: signing })[name] as Untyped)(request, call, to);
-      };
-      const holder = limitedHolder(call.caller);
-      return holder ? guarded(options, { name, holder, request, sink }, serve) : serve(options.store);
+  const methods = methodsFrom((row) => (request, call, sink) => {
+    const serve = (store: Store, to = sink): Promise<unknown> => {
+      const signing = signed(store, () => ({ author: call.author ?? '' }));
+      return methodOn({ ...options, store: signing }, row)(request, call, to);
     };
-  const names = Object.keys(CLUSTER_CALLS) as ClusterMethod[];
-  const methods = Object.fromEntries(names.map((name) => [name, method(name)]));
-  return { ...methodsOn(options), ...methods, holders: new StoredGrants(options) };
+    const holder = limitedHolder(call.caller);
+    return holder ? guarded(options, { name: row.method, holder, request, sink }, serve) : serve(options.store);
+  });
+  return { ...methods, containers: containersOn(options), holders: new StoredGrants(options) };
 }
 
 /**
- * Each call gets methods of its own, on a store that names its author in every write. So whatever must outlast a call
+ * Each call gets a method of its own, on a store that names its author in every write. So whatever must outlast a call
  * comes in through the options.
  */
-function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
-  const { store, barrier, clock, features = knownFeatures } = options;
+function methodOn(options: Options, { name, method }: CallRow): AnyMethod {
+  const special: Partial<ClusterMethods> = specialMethods(options);
+  if (method in special) return special[method] as AnyMethod;
+  const handle = handlers(options)[method as keyof Handlers] as (request: object, call: Call) => unknown;
+  return async (request, call) => {
+    await upToDate(options, call, isForReaders(name) ? 'readers' : 'managers');
+    requestCheck(options.features ?? knownFeatures, name)(options.store.view, request, call);
+    return (await handle(request, call)) ?? {};
+  };
+}
+
+/** Waits until the store has all that is committed, unless its own copy will do. Throws if the caller is refused. */
+async function upToDate(options: Options, { caller }: Call, audience: Audience, wait = options.barrier): Promise<void> {
+  await wait();
+  const refusal = whyRefused(options.store.view, caller, audience);
+  if (refusal) throw refusal;
+}
+
+/** A handler may answer at once. It returns nothing if its answer has no fields. */
+type Handlers = {
+  [Method in Exclude<ClusterMethod, keyof SpecialMethods>]: (
+    request: RequestTo<Method>,
+    call: Call,
+  ) => keyof AnswerOf<Method> extends never ? Promise<void> : Promise<AnswerOf<Method>> | AnswerOf<Method>;
+};
+
+/** What each call does, after the checks of `methodOn`. The compiler demands a row for each method of `Control`. */
+function handlers(options: Options): Handlers {
+  const { store, clock } = options;
   const services = new ServiceApi(options);
   const stacks = new StackApi(options);
   const nodes = new NodeApi(options);
@@ -116,158 +149,126 @@ function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
   const volumes = new VolumeApi(options);
   const settings = new SettingsApi(options);
 
-  const upToDate = async ({ caller }: Call, audience: Audience = 'managers', wait = barrier): Promise<void> => {
-    await wait();
-    const refusal = whyRefused(store.view, caller, audience);
-    if (refusal) throw refusal;
-  };
-  const barrierFor = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
-  const methodFor =
-    (audience: Audience) =>
-    <Request extends object, Answer>(
-      name: string,
-      handle: (request: Request, call: Call) => Promise<Answer> | Answer,
-    ) => {
-      const checkLevels = requestCheck(features, name);
-      return async (request: Request, call: Call): Promise<Answer> => {
-        await upToDate(call, audience);
-        checkLevels(store.view, request, call);
-        return handle(request, call);
-      };
-    };
-  const [method, read] = [methodFor('managers'), methodFor('readers')];
-
   return {
-    containers: {
-      find: (ref) => findContainer(store.view, ref),
-      list: async (refs, call) => {
-        await upToDate(call);
-        return inSlices(listContainers(store.view, refs), clock, call.signal);
-      },
-      volumeClosed: (name) => whyVolumeClosed(store.view, name),
-      node: (ref) => findNode(store.view, ref),
-      dial: options.dial,
-      announce: (visit) => options.visits.announce(visit),
-      onAuditEvent: (listener) => options.visits.onAuditEvent(listener),
-    },
-
-    getCluster: read('GetCluster', (_, { caller }) =>
+    getCluster: (_, { caller }) =>
       whyRefused(store.view, caller, 'managers') ? onlyRoots(settings.get()) : settings.get(),
-    ),
-    updateCluster: method('UpdateCluster', (request) => settings.update(request)),
-    getUnlockKey: method('GetUnlockKey', () => settings.getUnlockKey()),
-    issueApiCertificate: method('IssueApiCertificate', (request, { author }) =>
-      issueApiCertificate(options, request, author),
-    ),
+    updateCluster: (request) => settings.update(request),
+    getUnlockKey: () => settings.getUnlockKey(),
+    issueApiCertificate: (request, { author }) => issueApiCertificate(options, request, author),
 
-    listNodes: read('ListNodes', (request) => ({ nodes: nodes.list(request) })),
-    getNode: read('GetNode', ({ ref }) => nodes.get(ref)),
-    updateNode: method('UpdateNode', (request, call) => updateNode(nodes, request, options, call)),
-    removeNode: method('RemoveNode', (request) => emptyAnswer(nodes.remove(request))),
+    listNodes: (request) => ({ nodes: nodes.list(request) }),
+    getNode: ({ ref }) => nodes.get(ref),
+    updateNode: (request, call) => updateNode(nodes, request, options, call),
+    removeNode: (request) => nodes.remove(request),
 
-    createService: method('CreateService', (request, { author }) => services.create(request, author)),
-    listServices: read('ListServices', (request) => ({ services: services.list(request) })),
-    getService: read('GetService', ({ ref }) => services.get(ref)),
-    updateService: method('UpdateService', (request, { author }) => services.update(request, author)),
-    removeService: method('RemoveService', (request) => emptyAnswer(services.remove(request))),
-    promote: method('Promote', (request) => emptyAnswer(services.promote(request))),
-    setStopped: method('SetStopped', (request) => emptyAnswer(setStopped(options, request))),
-    getRevisionNeeds: method('GetRevisionNeeds', () => revisionNeeds(store.view)),
-    listServiceRevisions: method('ListServiceRevisions', ({ ref }) => ({ revisions: services.revisions(ref) })),
+    createService: (request, { author }) => services.create(request, author),
+    listServices: (request) => ({ services: services.list(request) }),
+    getService: ({ ref }) => services.get(ref),
+    updateService: (request, { author }) => services.update(request, author),
+    removeService: (request) => services.remove(request),
+    promote: (request) => services.promote(request),
+    setStopped: (request) => setStopped(options, request),
+    getRevisionNeeds: () => revisionNeeds(store.view),
+    listServiceRevisions: ({ ref }) => ({ revisions: services.revisions(ref) }),
 
-    listStackRevisions: method('ListStackRevisions', (request) => ({ revisions: stacks.revisions(request) })),
-    deployStack: method('DeployStack', async (request, { author }) => ({
+    listStackRevisions: (request) => ({ revisions: stacks.revisions(request) }),
+    deployStack: async (request, { author }) => ({
       revision: await stacks.deploy(request, author),
-    })),
+    }),
 
-    listTasks: read('ListTasks', (request) => ({ tasks: tasks.list(request) })),
-    getTask: read('GetTask', ({ ref }) => tasks.get(ref)),
-    explainTask: method('ExplainTask', async ({ ref }, { signal }) => {
+    listTasks: (request) => ({ tasks: tasks.list(request) }),
+    getTask: ({ ref }) => tasks.get(ref),
+    explainTask: async ({ ref }, { signal }) => {
       const now = clock.now();
       return explained(await inSlices(explainTask(store.view, tasks.toExplain(ref, now), now), clock, signal));
-    }),
-    preview: method('Preview', (request, { signal }) =>
-      inSlices(previewOf(store.view, request, clock.now()), clock, signal),
-    ),
-    previewDrain: method('PreviewDrain', ({ ref }, { signal }) =>
-      inSlices(previewDrain(store.view, resolveNode(store.view, ref), clock.now()), clock, signal),
-    ),
-    previewMove: method('PreviewMove', (request) => previewMove(store.view, request)),
-    rebalance: method('Rebalance', (request) => rebalance(options, request)),
-    resolveImage: method('ResolveImage', (request) => resolveImage(options, store.view, request)),
-
-    createSecret: method('CreateSecret', (request) => secrets.create(request)),
-    listSecrets: read('ListSecrets', (request) => ({ secrets: secrets.list(request) })),
-    getSecret: read('GetSecret', ({ ref }) => secrets.get(ref)),
-    updateSecret: method('UpdateSecret', (request) => secrets.update(request)),
-    removeSecret: method('RemoveSecret', (request) => emptyAnswer(secrets.remove(request))),
-    matchSecret: method('MatchSecret', (request) => ({ same: secrets.match(request) })),
-
-    createConfig: method('CreateConfig', (request) => configs.create(request)),
-    listConfigs: read('ListConfigs', (request) => ({ configs: configs.list(request) })),
-    getConfig: read('GetConfig', ({ ref }) => configs.get(ref)),
-    updateConfig: method('UpdateConfig', (request) => configs.update(request)),
-    removeConfig: method('RemoveConfig', (request) => emptyAnswer(configs.remove(request))),
-
-    createNetwork: method('CreateNetwork', (request) => networks.create(request)),
-    listNetworks: read('ListNetworks', (request) => ({ networks: networks.list(request) })),
-    getNetwork: read('GetNetwork', ({ ref }) => networks.get(ref)),
-    removeNetwork: method('RemoveNetwork', (request) => emptyAnswer(networks.remove(request))),
-    verifyNetworks: method('VerifyNetworks', (_, call) => nodeQuestions(options, call.caller).verifyNetworks()),
-    findListeners: method('FindListeners', (request, call) =>
-      nodeQuestions(options, call.caller).findListeners(request),
-    ),
-
-    listRoutes: method('ListRoutes', (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal)),
-
-    addAlertChannel: method('AddAlertChannel', (request, call) => channels.add(request, call)),
-    listAlertChannels: method('ListAlertChannels', () => channels.list()),
-    getAlertChannel: method('GetAlertChannel', ({ ref }) => channels.get(ref)),
-    testAlertChannel: method('TestAlertChannel', ({ ref }, call) => emptyAnswer(channels.test(ref, call))),
-    removeAlertChannel: method('RemoveAlertChannel', ({ ref }, call) => emptyAnswer(channels.remove(ref, call))),
-    getHealth: (_, call) => getHealth(options, call),
-    setSilence: method('SetSilence', (request, { author }) => silences.set(request, author)),
-    listSilences: method('ListSilences', () => ({ silences: silences.list() })),
-    endSilence: method('EndSilence', ({ target }, { author }) => silences.end(target, author)),
-
-    addGrant: method('AddGrant', (request, { author }) => grants.addLink(request, author)),
-    addCertificate: method('AddCertificate', ({ grant, csr }, { author }) => grants.addCertificate(grant, csr, author)),
-    listGrants: async (request, call) => {
-      await upToDate(call, 'managers', barrierFor(request));
-      return { grants: grants.list(request) };
     },
-    revokeGrants: method('RevokeGrants', async (request) => ({ grants: await grants.revoke(request) })),
+    preview: (request, { signal }) => inSlices(previewOf(store.view, request, clock.now()), clock, signal),
+    previewDrain: ({ ref }, { signal }) =>
+      inSlices(previewDrain(store.view, resolveNode(store.view, ref), clock.now()), clock, signal),
+    previewMove: (request) => previewMove(store.view, request),
+    rebalance: (request) => rebalance(options, request),
+    resolveImage: (request) => resolveImage(options, store.view, request),
 
-    createBackupTarget: method('CreateBackupTarget', (request, { signal }) => targets.create(request, signal)),
-    listBackupTargets: method('ListBackupTargets', () => ({ targets: targets.list() })),
-    getBackupTarget: method('GetBackupTarget', ({ ref }) => targets.get(ref)),
-    updateBackupTarget: method('UpdateBackupTarget', (request, { signal }) => targets.update(request, signal)),
-    checkBackupTarget: method('CheckBackupTarget', (request, { signal }) => targets.check(request, signal)),
-    removeBackupTarget: method('RemoveBackupTarget', ({ ref }) => emptyAnswer(targets.remove(ref))),
-    backupVolume: method('BackupVolume', ({ ref, accept }) => backups.backUp(ref, accept)),
-    restoreVolume: method('RestoreVolume', (request, { signal }) => backups.restore(request, signal)),
-    listBackups: method('ListBackups', (request, { signal }) => backups.list(request, signal)),
+    createSecret: (request) => secrets.create(request),
+    listSecrets: (request) => ({ secrets: secrets.list(request) }),
+    getSecret: ({ ref }) => secrets.get(ref),
+    updateSecret: (request) => secrets.update(request),
+    removeSecret: (request) => secrets.remove(request),
+    matchSecret: (request) => ({ same: secrets.match(request) }),
 
-    listVolumes: method('ListVolumes', () => ({ volumes: volumes.list() })),
-    getVolume: method('GetVolume', ({ ref }) => volumes.get(ref)),
-    measureVolumes: method('MeasureVolumes', ({ ref }, { signal }) => volumes.measure(ref, signal)),
-    useVolume: method('UseVolume', (request, { signal }) => volumes.use(request, signal)),
-    noteVolumeCopy: method('NoteVolumeCopy', (request, { signal }) => emptyAnswer(volumes.noteCopy(request, signal))),
-    removeVolumeCopy: method('RemoveVolumeCopy', (request, { signal }) =>
-      emptyAnswer(volumes.removeCopy(request, signal)),
-    ),
-    moveVolume: method('MoveVolume', (request) => moveVolume(options, request)),
-    cancelVolumeOperation: method('CancelVolumeOperation', ({ ref }) => volumes.cancel(ref)),
+    createConfig: (request) => configs.create(request),
+    listConfigs: (request) => ({ configs: configs.list(request) }),
+    getConfig: ({ ref }) => configs.get(ref),
+    updateConfig: (request) => configs.update(request),
+    removeConfig: (request) => configs.remove(request),
 
+    createNetwork: (request) => networks.create(request),
+    listNetworks: (request) => ({ networks: networks.list(request) }),
+    getNetwork: ({ ref }) => networks.get(ref),
+    removeNetwork: (request) => networks.remove(request),
+    verifyNetworks: (_, call) => nodeQuestions(options, call.caller).verifyNetworks(),
+    findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
+
+    listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),
+
+    addAlertChannel: (request, call) => channels.add(request, call),
+    listAlertChannels: () => channels.list(),
+    getAlertChannel: ({ ref }) => channels.get(ref),
+    testAlertChannel: ({ ref }, call) => channels.test(ref, call),
+    removeAlertChannel: ({ ref }, call) => channels.remove(ref, call),
+    setSilence: (request, { author }) => silences.set(request, author),
+    listSilences: () => ({ silences: silences.list() }),
+    endSilence: ({ target }, { author }) => silences.end(target, author),
+
+    addGrant: (request, { author }) => grants.addLink(request, author),
+    addCertificate: ({ grant, csr }, { author }) => grants.addCertificate(grant, csr, author),
+    revokeGrants: async (request) => ({ grants: await grants.revoke(request) }),
+
+    createBackupTarget: (request, { signal }) => targets.create(request, signal),
+    listBackupTargets: () => ({ targets: targets.list() }),
+    getBackupTarget: ({ ref }) => targets.get(ref),
+    updateBackupTarget: (request, { signal }) => targets.update(request, signal),
+    checkBackupTarget: (request, { signal }) => targets.check(request, signal),
+    removeBackupTarget: ({ ref }) => targets.remove(ref),
+    backupVolume: ({ ref, accept }) => backups.backUp(ref, accept),
+    restoreVolume: (request, { signal }) => backups.restore(request, signal),
+    listBackups: (request, { signal }) => backups.list(request, signal),
+
+    listVolumes: () => ({ volumes: volumes.list() }),
+    getVolume: ({ ref }) => volumes.get(ref),
+    measureVolumes: ({ ref }, { signal }) => volumes.measure(ref, signal),
+    useVolume: (request, { signal }) => volumes.use(request, signal),
+    noteVolumeCopy: (request, { signal }) => volumes.noteCopy(request, signal),
+    removeVolumeCopy: (request, { signal }) => volumes.removeCopy(request, signal),
+    moveVolume: (request) => moveVolume(options, request),
+    cancelVolumeOperation: ({ ref }) => volumes.cancel(ref),
+  };
+}
+
+type SpecialMethods = Pick<
+  ClusterMethods,
+  'getHealth' | 'listGrants' | 'watch' | 'timeline' | 'getUsage' | 'serviceLogs'
+>;
+
+/** The streams, and the calls that may answer without a majority. Each checks its caller itself. */
+function specialMethods(options: Options): SpecialMethods {
+  const { store, clock, barrier } = options;
+  const barrierFor = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
+  return {
+    getHealth: (_, call) => getHealth(options, call),
+    listGrants: async (request, call) => {
+      await upToDate(options, call, 'managers', barrierFor(request));
+      return { grants: new GrantApi(options).list(request) };
+    },
     watch: async (request, call, sink) => {
       const source = { store, clock, barrier: barrierFor(request) };
-      await upToDate(call, 'readers', source.barrier);
+      await upToDate(options, call, 'readers', source.barrier);
       await whileAllowed(store, call, (signal) => serveWatch(source, request, sink, signal));
     },
     timeline: options.timeline,
     getUsage: options.getUsage,
     serviceLogs: async (request, call, sink) => {
-      await upToDate(call, 'readers');
+      await upToDate(options, call, 'readers');
       await whileAllowed(store, call, (signal) => {
         const leader = options.leaderAddr();
         if (leader === undefined || !hasOlderAgents(store.view))
@@ -280,9 +281,20 @@ function methodsOn(options: Options): Omit<ClusterApi, 'holders'> {
   };
 }
 
-async function emptyAnswer(work: Promise<void>): Promise<Record<string, never>> {
-  await work;
-  return {};
+function containersOn(options: Options): TaskContainers {
+  const { store, clock } = options;
+  return {
+    find: (ref) => findContainer(store.view, ref),
+    list: async (refs, call) => {
+      await upToDate(options, call, 'managers');
+      return inSlices(listContainers(store.view, refs), clock, call.signal);
+    },
+    volumeClosed: (name) => whyVolumeClosed(store.view, name),
+    node: (ref) => findNode(store.view, ref),
+    dial: options.dial,
+    announce: (visit) => options.visits.announce(visit),
+    onAuditEvent: (listener) => options.visits.onAuditEvent(listener),
+  };
 }
 
 /** Hides the parts of the stored task that no answer may contain. The scheduler needs the whole task. */

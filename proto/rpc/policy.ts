@@ -177,6 +177,9 @@ export const policy: ReadonlyMap<string, Row> = new Map(
   ),
 );
 
+/** Whether workers that may read the swarm may call this method of `Control`. */
+export const isForReaders = (method: string): boolean => table.Control?.[method]?.rights.includes('reader') ?? false;
+
 /** Returns why `caller` may not call `path`, or undefined if it may. */
 export function refusal(path: string, caller: Caller, isReader = false): SwarmError | undefined {
   const rights = policy.get(path)?.rights ?? [];

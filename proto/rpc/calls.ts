@@ -1,0 +1,27 @@
+/**
+ * The table of a cluster's calls, which is the service `Control` of control.proto. `ClusterApi`, its binding to gRPC
+ * and the client of `swarm` all follow from it.
+ */
+import type { ControlCalls } from '../gen/calls.js';
+import { methodsOf } from '../messages.js';
+import { LISTS, type ListMethod } from './lists.js';
+
+/** The name of a call on the wire. The stream of a list is another form of its call, and not a call of its own. */
+export type CallName = Exclude<keyof ControlCalls, (typeof LISTS)[ListMethod]['stream']>;
+
+export interface CallRow {
+  name: CallName;
+  /** Its name in `ClusterApi`. */
+  method: Uncapitalize<CallName>;
+  responseType: string;
+  isStream: boolean;
+}
+
+const listStreams = new Set<string>(Object.values(LISTS).map(({ stream }) => stream));
+
+export const CALLS: readonly CallRow[] = Object.entries(methodsOf('Control'))
+  .filter(([name]) => !listStreams.has(name))
+  .map(([name, { responseType, responseStream: isStream = false }]) => {
+    const method = name.charAt(0).toLowerCase() + name.slice(1);
+    return { name, method, responseType, isStream } as CallRow;
+  });
