@@ -97,7 +97,7 @@ export class ResticContainer {
     const failure = (code: number, said: string): Error => this.#unusable(said || `exit code ${code}`);
     return executeToEnd(
       this.deps,
-      { containerId: this.#id, command: ['sh', '-c', script], input, failure },
+      { containerId: this.#id, command: ['sh', '-c', script], name: 'sh', input, failure },
       this.signal,
     );
   }

@@ -43,7 +43,7 @@ export async function loadDump(deps: BackupDeps, loading: Loading, signal: Abort
     const containerId = await create(deps, task, config, signal);
     await engine.startContainer(containerId);
     await untilReady(deps, containerId, loader.ready, signal);
-    const load = { containerId, command: loader.load, input: dump, failure: exitFailure('load') };
+    const load = { containerId, command: loader.load, name: 'load', input: dump, failure: exitFailure('load') };
     // Its input must not end while it runs: it would commit a part of the dump, for nothing.
     await executeToEnd(deps, { ...load, interrupt: () => engine.removeContainer(containerId) }, signal);
     await stop(deps, containerId, task, signal);
@@ -90,7 +90,7 @@ async function untilReady(deps: BackupDeps, containerId: string, ready: string[]
     throw notLoaded(
       'nothing tells when its container is ready. Give the service a health check, or the backup a command "ready"',
     );
-  const exec = { containerId, command, failure: exitFailure('ready') };
+  const exec = { containerId, command, name: 'ready', failure: exitFailure('ready') };
   let failure = '';
   const ms = limits.loader_ready_ms;
   const late = (): SwarmError =>

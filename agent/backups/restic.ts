@@ -128,7 +128,7 @@ class Command {
     this.#exec = {
       containerId: container.id,
       command: [...program, '--repo', `${inside}/${folder}`, ...common, ...args],
-      program: 'restic',
+      name: 'restic',
       input: options.input && this.#excused(options.input),
       onError: (line) => {
         const error = this.complaints.hear(line, clock.monotonic(), patience);

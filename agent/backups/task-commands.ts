@@ -46,5 +46,5 @@ function inTask(deps: BackupDeps, role: Role, { containerId, command }: Containe
   checkIsTasks(deps, { containerId, command });
   // A dump that nobody reads may keep locks in its database.
   const interrupt = (pid: number): Promise<void> => signalCommand(pid, containerId, 'SIGTERM');
-  return { containerId, command, failure: exitFailure(role), interrupt };
+  return { containerId, command, name: role, failure: exitFailure(role), interrupt };
 }

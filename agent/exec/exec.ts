@@ -21,8 +21,8 @@ export interface ExecDeps {
 export interface Exec {
   containerId: string;
   command: readonly string[];
-  /** For errors. Default: the first word of the command. */
-  program?: string;
+  /** What errors call it. Never a word of a user's command, which the role `view` must not see. */
+  name: string;
   /** If it fails, the command is interrupted, so that it does not take a part of its input for all of it. */
   input?: Source | undefined;
   /** Gets each line of the command's standard error. */
@@ -79,11 +79,12 @@ export async function* execute(deps: ExecDeps, exec: Exec, callers: AbortSignal)
   }
   const failure = code === 0 ? undefined : exec.failure(code, errors.last);
   if (failure) throw failure;
-  const { program = exec.command[0] ?? '' } = exec;
+  const { name } = exec;
   if (!isFed)
-    throw swarmError('BACKUP_COMMAND_FAILED', { role: program, how: 'has ended before it had read all its input' });
-  if (broken) throw engineError(broken, { addr: deps.client.addr, action: `reading from ${program} failed` });
-  if (output.mayBeCut) throw swarmError('EXEC_OUTPUT_DOUBTFUL', { program });
+    throw swarmError('BACKUP_COMMAND_FAILED', { role: name, how: 'has ended before it had read all its input' });
+  if (broken)
+    throw engineError(broken, { addr: deps.client.addr, action: `reading from the command "${name}" failed` });
+  if (output.mayBeCut) throw swarmError('EXEC_OUTPUT_DOUBTFUL', { name });
 }
 
 /** Like `execute`, but returns the end of the output. */
@@ -99,12 +100,8 @@ export async function signalCommand(pid: number, containerId: string, signal: No
   if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId)) process.kill(-pid, signal);
 }
 
-async function start(
-  { client }: ExecDeps,
-  { containerId, command, program = command[0], input }: Exec,
-  signal: AbortSignal,
-) {
-  const context = { addr: client.addr, action: `running ${program} failed`, container: containerId };
+async function start({ client }: ExecDeps, { containerId, command, name, input }: Exec, signal: AbortSignal) {
+  const context = { addr: client.addr, action: `running the command "${name}" failed`, container: containerId };
   const explain = (error: unknown): never => {
     throw signal.aborted ? signal.reason : engineError(error, context);
   };

@@ -24,7 +24,7 @@ export function commandProbe(deps: ExecDeps, { check: { command, timeout }, cont
     try {
       if (await stillRuns?.()) return late;
       stillRuns = undefined;
-      await executeToEnd(deps, { containerId, command, failure, interrupt }, signal);
+      await executeToEnd(deps, { containerId, command, name: 'x-ready', failure, interrupt }, signal);
       return answer;
     } catch (error) {
       if (signal.aborted) return late;

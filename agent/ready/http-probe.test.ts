@@ -14,7 +14,7 @@ async function ask(t: TestContext, listener: RequestListener, addresses = ['127.
   const { port } = server.address() as AddressInfo;
   const check = makeReadyCheck({ path: '/up?a=1', port, timeout: 5e9 });
   const answer = await httpProbe({ check, containerId: 'c1', addresses })(late.signal);
-  return typeof answer === 'object' ? [answer.how.replace(`GET /up?a=1 on port ${port} `, ''), answer.said] : answer;
+  return typeof answer === 'object' ? [answer.how.replace(`GET on port ${port} `, ''), answer.said] : answer;
 }
 
 test('path: a status from 200 to 299 passes, at any address of the task', async (t) => {
@@ -28,6 +28,11 @@ test('path: a failure shows the answer in one line, unless it is a page', async 
   const answering = (body: string) => ask(t, (_, response) => response.writeHead(503).end(body));
   assert.deepEqual(await answering('no\r\n\u001b database\n'), ['answered 503', 'no database']);
   assert.deepEqual(await answering('<html>Sorry</html>'), ['answered 503', '']);
+});
+
+test('path: a failure does not show the path, also if the answer repeats it', async (t) => {
+  const answer = await ask(t, ({ url }, response) => response.writeHead(404).end(`no route for GET:${url}`));
+  assert.deepEqual(answer, ['answered 404', 'no route for GET:(hidden)']);
 });
 
 test('path: a redirect is not followed', async (t) => {

@@ -4,18 +4,20 @@ import { cut } from '../../lib/cut.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
+import { HIDDEN } from '../../model/access/open-keys.js';
 import type { Probe, Target } from './checker.js';
 import type { Answer } from './readiness.js';
 
 export const httpProbe =
   ({ check: { path, port, timeout }, addresses }: Target): Probe =>
   async (signal) => {
-    const asked = `GET ${path} on port ${port}`;
+    // Everybody who may list tasks reads the failure, and the path may have a token in it.
+    const asked = `GET on port ${port}`;
     let said = 'the task has no address';
     // A program may listen on only one of its addresses, such as that of its host name.
     for (const host of addresses) {
       try {
-        return await judge(await request({ host, port, path, signal }), asked);
+        return await judge(await request({ host, port, path, signal }), asked, path);
       } catch (error) {
         if (signal.aborted) return { how: `${asked} got no answer within ${formatDuration(timeout)}`, said: '' };
         said = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? 'connection refused' : messageOf(error);
@@ -33,14 +35,16 @@ function request(to: { host: string; port: number; path: string; signal: AbortSi
 /** Enough for the usual answer, so that the task seldom sees its client go away. */
 const BODY_BYTES_MAX = 16 * 1024;
 
-async function judge(response: IncomingMessage, asked: string): Promise<Answer> {
+async function judge(response: IncomingMessage, asked: string, path: string): Promise<Answer> {
   const { statusCode: status = 0, headers } = response;
   const body = await beginningOf(response);
   if (status >= 200 && status < 300) return 'passed';
   const how = `${asked} answered ${status}`;
   if (status >= 300 && status < 400) return { how, said: 'redirects are not followed' };
   const isPage = headers['content-type']?.includes('html') ?? body.trimStart().startsWith('<');
-  return { how, said: isPage ? '' : cut(body.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
+  // Many frameworks repeat a path that they do not know.
+  const text = path === '/' ? body : body.replaceAll(path, HIDDEN);
+  return { how, said: isPage ? '' : cut(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
 }
 
 /** Reads until the body ends or is long enough, and closes the connection. */

@@ -41,6 +41,8 @@ export class FakeEngine {
   readonly ended = new Set<string>();
   /** Labels of the volumes that have some. */
   readonly labels = new Map<string, Record<string, string>>();
+  /** Options of the driver, of the volumes that have some. */
+  readonly driverOptions = new Map<string, Record<string, string>>();
   /** Names of the running containers that use each volume. */
   readonly running = new Map<string, string[]>();
   /** All requests, with "copy" for the volume of a copy. */
@@ -195,7 +197,13 @@ export class FakeEngine {
   #volume(name: string): object {
     if (!this.volumes().includes(name)) throw new EngineFailure(404, 'no such volume');
     const Labels = this.labels.get(name) ?? null;
-    return { Name: name, Driver: 'local', Options: null, Mountpoint: this.folder(name), Labels };
+    return {
+      Name: name,
+      Driver: 'local',
+      Options: this.driverOptions.get(name) ?? null,
+      Mountpoint: this.folder(name),
+      Labels,
+    };
   }
   #create({ Labels: labels = {}, HostConfig: config }: Body): { Id: string } {
     const id = `holder${++this.#made}`;

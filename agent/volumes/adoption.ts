@@ -134,8 +134,7 @@ export class Adoption {
 export async function replaceable(engine: VolumeEngine, name: string): Promise<EngineVolume | undefined> {
   const volume = await engine.named(name);
   if (!volume) return undefined;
-  if (!isPlain(volume))
-    throw swarmError('VOLUME_ELSEWHERE', { name, where: volume.Options?.['device'] ?? `driver ${volume.Driver}` });
+  if (!isPlain(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
   await refuseUsed(engine, name);
   return volume;
 }

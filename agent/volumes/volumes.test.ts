@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import test from 'node:test';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { fillWithOddFiles, wholeOf } from '../testing/volume-files.js';
+import { replaceable } from './adoption.js';
 
 test('volumes: a copy contains everything that the volume does', { skip: process.getuid?.() !== 0 }, async (t) => {
   const engine = new FakeEngine(t);
@@ -34,6 +35,15 @@ test(
     assert.match(list, /^d\S+ 0\/0 .*\n-\S+ 999\/998 /);
   },
 );
+
+test('volumes: one on a device is not replaced, and the refusal has no value of its options', async (t) => {
+  const engine = new FakeEngine(t);
+  engine.make('db', {});
+  engine.driverOptions.set('db', { device: 'ana:hunter2@nas:/db' });
+  const refusal = { code: 'VOLUME_ELSEWHERE', message: /^(?!.*hunter2)/ };
+  await assert.rejects(engine.receive('db', Readable.from([]), { replace: true }), refusal);
+  await assert.rejects(replaceable(engine.copies.work.engine, 'db'), refusal);
+});
 
 test('volumes: the old data stays until the new data is complete, or if the client stops waiting', async (t) => {
   const engine = new FakeEngine(t);

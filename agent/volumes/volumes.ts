@@ -168,9 +168,7 @@ export class Volumes {
     if (!volume) return undefined;
     const suggestion = ' on that node. To put the new data in its place, use --replace';
     if (!replace) throw swarmError('NAME_CONFLICT', { kind: 'volume', name }, { suggestion });
-    const { Driver: driver, Options: options } = volume;
-    if (!isPlain(volume))
-      throw swarmError('VOLUME_ELSEWHERE', { name, where: options?.['device'] ?? `driver ${driver}` });
+    if (!isPlain(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
     await this.#refuseUsed(name);
     return volume;
   }

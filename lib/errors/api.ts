@@ -39,7 +39,7 @@ export const api = {
   ),
   VOLUME_CLOSED: row('access to the volume {name} is not allowed: {why}', 'PERMISSION_DENIED'),
   VOLUME_ELSEWHERE: row(
-    'the data of the volume {name} is not in a folder of the engine ({where}): put the files there yourself, or remove the volume first',
+    'the data of the volume {name} is not in a folder of the engine, but where its driver {driver} puts it: put the files there yourself, or remove the volume first',
     'FAILED_PRECONDITION',
   ),
   VOLUME_AWAITED: row(

@@ -48,7 +48,7 @@ export const restic = {
   BACKUP_COMMAND_FAILED: row('the command "{role}" {how}', 'ABORTED'),
   BACKUP_NOT_LOADED: row('cannot load the dump: {why}', 'FAILED_PRECONDITION'),
   EXEC_OUTPUT_DOUBTFUL: row(
-    'the node was too busy to read the output of {program} in time, so the engine may have dropped its end. Try again',
+    'the node was too busy to read the output of the command "{name}" in time, so the engine may have dropped its end. Try again',
     'ABORTED',
   ),
 };

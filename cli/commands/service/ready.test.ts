@@ -31,7 +31,7 @@ test('--ready-…: each flag changes its own setting, and inspect shows those in
 
 test('service ps says which tasks are not ready and why, and that none is', async (t) => {
   const { fake, service } = await start(t);
-  const err = 'not ready: GET /up on port 80 answered 503: no database';
+  const err = 'not ready: GET on port 80 answered 503: no database';
   fake.runs = () => ({ status: { state: 'running', not_ready: true, reason_code: 'not_ready', err } });
   await service('create -d --name web --replicas 2 nginx:1');
   const all = await service('ps web');

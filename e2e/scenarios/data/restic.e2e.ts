@@ -156,7 +156,11 @@ test('restic on a node', async (t) => {
   await t.test('the output of a command is whole even if it is read long after the command has ended', async () => {
     const deps = { client: new EngineClient(`unix://${lab.engineSocket('h1')}`), clock: new SystemClock() };
     const lateLength = async (bytes: number): Promise<number> => {
-      const exec = { ...inTask(`head -c ${bytes} /dev/zero`), failure: () => new Error('head has failed') };
+      const exec = {
+        ...inTask(`head -c ${bytes} /dev/zero`),
+        name: 'head',
+        failure: () => new Error('head has failed'),
+      };
       let length = 0;
       for await (const data of execute(deps, exec, new AbortController().signal)) {
         if (length === 0) await pause(4000); // longer than the engine waits for a reader

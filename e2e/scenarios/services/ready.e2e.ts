@@ -72,7 +72,7 @@ test('ready: only tasks that are ready get connections, and an update needs them
     assert.deepEqual(await answering(other), [other.id]);
     const { stdout, stderr } = await cluster.trySwarm('service', 'ps', 'shop_web');
     assert.match(stdout, /Not ready/, stderr);
-    assert.match(stderr, /shop_web\.\d is not ready: GET \/ready on port 8000 answered 404/);
+    assert.match(stderr, /shop_web\.\d is not ready: GET on port 8000 answered 404/);
     assert.match(await cluster.swarm('service', 'ls'), /shop_web .* 1\/2 /);
   });
   await chapter('a restart of swarmd keeps the result', async () => {
@@ -92,7 +92,7 @@ test('ready: only tasks that are ready get connections, and an update needs them
   await chapter('a version that is never ready is rolled back with its last answer, and stops no task', async () => {
     const { code, stdout, stderr } = await deploy('bad');
     assert.equal(code, 1);
-    assert.match(stdout + stderr, /not ready within 2s: GET \/ready on port 8000 answered 404/);
+    assert.match(stdout + stderr, /not ready within 2s: GET on port 8000 answered 404/);
     assert.deepEqual(await answering(one, other), both);
   });
 
