@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNetwork, makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { RouteList } from '../cluster-api.js';
+import { STACK_LABEL } from '../labels.js';
 import { parseRoute, parseRoutes } from '../route/syntax.js';
 import { NO_EFFECT } from '../service/forecast.js';
 import {
@@ -10,6 +11,7 @@ import {
   routedNetworkWarnings,
   routeLabelWarnings,
   sharedHostWarnings,
+  takenRouteWarnings,
   updateGapWarnings,
 } from './routes.js';
 
@@ -87,4 +89,21 @@ test('route warnings: another service of the host still has the old certificate'
     'a has one certificate, and service api still has tls=internal: change that too',
   ]);
   assert.deepEqual(await sharedHostWarnings(change('a:80,tls=none', 'a:80'), access), []);
+});
+
+test('route warnings: another stack keeps a part of a new route', async () => {
+  const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null };
+  const route = parseRoute('new.lan:80/login');
+  const routes = [{ route, service_id: '', service_name: 'shop_web', stack: 'shop', ...numbers }];
+  const access = { cluster: { listRoutes: answer({ ...NO_ROUTES, routes }) }, call };
+  const warnings = (before: string, after: string, stack = 'bank') => {
+    const next = { ...spec(after), labels: { [STACK_LABEL]: stack } };
+    return takenRouteWarnings({ services: [{ spec: next, before: spec(before) }] }, access);
+  };
+  const text = 'web: services outside its stack keep a part of its requests: new.lan/login (service shop_web)';
+  for (const added of ['new.lan:80', '*.lan:80']) assert.deepEqual(await warnings('new.lan:80/x', added), [text]);
+  for (const added of ['new.lan:80/log', 'new.lan:80/login/x', 'old.lan:80'])
+    assert.deepEqual(await warnings('', added), []);
+  assert.deepEqual(await warnings('', 'new.lan:80', 'shop'), []);
+  assert.deepEqual(await warnings('new.lan:80', 'new.lan:80 old.lan:80'), [], 'it is said once');
 });

@@ -4,12 +4,13 @@ import { plural } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
-import type { Network, ServiceSpec } from '../../proto/types.js';
+import type { Network, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import { ROUTE_LABEL } from '../labels.js';
+import { ROUTE_LABEL, STACK_LABEL } from '../labels.js';
 import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
 import { howToMakeRoom } from '../network/room.js';
 import { nodeName } from '../node/name.js';
+import { routeKey, wildcardOf } from '../route/hosts.js';
 import { leadsToTasks, PROXY_PORTS } from '../route/ports.js';
 import { isSameTls, tlsInWords } from '../route/service-routes.js';
 import { PROXY_LABEL, runsProxy } from '../route/settings.js';
@@ -101,6 +102,34 @@ export async function sharedHostWarnings(
   );
   return [...new Set(texts)];
 }
+
+/** The role `deploy` may route a host that nobody serves yet, and keeps those requests when another stack gets it. */
+export async function takenRouteWarnings(
+  { services, removed = [] }: Proposal,
+  { cluster, call }: ClusterAccess<'listRoutes'>,
+): Promise<string[]> {
+  const gaining = services.filter(({ spec, before }) => {
+    const had = new Set(before?.routes.map(routeKey));
+    return spec.routes.some((route) => !had.has(routeKey(route)));
+  });
+  if (gaining.length === 0) return [];
+  const replaced = new Set([...removed, ...services.map(({ spec }) => spec.name)]);
+  const others = (await cluster.listRoutes({}, call)).routes.filter(({ service_name }) => !replaced.has(service_name));
+  return gaining.flatMap(({ spec, before }) => {
+    const taken = others
+      .filter(({ stack }) => stack === '' || stack !== spec.labels[STACK_LABEL])
+      .filter(({ route }) => takesFrom(route, spec) && !takesFrom(route, before))
+      .map(({ route, service_name }) => `${routeKey(route)} (service ${service_name})`);
+    const text = `${spec.name}: services outside its stack keep a part of its requests: ${someOf(taken)}`;
+    return taken.length > 0 ? [text] : [];
+  });
+}
+
+/** Whether the route wins against one of the service: by a longer path, or by a name below a wildcard. */
+const takesFrom = ({ host, path }: Route, spec: ServiceSpec | null): boolean =>
+  (spec?.routes ?? []).some((own) =>
+    own.host === host ? path.startsWith(`${own.path}/`) : own.host === wildcardOf(host),
+  );
 
 /** Names the programs that would keep the first proxies from starting. Nothing is said if they cannot be found. */
 export async function proxyPortWarnings(

@@ -19,6 +19,7 @@ import {
   routedNetworkWarnings,
   routeLabelWarnings,
   sharedHostWarnings,
+  takenRouteWarnings,
   updateGapWarnings,
 } from './routes.js';
 import { droppedOptionWarnings, policyWarnings, scaledVolumeWarnings } from './volume-settings.js';
@@ -42,6 +43,7 @@ const RULES = {
   labels: eachService([routeLabelWarnings]),
   gaps: updateGapWarnings,
   hosts: sharedHostWarnings,
+  taken: takenRouteWarnings,
   ingress: ingressRoomWarnings,
   scaling: eachUpdate(scaledVolumeWarnings),
   drivers: eachUpdate(droppedOptionWarnings),
