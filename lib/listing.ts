@@ -19,6 +19,14 @@ export function mapListing<From, To>(items: Listing<From>, convert: (item: From)
   })();
 }
 
+export async function* filterListing<Item>(items: Listing<Item>, fits: (item: Item) => boolean): AsyncIterable<Item> {
+  let count = 0;
+  for await (const item of items) {
+    if (fits(item)) yield item;
+    if (++count % SLICE_ITEMS === 0) await nextTurn(); // the reader pauses only for the items that it gets
+  }
+}
+
 /** For readers that never lag: other events get a turn after this many items. */
 export const SLICE_ITEMS = 250;
 

@@ -17,6 +17,13 @@ export const LAST_LINES_LABEL = 'swarm.last-lines';
 export const areLastLinesOff = (labels: Record<string, string>): boolean =>
   labels[LAST_LINES_LABEL]?.toLowerCase() === 'off';
 
+/** For filters: `key` matches a label with that name, and `key=value` one with that value. */
+export function hasLabel(labels: Record<string, string>, wanted: string): boolean {
+  const at = wanted.indexOf('=');
+  if (at < 0) return Object.hasOwn(labels, wanted);
+  return labels[wanted.slice(0, at)] === wanted.slice(at + 1);
+}
+
 /** Returns the name that a service has in its stack file. */
 export const shortName = (stack: string, name: string): string =>
   name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;

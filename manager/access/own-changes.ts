@@ -7,9 +7,13 @@ import type { CallsOf } from '../../model/access/table.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { rollbackTarget } from '../../model/revision/stack-history.js';
+import { withAllRoutes } from '../../model/route/service-routes.js';
 import { makeNetwork, makeServiceSpec } from '../../proto/objects.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { StackRevision } from '../../proto/types.js';
+import { readSpec } from '../control/service-writes.js';
+import { withStoredIds } from '../control/validate/against-stored.js';
+import { ofService } from '../control/validate/problem.js';
 import { resolveConfig, resolveSecret, resolveService } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { OwnStacks, type Named } from './own-stacks.js';
@@ -65,21 +69,29 @@ type Check<Name extends keyof ClusterApi> = ClusterApi[Name] extends (request: i
 /** All that such a call does is to write. */
 const byItsWrites = (): void => undefined;
 
+const asStored = (view: StoreView, input: Parameters<typeof readSpec>[0]) => withStoredIds(view, readSpec(input));
+
 /**
  * The checks of requests. Even a call that writes nothing may tell something, such as whether a secret has the data
- * that the caller has guessed.
+ * that the caller has guessed. So may a refusal: that of a route says what is wrong with its certificate.
  */
 export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name> } = {
-  createService: byItsWrites,
-  updateService: ({ ref }, own, view) => own.checkOwn('service', resolveService(view, ref).spec),
+  createService: ({ spec }, own, view) => own.checkService(asStored(view, spec)),
+  updateService: ({ ref, spec, rollback }, own, view) => {
+    own.checkOwn('service', resolveService(view, ref).spec);
+    if (!rollback) own.checkService(asStored(view, spec));
+  },
   removeService: byItsWrites,
   promote: byItsWrites,
   setStopped: ({ refs }, own, view) => refs.forEach((ref) => own.checkOwn('service', resolveService(view, ref).spec)),
-  deployStack: ({ stack }, own) => own.checkStack(stack),
+  deployStack: ({ stack, services }, own, view) => {
+    own.checkStack(stack);
+    for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
+  },
 
   // A deploy begins with a preview, so it is refused before its first step.
   preview: ({ specs, networks, remove_services }, own, view) => {
-    const services = specs.map(makeServiceSpec);
+    const services = specs.map(makeServiceSpec).map((spec) => ofService(spec.name, () => withAllRoutes(spec)));
     for (const spec of services) own.checkService(spec);
     for (const spec of networks) own.checkNetwork(makeNetwork({ spec }).spec);
     for (const name of remove_services) own.checkOwn('service', resolveService(view, name).spec);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { parseRoutes } from '../../model/route/syntax.js';
+import { warningsAbout } from '../../model/warnings/rules.js';
 import { makeNetwork, makeService } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { callAs, labelsOf, serviceOf, twoStacks } from '../testing/roles.js';
@@ -44,6 +45,43 @@ test('role deploy: no way of writing a route takes the host or the certificate o
     }
   }
   await ask(CI, 'createService', { spec: site('shop', 'shop.bank.lan:80 a.b.pay.lan:80') });
+});
+
+test("role deploy: no refusal tells what another stack's secret contains", async () => {
+  const { clock, store, ask, asAdmin } = await setUp();
+  const { chain, key } = await siteFiles(['private.bank.example'], clock.now());
+  await asAdmin('createSecret', {
+    spec: { name: 'bank_site', labels: labelsOf('bank'), data: Buffer.from(chain + key) },
+  });
+  const version = store.view.services.byName('shop_web')?.version.index;
+  for (const secret of ['bank_site', 'bank_key']) {
+    const route = `shop.example:80,certificate=${secret}`;
+    const labelled = { ...site('shop', ''), labels: { ...labelsOf('shop'), [ROUTE_LABEL]: route } };
+    for (const spec of [site('shop', route), labelled]) {
+      const requests = {
+        preview: { specs: [spec] },
+        createService: { spec },
+        updateService: { ref: 'shop_web', version, spec: { ...spec, name: 'shop_web' } },
+        deployStack: { stack: 'shop', id: 'r', services: [{ spec }] },
+      };
+      for (const [method, request] of Object.entries(requests)) {
+        await assert.rejects(asAdmin(method, request), /cannot be used/, method);
+        await assert.rejects(
+          ask(CI, method, request),
+          { code: 'UNCONFINED', message: /uses the secret bank_/ },
+          method,
+        );
+      }
+    }
+  }
+});
+
+test('an administrator is warned of a path that the role deploy has routed in advance', async () => {
+  const { api, ask } = await setUp();
+  await ask(CI, 'createService', { spec: site('shop', 'new.lan:80/login') });
+  const services = [{ spec: site('bank', 'new.lan:80'), before: site('bank', 'www.bank.lan:80') }];
+  const warnings = await warningsAbout({ services }, { cluster: api, call: callAs('admin') });
+  assert.match(warnings.map(({ text }) => text).join(), /^bank_site: .*new\.lan\/login \(service shop_site\)$/);
 });
 
 test('role deploy: on a host of others, it keeps the path that it was given', async () => {

@@ -1,20 +1,16 @@
 /** What the roles below `admin` see of each answer. The compiler demands a row for each call that they may make. */
 import { mapListing } from '../../lib/listing.js';
-import {
-  hiddenNetwork,
-  hiddenPayload,
-  hiddenService,
-  hiddenSpec,
-  hiddenTask,
-  hiddenVolume,
-} from '../../model/access/hiding.js';
+import { historyHider } from '../../model/access/hidden-history.js';
+import { hiddenNetwork, hiddenPayload, hiddenService, hiddenTask, hiddenVolume } from '../../model/access/hiding.js';
 import { hiddenEntry } from '../../model/access/open-keys.js';
 import type { CallsOf } from '../../model/access/table.js';
 import type { AnswerOf } from '../../model/cluster-api.js';
 import type { Config, Network, Secret, Service, StackRevision, Task } from '../../proto/types.js';
+import type { StoreView } from '../store/types.js';
 import type { OwnStacks } from './own-stacks.js';
 
 type Shown<Value> = (value: Value, own: OwnStacks) => Value;
+type Row<Value> = (value: Value, own: OwnStacks, view: StoreView) => Value;
 
 const asItIs = <Value>(value: Value): Value => value;
 
@@ -24,10 +20,12 @@ const payload = <One extends Secret | Config>(one: One, own: OwnStacks): One =>
   own.owns(one.spec) ? one : hiddenPayload(one);
 const task: Shown<Task> = (one, own) =>
   own.owns({ name: one.service_name, labels: one.service_labels }) ? one : hiddenTask(one);
-const stackRevision: Shown<StackRevision> = (one, own) =>
-  own.has(one.stack) ? one : { ...one, services: one.services.map(hiddenSpec) };
 
-export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<AnswerOf<Name>> } = {
+const hiderOn = (view: StoreView) => historyHider((name) => view.services.byName(name)?.spec);
+const stackRevision = (one: StackRevision, own: OwnStacks, hide: ReturnType<typeof hiderOn>): StackRevision =>
+  own.has(one.stack) ? one : { ...one, services: one.services.map(hide) };
+
+export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerOf<Name>> } = {
   getCluster: (cluster) => ({
     ...cluster,
     root_ca: { ...cluster.root_ca, worker_join_token: '', manager_join_token: '' },
@@ -46,11 +44,15 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<Answe
   promote: asItIs,
   setStopped: asItIs,
   getRevisionNeeds: asItIs,
-  listServiceRevisions: ({ revisions }, own) => ({
-    revisions: revisions.map((one) => (own.owns(one.spec) ? one : { ...one, spec: hiddenSpec(one.spec) })),
-  }),
+  listServiceRevisions: ({ revisions }, own, view) => {
+    const hide = hiderOn(view);
+    return { revisions: revisions.map((one) => (own.owns(one.spec) ? one : { ...one, spec: hide(one.spec) })) };
+  },
 
-  listStackRevisions: ({ revisions }, own) => ({ revisions: revisions.map((one) => stackRevision(one, own)) }),
+  listStackRevisions: ({ revisions }, own, view) => {
+    const hide = hiderOn(view);
+    return { revisions: revisions.map((one) => stackRevision(one, own, hide)) };
+  },
   deployStack: asItIs,
 
   listTasks: ({ tasks }, own) => ({ tasks: mapListing(tasks, (one) => task(one, own)) }),
@@ -90,14 +92,16 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Shown<Answe
   getVolume: hiddenVolume,
   measureVolumes: asItIs,
 
-  watch: (event, own) => ({
+  watch: (event, own, view) => ({
     ...event,
     ...(event.service && { service: service(event.service as Service, own) }),
     ...(event.task && { task: task(event.task as Task, own) }),
     ...(event.secret && { secret: payload(event.secret as Secret, own) }),
     ...(event.config && { config: payload(event.config as Config, own) }),
     ...(event.network && { network: network(event.network as Network, own) }),
-    ...(event.stack_revision && { stack_revision: stackRevision(event.stack_revision as StackRevision, own) }),
+    ...(event.stack_revision && {
+      stack_revision: stackRevision(event.stack_revision as StackRevision, own, hiderOn(view)),
+    }),
   }),
   serviceLogs: asItIs,
   timeline: (message, own) => ({

@@ -91,9 +91,9 @@ interface Options extends LeaderOptions, HealthOptions {
  */
 export function clusterApi(options: Options): ClusterApi {
   const methods = methodsFrom((row) => (request, call, sink) => {
-    const serve = (store: Store, to = sink): Promise<unknown> => {
+    const serve = (store: Store, asked = request, to = sink): Promise<unknown> => {
       const signing = signed(store, () => ({ author: call.author ?? '' }));
-      return methodOn({ ...options, store: signing }, row)(request, call, to);
+      return methodOn({ ...options, store: signing }, row)(asked, call, to);
     };
     const holder = limitedHolder(call.caller);
     return holder ? guarded(options, { name: row.method, holder, request, sink }, serve) : serve(options.store);

@@ -1,5 +1,6 @@
 import { swarmError } from '../../lib/errors.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
+import { hasLabel } from '../../model/labels.js';
 import { TASK_STATE_ORDER } from '../../model/task/state.js';
 import { modeOf } from '../../model/service/mode.js';
 import type { Config, Network, Node, Secret, Service, Task } from '../../proto/types.js';
@@ -28,13 +29,6 @@ function filterBy<T>(objects: Iterable<T>, request: ListRequest, known: Record<s
   const found: T[] = [];
   for (const object of objects) if (wanted.every((fits) => fits(object))) found.push(object);
   return found;
-}
-
-/** `key` matches a label with that name, and `key=value` one with that value. */
-function hasLabel(labels: Record<string, string>, wanted: string): boolean {
-  const at = wanted.indexOf('=');
-  if (at < 0) return Object.hasOwn(labels, wanted);
-  return labels[wanted.slice(0, at)] === wanted.slice(at + 1);
 }
 
 /** Whether two values of an enumeration are equal. `b` may be written as in Docker or as in our .proto files. */

@@ -23,60 +23,93 @@ type Texts = Record<string, string>;
 
 /** Lists and filters rely on these. */
 const OPEN_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL];
+export const isOpenLabel = (key: string): boolean => OPEN_LABELS.includes(key);
 
-export const hiddenValues = (texts: Texts): Texts =>
-  Object.fromEntries(Object.entries(texts).map(([key, value]) => [key, OPEN_LABELS.includes(key) ? value : HIDDEN]));
-const words = (command: readonly string[]): string[] => (command.length > 0 ? [HIDDEN] : []);
-const driver = (one: Driver | null): Driver | null => one && { ...one, options: hiddenValues(one.options) };
+/** Returns what stands for a value. `place` tells it from the other values of its object. */
+export type Hide = (place: string, value: string) => string;
 
-function hiddenContainer(spec: ContainerSpec): ContainerSpec {
+const plainly: Hide = () => HIDDEN;
+const within =
+  (hide: Hide, outer: string): Hide =>
+  (place, value) =>
+    hide(`${outer}.${place}`, value);
+
+export const hiddenValues = (texts: Texts, hide = plainly): Texts =>
+  Object.fromEntries(Object.entries(texts).map(([key, value]) => [key, isOpenLabel(key) ? value : hide(key, value)]));
+
+/** Each of these hides one field of a message. */
+function fieldsBy(hide: Hide) {
+  const values = (place: string, texts: Texts): Texts => hiddenValues(texts, within(hide, place));
+  return {
+    values,
+    words: (place: string, command: readonly string[]) =>
+      command.length > 0 ? [hide(place, JSON.stringify(command))] : [],
+    driver: (place: string, one: Driver | null) => one && { ...one, options: values(place, one.options) },
+  };
+}
+
+function hiddenContainer(spec: ContainerSpec, hide: Hide): ContainerSpec {
+  const { values, words, driver } = fieldsBy(hide);
   const { healthcheck: check } = spec;
   return {
     ...spec,
-    labels: hiddenValues(spec.labels),
-    annotations: hiddenValues(spec.annotations),
-    command: words(spec.command),
-    args: words(spec.args),
-    env: spec.env.map((variable) => variable.replace(/=.*/s, `=${HIDDEN}`)),
-    healthcheck: check && { ...check, test: [...check.test.slice(0, 1), ...words(check.test.slice(1))] },
+    labels: values('labels', spec.labels),
+    annotations: values('annotations', spec.annotations),
+    command: words('command', spec.command),
+    args: words('args', spec.args),
+    env: spec.env.map((variable) =>
+      variable.replace(/^([^=]*)=(.*)/s, (_, name: string, value: string) => `${name}=${hide(`env.${name}`, value)}`),
+    ),
+    healthcheck: check && { ...check, test: [...check.test.slice(0, 1), ...words('test', check.test.slice(1))] },
     mounts: spec.mounts.map(({ volume_options: volume, ...mount }) => ({
       ...mount,
       volume_options: volume && {
         ...volume,
-        labels: hiddenValues(volume.labels),
-        driver_config: driver(volume.driver_config),
+        labels: values(`mounts.${mount.target}.labels`, volume.labels),
+        driver_config: driver(`mounts.${mount.target}.driver`, volume.driver_config),
       },
     })),
   };
 }
 
-const hiddenTemplate = (spec: TaskSpec): TaskSpec => ({
-  ...spec,
-  container_spec: hiddenContainer(spec.container_spec),
-  log_driver: driver(spec.log_driver),
-  networks: spec.networks.map((network) => ({ ...network, driver_opts: hiddenValues(network.driver_opts) })),
-  ready: spec.ready && { ...spec.ready, path: spec.ready.path && HIDDEN, command: words(spec.ready.command) },
-});
+function hiddenTemplate(spec: TaskSpec, hide = plainly): TaskSpec {
+  const { values, words, driver } = fieldsBy(hide);
+  const { ready } = spec;
+  return {
+    ...spec,
+    container_spec: hiddenContainer(spec.container_spec, within(hide, 'container')),
+    log_driver: driver('log_driver', spec.log_driver),
+    networks: spec.networks.map((one) => ({ ...one, driver_opts: values(`networks.${one.target}`, one.driver_opts) })),
+    ready: ready && {
+      ...ready,
+      path: ready.path && hide('ready.path', ready.path),
+      command: words('ready.command', ready.command),
+    },
+  };
+}
 
-const hiddenBackup = (backup: BackupPolicy): BackupPolicy => ({
-  ...backup,
-  dump: words(backup.dump),
-  load: words(backup.load),
-  ready: words(backup.ready),
-  before: words(backup.before),
-  after: words(backup.after),
-});
+function hiddenBackup(backup: BackupPolicy, hide: Hide): BackupPolicy {
+  const { words } = fieldsBy(hide);
+  return {
+    ...backup,
+    dump: words('dump', backup.dump),
+    load: words('load', backup.load),
+    ready: words('ready', backup.ready),
+    before: words('before', backup.before),
+    after: words('after', backup.after),
+  };
+}
 
-const hiddenPolicy = (policy: VolumePolicy): VolumePolicy => ({
+const hiddenPolicy = (policy: VolumePolicy, hide = plainly): VolumePolicy => ({
   ...policy,
-  backup: policy.backup && hiddenBackup(policy.backup),
+  backup: policy.backup && hiddenBackup(policy.backup, within(hide, `volumes.${policy.source}`)),
 });
 
-export const hiddenSpec = (spec: ServiceSpec): ServiceSpec => ({
+export const hiddenSpec = (spec: ServiceSpec, hide = plainly): ServiceSpec => ({
   ...spec,
-  labels: hiddenValues(spec.labels),
-  task_template: hiddenTemplate(spec.task_template),
-  volumes: spec.volumes.map(hiddenPolicy),
+  labels: hiddenValues(spec.labels, within(hide, 'labels')),
+  task_template: hiddenTemplate(spec.task_template, hide),
+  volumes: spec.volumes.map((policy) => hiddenPolicy(policy, hide)),
 });
 
 export const hiddenService = (service: Service): Service => ({
