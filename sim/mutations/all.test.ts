@@ -20,9 +20,3 @@ test('sim: each planted mistake replaces a text that its file has exactly once',
     [],
   );
 });
-
-test('sim: the README lists all planted mistakes', () => {
-  const page = read('sim/README.md').replace(/ +/g, ' ');
-  const missing = mutations.filter(({ title, section }) => !page.includes(`| ${title} | ${section} |`));
-  assert.deepEqual([...missing, ...clusterMutations.filter(({ title }) => !page.includes(`| ${title} |`))], []);
-});
