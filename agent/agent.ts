@@ -11,6 +11,7 @@ import { hasCode, messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import { isTerminal } from '../model/task/state.js';
+import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
 import { DataPathFinder, type DataPath } from './data-path.js';
 import { describeNode } from './description.js';
 import { NODE_LABEL } from '../engine/labels.js';
@@ -74,6 +75,8 @@ export interface AgentOptions {
   apiAt?: string | undefined;
   /** See NodeDescription.page. */
   pageAt?: string | undefined;
+  /** See NodeDescription.listeners. */
+  listeners?: readonly OwnListener[];
   /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
   allowed: readonly string[];
   /** Returns what this host lacks to be a node, one line for each. */
@@ -140,7 +143,7 @@ export class Agent {
    */
   async start(): Promise<void> {
     const { nodeId, engine, clock, random, log, stateDir, transport, managers } = this.#options;
-    const { allowed, apiAt = '', pageAt = '', commands, databases, disk, meter, owner } = this.#options;
+    const { allowed, apiAt = '', pageAt = '', listeners = [], commands, databases, disk, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
     const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
     await this.#tidy('cannot remove the files of tasks that have ended', () => this.#folder.sweep(live));
@@ -158,6 +161,7 @@ export class Agent {
       databases,
       selfAddr: () => dataPath.known.local,
       ownPort: this.#options.ownPort,
+      listeners,
       nameServer:
         this.#options.nameServer ??
         new NameServer({
@@ -277,7 +281,7 @@ export class Agent {
       const { tlsInfo, notice = '' } = owner?.describe() ?? {};
       const dataPathAddr = dataPath.known.announced;
       const { wireguardKey, problems } = networks;
-      const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, notice };
+      const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
       sessions.describe(
         describeNode(info(), { ...own, shortcomings: shortcomings?.known ?? [], proxy: proxy?.status }),
       );

@@ -1,3 +1,4 @@
+import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
 import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
 import { cut } from '../lib/cut.js';
@@ -28,6 +29,7 @@ export interface OwnFacts {
   apiAt: string;
   /** See NodeDescription.page. */
   pageAt: string;
+  listeners?: readonly OwnListener[] | undefined;
   proxy?: ProxyStatus | undefined;
 }
 
@@ -62,6 +64,7 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     encryption_problem: cut(encryption, limits.status_text_bytes_max),
     docker_api: own.apiAt,
     page: own.pageAt,
+    listeners: [...(own.listeners ?? [])],
     proxy: own.proxy ?? null,
   });
 }

@@ -5,6 +5,7 @@
 import { wireguardPortOf } from '../model/network/encryption.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { isEncrypted } from '../model/network/needs.js';
+import { listenersOfManagers } from '../model/node/listeners.js';
 import type { StoreView } from './store/types.js';
 
 /** UDP port of VXLAN (RFC 7348, section 8; Docker reference, `swarm init --data-path-port`). */
@@ -12,12 +13,17 @@ export const DATA_PATH_PORT_DEFAULT = 4789;
 
 export const dataPathPortOf = (view: StoreView): number => view.cluster()?.data_path_port || DATA_PATH_PORT_DEFAULT;
 
-/** Returns what the cluster needs its ports for, by their keys, such as "tcp/2377". */
-export function reservedPorts(view: StoreView): Map<string, string> {
+/**
+ * Returns what the cluster needs its ports for, by their keys, such as "tcp/2377". `at`: the address at which a service
+ * would publish, or "" for all.
+ */
+export function reservedPorts(view: StoreView, at = ''): Map<string, string> {
   const ofNetworks = dataPathPortOf(view);
   const uses = new Map([[`udp/${ofNetworks}`, 'packets of networks between the nodes']]);
   if ([...view.networks.values()].some(isEncrypted))
     uses.set(`udp/${wireguardPortOf(ofNetworks)}`, 'packets of encrypted networks between the nodes');
+  for (const { flag, address, port } of listenersOfManagers(view.nodes.values()))
+    if (at === '' || address === '' || address === at) uses.set(`tcp/${port}`, `${flag} of a manager`);
   for (const { manager_status } of view.nodes.values())
     if (manager_status?.addr) uses.set(`tcp/${parseAddr(manager_status.addr).port}`, 'the managers');
   return uses;

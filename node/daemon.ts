@@ -6,6 +6,7 @@
  */
 import type { StopReason } from '../agent/agent.js';
 import { publicAddress } from '../model/access/page-flags.js';
+import { listenersAt } from '../model/node/listeners.js';
 import { AddressFollower } from './daemon/address-follower.js';
 import { ControlSocket } from './daemon/control-socket.js';
 import { dockerApiServer, dockerSocketFolders } from './daemon/docker-api.js';
@@ -39,6 +40,7 @@ export class Daemon {
       dockerSocket: dockerApi?.socket,
       apiAt: dockerApi?.at,
       pageAt: page && publicAddress(page),
+      listeners: listenersAt({ '--api': dockerApi?.at, '--ui': page?.at, '--metrics': options.metricsAt }),
     });
     const address = new AddressFollower(membership);
     const host: LocalNodeApi = {

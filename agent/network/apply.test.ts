@@ -227,7 +227,7 @@ test('networks: a run that cannot read the kernel leaves its changes to the next
   const host = new FakeHost(new FakeEngine({ clock, images: {} }));
   const records = new Records();
   const applier = new Applier({
-    ...{ nodeId: 'self', ownPort: () => undefined, clock, log: silentLog, commands: host, records },
+    ...{ nodeId: 'self', ownPorts: () => new Map(), clock, log: silentLog, commands: host, records },
     ...{ devices: { look: () => Promise.resolve([...host.devices.values()]) }, onRepaired: undefined },
     kernel: new Kernel({ commands: host, log: silentLog }),
     nameServer: { update: () => undefined, listen: () => Promise.resolve('') },

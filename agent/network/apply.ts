@@ -30,8 +30,8 @@ import { addressKey, before, kindOf, nothingDirty, type Dirty, type Records } fr
 
 export interface ApplyOptions {
   nodeId: string;
-  /** See NetworksOptions. */
-  ownPort: () => number | undefined;
+  /** Returns the entries for the ports that this node keeps for itself. */
+  ownPorts: () => Part;
   clock: Clock;
   log: Log;
   commands: Commands;
@@ -156,8 +156,7 @@ export class Applier {
     for (const unit of dirty.units) this.#want.claim(unit, partOf(unit, records, nodeId), touched);
     const ended = this.#gone.note(dirty, this.#want, touched);
     this.#staleFlows.note(dirty);
-    const port = this.#options.ownPort();
-    this.#want.claim('host', new Map(port === undefined ? [] : [[entry.element('own_ports', port), '']]), touched);
+    this.#want.claim('host', this.#options.ownPorts(), touched);
     if (devices) this.#takeIn(devices, touched);
     // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's.
     const hasChanged = devices?.networks ?? [...dirty.units].some((unit) => kindOf(unit) === 'network');

@@ -14,6 +14,7 @@ import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { isEncrypted } from '../../model/network/encryption.js';
+import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { noNetworkChanges } from '../../proto/network-changes.js';
 import { facts } from '../../model/network/facts.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -37,6 +38,7 @@ import { Kernel } from './kernel.js';
 import { listenersOn } from './listeners.js';
 import { WIREGUARD } from './names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
+import { ownPortsPart } from './own-ports.js';
 import { checkPaths, type PathReport } from './paths.js';
 import type { Device } from './readback.js';
 import { RecordFilter } from './record-filter.js';
@@ -65,6 +67,8 @@ export interface NetworksOptions {
    * Undefined: there is none.
    */
   ownPort?: () => number | undefined;
+  /** No service gets their connections either. */
+  listeners?: readonly OwnListener[];
   /** Called with all containers that users run by hand in attachable networks, whenever these have changed. */
   onAttached: (containers: AttachedContainer[]) => void;
   /**
@@ -122,7 +126,7 @@ export class Networks {
     this.#kernel = new Kernel({ commands, log });
     this.#applier = new Applier({
       nodeId,
-      ownPort: options.ownPort ?? (() => undefined),
+      ownPorts: () => ownPortsPart(options.ownPort?.(), options.listeners ?? []),
       clock,
       log,
       commands,

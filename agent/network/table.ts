@@ -54,10 +54,10 @@ export const SETS = {
   ingress: set('ifname', [0]),
   /** Bridges of internal networks, which lead only to their own containers. */
   internal: set('ifname', [0]),
-  /**
-   * TCP ports that this node uses itself, as a manager. It keeps them even if a service has published the same port.
-   */
+  /** TCP ports that this node uses itself, at all addresses or at one. It keeps them even if a service publishes them. */
   own_ports: set('inet_service'),
+  own_ports_at: set('ipv4_addr . inet_service'),
+  own_ports_at6: set('ipv6_addr . inet_service'),
   /** This node's own addresses in its networks, without virtual ones. */
   gateways: set('ifname . ipv4_addr', [0]),
   node_addresses: map('ifname : ipv4_addr', [0]),
@@ -131,6 +131,11 @@ const BRIEF = 'brief';
 const BRIEF_SECONDS = { syn_sent: 1, time_wait: 1, close: 1 };
 
 const hex = (number: number): string => `0x${(number >>> 0).toString(16).padStart(8, '0')}`;
+const ownPorts = (verdict: string): string[] =>
+  ['tcp dport @own_ports', 'ip daddr . tcp dport @own_ports_at', 'ip6 daddr . tcp dport @own_ports_at6'].map(
+    (match) => `${match} ${verdict}`,
+  );
+
 const TRANSPORT = 'meta l4proto { tcp, udp, sctp }';
 
 /** What clients connect to: a virtual address (n), a published port (p), or a port at one address (a). */
@@ -244,7 +249,7 @@ const CHAINS: Record<string, string[]> = {
     'fib daddr type local jump published',
   ],
   published: [
-    'tcp dport @own_ports return',
+    ...ownPorts('return'),
     'udp dport @vxlan_ports return',
     'ip daddr . meta l4proto . th dport vmap @ports_at',
     `${LOCAL_QUERY} return`,
@@ -306,7 +311,7 @@ const CHAINS: Record<string, string[]> = {
     'iifname @bridges ip6 daddr @nets6 fib daddr . iif type != local drop',
     // Published ports without a task are refused. A host program that used the port before keeps its open connections.
     'ct state != new accept',
-    'tcp dport @own_ports accept',
+    ...ownPorts('accept'),
     'fib daddr type local ip daddr . meta l4proto . th dport @idle_at goto refuse',
     `${LOCAL_QUERY} accept`,
     'fib daddr type local meta l4proto . th dport @idle goto refuse',
@@ -321,7 +326,7 @@ const CHAINS: Record<string, string[]> = {
     'ip daddr @nets return',
     'ip6 daddr @nets6 return',
     'ip6 daddr ::1 return',
-    'tcp dport @own_ports return',
+    ...ownPorts('return'),
     'udp dport @vxlan_ports return',
     'fib daddr type local ip daddr . meta l4proto . th dport @led_at drop',
     `${LOCAL_QUERY} return`,

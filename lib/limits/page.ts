@@ -22,6 +22,8 @@ export const page = {
   page_stack_bytes_max: 256 * 1024,
   /** The scheduler places each of them for the plan. */
   page_stack_replicas_max: 5_000,
+  /** `swarm ui` checks this often that its port is its own, and waits this long for its connection to itself. */
+  page_probe_ms: 3_000,
   /** How long the link for a sign-in works. */
   page_link_ms: 600_000,
   /** Items of the timeline that one view holds, and the entries that one reading takes to make them. */

@@ -10,10 +10,10 @@ import { secretBase } from '../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { BASE_LABEL, isVersionOf } from '../../model/stack/payload-versions.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { parseListenAddr } from '../../proto/rpc/address.js';
 import type { Holder } from '../../proto/rpc/caller.js';
-import type { NetworkSpec, Node, Route, Service, ServiceSpec, Task } from '../../proto/types.js';
+import type { NetworkSpec, Route, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
+import { isOpenPort } from './open-ports.js';
 import { hasTarget } from './targets.js';
 
 export interface Named {
@@ -182,7 +182,7 @@ export class OwnStacks {
 
   #mayUse(use: Use): boolean {
     const { kind, name } = use;
-    if (kind === 'port' && this.#isOpen(Number(name))) return true;
+    if (kind === 'port' && isOpenPort(this.#view, Number(name))) return true;
     if (kind === 'target') return this.#isShared(kind, name) || hasTarget(this.#view, this, name);
     if (use.isPrefix) return this.has(this.#stackByName(name)) && !this.#beginsOtherStack(name);
     const [stored, named] = [this.#stored(use), this.#stored({ kind, name })];
@@ -205,16 +205,6 @@ export class OwnStacks {
 
   #beginsOtherStack(prefix: string): boolean {
     return [...this.#knownStacks].some((stack) => !this.has(stack) && `${stack}_`.startsWith(prefix));
-  }
-
-  /** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
-  #isOpen(port: number): boolean {
-    const isServed = ({ manager_status, description }: Node): boolean =>
-      manager_status !== null &&
-      [description?.docker_api, description?.page].some(
-        (addr) => addr && parseListenAddr(addr, 'address', 443).port === port,
-      );
-    return (port === 80 || port === 443 || port >= 1024) && ![...this.#view.nodes.values()].some(isServed);
   }
 
   #stored({ kind, name, id = name }: Use): Named | undefined {

@@ -43,6 +43,7 @@ import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { NetworkReport } from '../../proto/gen/swarm/v1/NetworkReport.js';
 import type { NodeDescription } from '../../proto/gen/swarm/v1/NodeDescription.js';
 import type { OpenRequests } from '../../proto/gen/swarm/v1/OpenRequests.js';
+import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { Platform } from '../../proto/gen/swarm/v1/Platform.js';
 import type { PluginDescription } from '../../proto/gen/swarm/v1/PluginDescription.js';
 import type { PortConfig } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -121,6 +122,7 @@ const description = fields<NodeDescription>({
   encryption_problem: sentence,
   docker_api: all(word, orEmpty(listenAddr)),
   page: all(word, orEmpty(listenAddr)),
+  listeners: all(size, list(fields<OwnListener>({ flag: word, address: word, port }), Infinity)),
   proxy: optional(fields<ProxyStatus>({ state: anything, problem: sentence, image: bytes(SENTENCE_BYTES) })),
 });
 

@@ -46,7 +46,7 @@ function issuerJson(rootPem: string): IssuerJson {
 export function nodeJson(node: Node, cluster: Cluster): object {
   const { certificate: _, attachments: _a, attached: _b, spec_version: _c, images: _d, description, ...rest } = node;
   if (!description) return toApiJson(rest) as object;
-  const { tls_info: tls, ...facts } = description;
+  const { tls_info: tls, listeners: _e, ...facts } = description;
   const next = cluster.root_ca.rotation?.certificate.toString();
   const hasFollowed = next !== undefined && tls?.issuer === rootDigest(next);
   const TLSInfo = tlsInfoJson(cluster.root_ca, hasFollowed);

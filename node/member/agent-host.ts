@@ -13,6 +13,7 @@ import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
 import { diskSpace } from '../../lib/disk.js';
 import { newId } from '../../lib/id.js';
+import { listenersAt } from '../../model/node/listeners.js';
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { tlsInfoOf } from '../../proto/rpc/roots.js';
@@ -67,6 +68,7 @@ export class AgentHost implements Part, AgentOwner {
       dockerApi: options.dockerSocket,
       apiAt: options.apiAt && formatAddr(options.apiAt),
       pageAt: options.pageAt && formatAddr(options.pageAt),
+      listeners: [...listenersAt({ '--listen-addr': parseAddr(file.state.listenAddr) }), ...(options.listeners ?? [])],
       allowed: options.allowed,
       commands: options.commands,
       shortcomings: options.shortcomings,

@@ -5,6 +5,7 @@ import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { Manager } from '../../manager/manager.js';
+import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
@@ -22,6 +23,8 @@ export interface MemberDependencies {
   apiAt?: HostPort | undefined;
   /** Where browsers reach this host's page. */
   pageAt?: HostPort | undefined;
+  /** The daemon's ports, besides that of the cluster. */
+  listeners?: readonly OwnListener[];
   /** For the agent: folder in memory for the files of tasks, and what tasks may do here (model/service/opt-ins.ts). */
   tasksDir: string;
   allowed: readonly string[];

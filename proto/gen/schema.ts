@@ -1064,6 +1064,11 @@ export const schema: object = {
         "proxy": {
          "type": "ProxyStatus",
          "id": 20
+        },
+        "listeners": {
+         "rule": "repeated",
+         "type": "OwnListener",
+         "id": 21
         }
        },
        "reserved": [
@@ -1072,6 +1077,22 @@ export const schema: object = {
          7
         ]
        ]
+      },
+      "OwnListener": {
+       "fields": {
+        "flag": {
+         "type": "string",
+         "id": 1
+        },
+        "address": {
+         "type": "string",
+         "id": 2
+        },
+        "port": {
+         "type": "uint32",
+         "id": 3
+        }
+       }
       },
       "Emulation": {
        "fields": {

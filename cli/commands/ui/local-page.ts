@@ -1,8 +1,6 @@
 /** The work of `swarm ui`: the page on loopback, for the user who runs the command. */
-import { once } from 'node:events';
-import type { AddressInfo, Server } from 'node:net';
 import { hostname } from 'node:os';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import { createLog } from '../../../lib/log.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { linkTo } from '../../../model/access/page-address.js';
@@ -18,8 +16,7 @@ import { connectControl } from '../../clients.js';
 import { clusterClient } from '../../cluster-client.js';
 import { dockerClient } from '../../containers/engine.js';
 import { onEnter } from './enter.js';
-
-const ADDRESS = '127.0.0.1';
+import { ADDRESS, listen, PortWatch } from './own-port.js';
 
 /** Serves on the first of `ports` that is free, until the command is stopped. */
 export async function serveLocally(
@@ -44,7 +41,7 @@ export async function serveLocally(
   });
   const front = new Front({ entrance: LOOPBACK, page: () => page, log });
   try {
-    const port = await listen(front.server, ports);
+    const port = await listen(front.server, ports, clock);
     const printLink = (): void =>
       io.out(`${linkTo(`http://${ADDRESS}:${port}`, signIns.invite({ name: authorOf(io.env), role }))}\n`);
     const limit = app.target.addresses.some(({ kind }) => kind === 'tls') ? ', as far as your credentials allow' : '';
@@ -56,7 +53,11 @@ export async function serveLocally(
       `\nIf the browser is on another machine, first run there:\n    ${sshCommand(io, port)}\n` +
         'Enter prints a new link. Ctrl-C ends the page and its sign-ins.\n',
     );
-    await stopped.finally(onEnter(terminal, printLink));
+    const own = new PortWatch(front.server, port, clock);
+    // Browsers send their tokens to whoever has the port. The end of the page makes them worthless.
+    await Promise.race([stopped, own.lost])
+      .finally(onEnter(terminal, () => own.ifOwn(printLink)))
+      .finally(() => own.close());
   } finally {
     page.close();
     await front.close();
@@ -70,17 +71,6 @@ async function checkManager({ control, io }: App): Promise<void> {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
   });
   if (is_own_copy) io.err("Warning: the managers have no majority. The page shows this manager's own copy.\n");
-}
-
-/** Returns the port. Throws PAGE_PORT_REFUSED. */
-async function listen(server: Server, [port = 0, ...others]: readonly number[]): Promise<number> {
-  try {
-    await once(server.listen(port, ADDRESS), 'listening');
-    return (server.address() as AddressInfo).port;
-  } catch (error) {
-    if (others.length > 0) return listen(server, others);
-    throw swarmError('PAGE_PORT_REFUSED', { port, detail: messageOf(error) }, { cause: error });
-  }
 }
 
 /** In a session of SSH, the user has reached this host at the address and port in $SSH_CONNECTION. */

@@ -1,14 +1,13 @@
 import { swarmError } from '../../../lib/errors.js';
+import { LOCAL_PAGE_PORT } from '../../../model/node/listeners.js';
 import { parseCount, parseWord } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 
-/** Between the port of the cluster and that of etcd. */
-const USUAL_PORT = 2378;
 const PORT_MAX = 65_535;
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .option('--port <port>', `Port on 127.0.0.1, or 0 for any free one (default: ${USUAL_PORT} if it is free)`)
+    .option('--port <port>', `Port on 127.0.0.1, or 0 for any free one (default: ${LOCAL_PAGE_PORT} if it is free)`)
     .option('--role <role>', 'What its links allow: "view" or "admin"', 'admin')
     .allowExcessArguments()
     .addHelpText(
@@ -24,7 +23,7 @@ Example:
     .action(
       app.action<{ port?: string; role: string }>(async ([unknown], { port, role }) => {
         if (unknown !== undefined) command.error(`error: unknown command '${unknown}'`);
-        const ports = port === undefined ? [USUAL_PORT, 0] : [parsePort(port)];
+        const ports = port === undefined ? [LOCAL_PAGE_PORT, 0] : [parsePort(port)];
         const settings = {
           ports,
           role: parseWord('--role', role.replace(/^operate$/i, 'admin'), ['view', 'admin'] as const),

@@ -23,9 +23,9 @@ export function checkPorts(
     throw swarmError('INGRESS_MISSING', {});
   const had = new Set([stored?.spec, stored?.previous_spec].flatMap((spec) => (spec ? meshKeys(spec) : [])));
   const added = portsOf(service.spec).filter((port) => isMeshPort(port) && !had.has(portKey(port)));
-  const reserved = added.length > 0 ? reservedPorts(view) : undefined;
+  const reserved = new Map([...new Set(added.map((port) => port.host_ip))].map((at) => [at, reservedPorts(view, at)]));
   for (const port of added) {
-    const use = reserved?.get(portKey(port));
+    const use = reserved.get(port.host_ip)?.get(portKey(port));
     if (use !== undefined) throw swarmError('PORT_RESERVED', { port: `${port.published_port}/${port.protocol}`, use });
   }
   const conflict = portConflict(service, (key) => [...view.services.byPort(key)].filter(counts));

@@ -6,6 +6,7 @@ import type { EngineDescriptionInput as _swarm_v1_EngineDescriptionInput, Engine
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from '../../swarm/v1/TlsInfo.js';
 import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1_Emulation } from '../../swarm/v1/Emulation.js';
 import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _swarm_v1_ProxyStatus } from '../../swarm/v1/ProxyStatus.js';
+import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from '../../swarm/v1/OwnListener.js';
 
 export interface NodeDescriptionInput {
   'hostname'?: (string);
@@ -27,6 +28,7 @@ export interface NodeDescriptionInput {
   'emulation'?: (_swarm_v1_EmulationInput | null);
   'page'?: (string);
   'proxy'?: (_swarm_v1_ProxyStatusInput | null);
+  'listeners'?: (_swarm_v1_OwnListenerInput)[];
 }
 
 export interface NodeDescription {
@@ -49,4 +51,5 @@ export interface NodeDescription {
   'emulation': (_swarm_v1_Emulation | null);
   'page': (string);
   'proxy': (_swarm_v1_ProxyStatus | null);
+  'listeners': (_swarm_v1_OwnListener)[];
 }
