@@ -262,11 +262,6 @@ const causes: [title: string, text: string, problem: string][] = [
     'a.yml:4:19: a value that begins with "@" needs quotes',
   ],
   [
-    'a schedule beside "deploy"',
-    'services:\n  web:\n    image: b\n    x-schedule: "@daily"',
-    'a.yml:4:5: services.web.x-schedule is unsupported: write it under "deploy"',
-  ],
-  [
     'no space behind a colon',
     'services:\n  web:\n    image:nginx\n    tty: true',
     'a.yml:3:5: a space must stand between "image:" and its value',

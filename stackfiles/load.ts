@@ -11,6 +11,7 @@ import type { MapNode, StackNode } from './yaml/parse.js';
 import { cannotRead, Problems, StackFileError, type Position, type Problem, type StackFile } from './problems.js';
 import { withProfiles } from './combine/profiles.js';
 import type { Project } from './project.js';
+import { withOwnKeysAtHome } from './schema/own-keys.js';
 import type { ReadContext } from './schema/read.js';
 import { servicesThatRunOnce } from './convert/runs-once.js';
 import { deprecatedKeys, ignoredKeys, inOrder, type ServiceConfig } from './schema/service.js';
@@ -109,7 +110,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const parsed = reader.parse(files, origin);
   Object.assign(origin, variablesOf(input, folder, nameOf(parsed), context));
   const merged = reader.read(parsed);
-  const whole = merged && settle(merged);
+  const whole = merged && withOwnKeysAtHome(settle(merged), problems);
   const tree = whole && withProfiles(whole, activeProfiles(input, origin.env));
   // If parts of the files could not be read, missing definitions are not reported.
   const isWhole = problems.areOnly('VARIABLE', 'DUPLICATE_KEY', 'ENV_FILE');

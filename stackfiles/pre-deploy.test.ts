@@ -50,7 +50,6 @@ test('what would not run as the user means it is refused', () => {
     [web('x-pre-deploy: "migrate\\nseed"'), /no shell runs this command/],
     [web('x-pre-deploy: []'), /the command is empty/],
     [web('x-pre-deploy: {command: a}'), /a command, as text or a list/],
-    [web('deploy: {x-pre-deploy: a}'), /write it beside "deploy"/],
     [web('x-pre-deploy: a', ' web-pre-deploy: {image: b}'), /like another service/],
     [web('x-pre-deploy: a, deploy: {x-auto-update: "@daily"}'), /would start new images without it/],
     [`services: {${'w'.repeat(55)}: {image: b, x-pre-deploy: a}}`, /x-pre-deploy: .* has 69 characters/],

@@ -40,7 +40,6 @@ test('x-ready: a mistake is refused with its place and the cause', () => {
     [web('deploy: {mode: replicated-job}, x-ready: {command: "true"}'), /a job has no readiness check/],
     [web('healthcheck: {x-ready: /up}'), /write it beside "healthcheck"/],
     [web('deploy: {update_config: {x-canary: {tasks: 1}}}'), /write it directly under "deploy"/],
-    [web('deploy: {x-ready: /up}'), /write it beside "deploy"/],
     [withKey('"http://localhost/up"'), /is not a path such as \/healthz/],
     [withKey('"/a b"'), /must encode/],
     [withKey('true'), /must be a path such as \/healthz, or a mapping/],

@@ -52,6 +52,8 @@ const MISTAKES: readonly [file: string, place: string][] = [
   ['services: {"my web": {image: b}}', '/services'],
   [web('enviroment: {A: b}'), '/services/web'],
   [web('replicas: 2'), '/services/web'],
+  [web('x-rebalance: often'), '/services/web/x-rebalance'],
+  [web('deploy: {x-ready: [/up]}'), '/services/web/deploy/x-ready'],
   [web('ports: "80:80"'), '/services/web/ports'],
   [web('ports: [{published: 80}]'), '/services/web/ports/0'],
   [web('ports: [{target: 70000}]'), '/services/web/ports/0/target'],
@@ -62,7 +64,6 @@ const MISTAKES: readonly [file: string, place: string][] = [
   [web('stop_grace_period: 30'), '/services/web/stop_grace_period'],
   [web('mem_limit: 2 gigs'), '/services/web/mem_limit'],
   [web('volumes_from: [db]'), '/services/web/volumes_from'],
-  [web('x-schedule: "@daily"'), '/services/web/x-schedule'],
   [web('depends_on: {db: {condition: healthy}}'), '/services/web/depends_on/db/condition'],
   [web('deploy: {replicas: two}'), '/services/web/deploy/replicas'],
   [web('deploy: {replicas: -1}'), '/services/web/deploy/replicas'],
@@ -129,4 +130,9 @@ test('schema: refuses no value that a reader accepts, at any key', () => {
     .map((file) => JSON.stringify(file))
     .filter(isRead);
   assert.deepEqual(disputed, []);
+});
+
+test('schema: accepts our keys of a service beside image and under deploy', () => {
+  const keys = 'x-route: a.example.com:80, x-canary: {tasks: 1}, x-ready: /up, x-pre-deploy: migrate';
+  for (const text of [web(keys), web(`deploy: {${keys}}`)]) assert.deepEqual(errorsOf(asEditorReads(text)), [], text);
 });

@@ -13,6 +13,8 @@ and the differences from Docker. \`npm run docs\` makes this page from \`stackfi
 - A **schedule** is a line of cron in quotes, such as \`'0 3 * * *'\`, or a word such as \`'@daily'\`.
 - A **file mode** is octal, with a leading zero: \`0440\`.
 - Numbers and booleans may be in quotes, or come from a variable: \`replicas: \${COUNT}\`.
+- The \`x-\` keys of a service mean the same beside \`image\` and under \`deploy\`. In one file, two
+  different values are an error.
 - Other keys that start with \`x-\` are yours, for example for YAML anchors. They have no effect.
 
 ## Check files in your editor

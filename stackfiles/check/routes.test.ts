@@ -53,7 +53,6 @@ test('x-route: each refusal has its line', async () => {
   e: {image: x, network_mode: host, deploy: {x-route: "f.example:80"}}
   f: {image: x, deploy: {labels: {swarm-ts.route: "g%example"}}}
   g: {image: x, ports: ["443:443"]}
-  h: {image: x, x-route: "h.example:80"}
 secrets: {site: {file: site.pem}}
 `;
   const lines = refusal(() => load(text, { 'site.pem': chain })).split('\n');
@@ -67,7 +66,6 @@ secrets: {site: {file: site.pem}}
     13: /network "host"/,
     14: /invalid route "g%example"/,
     15: /443 cannot be published/,
-    16: /"deploy"/,
   };
   for (const [line, message] of Object.entries(expected))
     assert.match(lines.find((one) => one.includes(`a.yml:${line}:`)) ?? lines.join('\n'), message);

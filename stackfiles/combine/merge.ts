@@ -13,6 +13,7 @@ import {
   type ScalarNode,
   type StackNode,
 } from '../yaml/parse.js';
+import { withOwnKeysAsIn } from '../schema/own-keys.js';
 import { compareText, isEmptyScalar, isYes } from '../schema/read.js';
 import { cleanTarget, parsePort, parseVolume } from '../schema/short-forms.js';
 
@@ -57,7 +58,7 @@ function merge(base: StackNode, override: StackNode, path: string): StackNode {
 }
 
 function mergeMaps(base: MapNode, override: MapNode, path: string): MapNode {
-  const entries = new Map(base.entries);
+  const entries = new Map((path === servicePath ? withOwnKeysAsIn(override, base) : base).entries);
   for (const [key, entry] of override.entries) {
     const earlier = entries.get(key);
     const inner = named.has(path) ? `${path}.*` : path === '' ? key : `${path}.${key}`;
@@ -361,6 +362,8 @@ const rules: ReadonlyMap<string, Rule> = new Map([
     configs: matched(grantTarget),
     depends_on: keyed(/(?!)/, startedDependency, merge),
     'deploy.labels': keyed(equals),
+    'deploy.x-pre-deploy': replace,
+    'deploy.x-ready': mergeReady,
     'deploy.x-route': replaceUnlessEmpty,
     device_cgroup_rules: matched(textOf),
     devices: matched(deviceTarget),
@@ -391,5 +394,6 @@ const rules: ReadonlyMap<string, Rule> = new Map([
     volumes: matched(mountPlace, (item) => mountTarget(item) ?? ''),
     'x-pre-deploy': replace,
     'x-ready': mergeReady,
+    'x-route': replaceUnlessEmpty,
   }).map(([key, rule]): [string, Rule] => [`${servicePath}.${key}`, rule]),
 ]);

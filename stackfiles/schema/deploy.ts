@@ -280,8 +280,6 @@ const deployKeys = record({
     'When to ask the registry whether the tag has a new image, and update the service to it.',
   ),
   'x-autoscale': field(autoscale, 'Lets the number of tasks follow their use of CPU, instead of `replicas`.'),
-  'x-pre-deploy': unsupported('write it beside "deploy", like "command"'),
-  'x-ready': unsupported('write it beside "deploy", like "healthcheck"'),
   'x-canary': field(
     withZero(canary),
     'Tries each new version beside the old one, and holds the update until it is promoted.',

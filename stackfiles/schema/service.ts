@@ -30,6 +30,7 @@ import {
 import { mount, tmpfs } from './mounts.js';
 import { networkMode, serviceNetworks } from './networks.js';
 import { grant } from './objects.js';
+import { withOwnKeysTwice } from './own-keys.js';
 import { ready } from './ready.js';
 import { plainValue } from '../yaml/parse.js';
 import { preDeploy } from './pre-deploy.js';
@@ -95,7 +96,6 @@ const inVolumes = forbidden(
 const tuning = unsupported(
   'services have limits and reservations of CPUs, memory and processes: remove it, and set those (deploy.resources)',
 );
-const inDeploy = unsupported('write it under "deploy"');
 const hooks = (instead: string): Field<never> =>
   unsupported(`services run nothing beside the command of their tasks: ${instead}`);
 /** Compose starts a model beside the containers and tells them its address. */
@@ -271,13 +271,6 @@ const serviceFields = {
   uts: unsupported('set "hostname" and "domainname"'),
   volume_driver: inVolumes,
   volumes_from: inVolumes,
-  'x-auto-update': inDeploy,
-  'x-autoscale': inDeploy,
-  'x-canary': inDeploy,
-  'x-rebalance': inDeploy,
-  'x-route': inDeploy,
-  'x-schedule': inDeploy,
-  'x-sticky': inDeploy,
 };
 const serviceKeys = extensible(serviceFields);
 export type ServiceConfig = NonNullable<ReturnType<typeof serviceKeys>>;
@@ -291,7 +284,7 @@ export function inOrder(service: ServiceConfig): ServiceConfig {
   return Object.fromEntries(pairs);
 }
 
-const serviceForm = withFields(serviceKeys.form, { extends: extendsField });
+const serviceForm = withOwnKeysTwice(withFields(serviceKeys.form, { extends: extendsField }));
 
 export const service: Reader<ServiceConfig> = accepting(serviceForm, (node, context) => {
   const read = serviceKeys(node, context);
