@@ -8,6 +8,7 @@ import { addWords, withWords } from './flags/define.js';
 import { exitCodeOf, exitCodes, type ExitCode } from './exit-codes.js';
 import { nouns, swarmVerbs } from './registry.js';
 import { legible } from './render/visible.js';
+import { groupOf, inHelpOrder, INTRODUCTION } from './root-help.js';
 import { withAdvice } from './unknown-command.js';
 import { withFileOption, withOption } from './unknown-option.js';
 import type { Noun, Verb } from './verb.js';
@@ -45,7 +46,7 @@ export async function wholeProgram(app: App): Promise<Command> {
 function buildProgram(app: App): Command {
   let called: Command | undefined;
   const program = new Command('swarm')
-    .description('Run containers on many machines as if they were one machine')
+    .description(INTRODUCTION)
     .option(
       '-H, --host <addr>',
       `The swarm's managers, with commas between them: ssh://[USER@]HOST, tcp://HOST, or a socket (default $SWARM_HOST, else the context, else ${DEFAULT_HOST})`,
@@ -64,7 +65,8 @@ function buildProgram(app: App): Command {
         write(withAdvice(refusal, called?.name()));
       },
     });
-  addCommands(program, swarmVerbs, nouns, app, (command) => (called = command));
+  addCommands(program, inHelpOrder([...swarmVerbs, ...nouns]), app, (command) => (called = command));
+  for (const command of program.commands) command.helpGroup(groupOf(command.name()));
   return program;
 }
 
@@ -73,18 +75,19 @@ function buildProgram(app: App): Command {
  */
 function addCommands(
   parent: Command,
-  verbs: readonly Verb[],
-  nouns: readonly Noun[],
+  rows: readonly (Verb | Noun)[],
   app: App,
   onCall: (command: Command) => void,
 ): void {
   const complete = async (command: Command): Promise<void> => {
-    await completeCommand(command, [...verbs, ...nouns], app);
+    await completeCommand(command, rows, app);
     onCall(command);
   };
-  for (const { name, aliases = [], says } of verbs) parent.command(name).aliases(aliases).description(says);
-  for (const { name, says, verbs, nouns: inner = [] } of nouns) {
-    addCommands(parent.command(name).description(says).enablePositionalOptions(), verbs, inner, app, onCall);
+  for (const row of rows) {
+    const command = parent.command(row.name).description(row.says);
+    if ('verbs' in row)
+      addCommands(command.enablePositionalOptions(), [...row.verbs, ...(row.nouns ?? [])], app, onCall);
+    else command.aliases(row.aliases ?? []);
   }
   parent.hook('preSubcommand', (_, command) => complete(command));
   parent.addCommand(helpCommand(parent, complete));

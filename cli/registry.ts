@@ -12,18 +12,18 @@ export const swarmVerbs: readonly Verb[] = [
   verb('ca', 'Display and rotate the root CA', () => import('./commands/swarm/ca.js')),
   verb(
     'check',
-    'Check whether this host can be a node, and whether the other nodes answer',
+    'Check whether a host can be a node, and reaches the others',
     () => import('./commands/swarm/check.js'),
   ),
-  verb('init', 'Initialize a swarm', () => import('./commands/swarm/init.js')),
-  verb('join', 'Join a swarm as a node and/or manager', () => import('./commands/swarm/join.js')),
+  verb('init', 'Create a swarm, with one host as its first manager', () => import('./commands/swarm/init.js')),
+  verb('join', 'Join a swarm by hand ("node add" does it for you)', () => import('./commands/swarm/join.js')),
   verb('join-token', 'Manage join tokens', () => import('./commands/swarm/join-token.js')),
   verb('leave', 'Leave the swarm', () => import('./commands/swarm/leave.js')),
   verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js')),
   verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js')),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),
   verb('upgrade', 'Install a new version on all nodes, one by one', () => import('./commands/swarm/upgrade.js')),
-  verb('backup', 'Save the whole state of the swarm to a file', () => import('./commands/swarm/backup.js')),
+  verb('backup', "Save the managers' state, without the data in volumes", () => import('./commands/swarm/backup.js')),
   verb(
     'restore',
     'Restore a swarm from a backup, with this host as its only manager',
@@ -45,7 +45,11 @@ export const swarmVerbs: readonly Verb[] = [
     'Copy files/folders between a task on any node and the local filesystem',
     () => import('./commands/container/cp.js'),
   ),
-  verb('events', 'Get real time events from the swarm', () => import('./commands/swarm/events.js')),
+  verb(
+    'events',
+    'Stream Docker\'s events, for scripts (else use "timeline")',
+    () => import('./commands/swarm/events.js'),
+  ),
   verb('exec', 'Execute a command in a running task on any node', () => import('./commands/container/exec.js')),
   verb('logs', 'Fetch the logs of a service or task', () => import('./commands/service/logs.js')),
   verb(
@@ -175,7 +179,7 @@ const networkVerbs: readonly Verb[] = [
 
 const volumeVerbs: readonly Verb[] = [
   verb('backup', 'Back up a volume now', () => import('./commands/volume/backup.js')),
-  verb('backups', 'Show the state of backups, or list them', () => import('./commands/volume/backups.js')),
+  verb('backups', 'List backups, and show whether they work', () => import('./commands/volume/backups.js')),
   {
     name: 'cancel',
     says: 'Stop the move, backup or restore of a volume',
@@ -345,19 +349,19 @@ const contextVerbs: readonly Verb[] = [
 
 export const nouns: readonly Noun[] = [
   ui,
-  { name: 'node', says: 'Manage Swarm nodes', verbs: nodeVerbs },
-  { name: 'service', says: 'Manage Swarm services', verbs: serviceVerbs },
-  { name: 'stack', says: 'Manage Swarm stacks', verbs: stackVerbs },
+  { name: 'node', says: 'Add, list, drain and remove nodes', verbs: nodeVerbs },
+  { name: 'service', says: 'Inspect, scale and change single services', verbs: serviceVerbs },
+  { name: 'stack', says: 'Deploy stack files, list their releases, and roll back', verbs: stackVerbs },
   { name: 'route', says: 'Show the websites that the swarm serves', verbs: routeVerbs },
-  { name: 'network', says: 'Manage Swarm networks', verbs: networkVerbs },
-  { name: 'secret', says: 'Manage Swarm secrets', verbs: payloadVerbs('secret') },
-  { name: 'config', says: 'Manage Swarm configs', verbs: payloadVerbs('config') },
-  { name: 'task', says: 'Inspect tasks', verbs: taskVerbs },
+  { name: 'network', says: 'Manage networks', verbs: networkVerbs },
+  { name: 'secret', says: 'Manage secrets', verbs: payloadVerbs('secret') },
+  { name: 'config', says: 'Manage configs', verbs: payloadVerbs('config') },
+  { name: 'task', says: 'Inspect tasks, and explain why they wait', verbs: taskVerbs },
   { name: 'image', says: 'Manage images on all nodes', verbs: imageVerbs },
-  { name: 'volume', says: 'List and copy the volumes of all nodes', verbs: volumeVerbs, nouns: [volumeTarget] },
+  { name: 'volume', says: 'List, back up, restore and move volumes', verbs: volumeVerbs, nouns: [volumeTarget] },
   { name: 'alert', says: 'Get a message when something breaks', verbs: alertVerbs },
   { name: 'access', says: 'Give people and pipelines access by name and role', verbs: accessVerbs },
-  { name: 'api', says: 'Manage access to the Docker API over the network', verbs: apiVerbs },
+  { name: 'api', says: 'Make and revoke unnamed certificates (prefer "access")', verbs: apiVerbs },
   { name: 'context', says: 'Reach swarms from this machine, by name', verbs: contextVerbs },
   { name: 'migrate', says: 'Move from a Docker Swarm', verbs: migrateVerbs },
 ];

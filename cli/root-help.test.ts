@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { run } from './program.js';
+import { nouns, swarmVerbs } from './registry.js';
+import { FakeSwarm } from './testing/fake-swarm.js';
+
+test('help: has an example, starts with the daily commands, and lists each command once', async (t) => {
+  const swarm = await FakeSwarm.start();
+  t.after(() => swarm.stop());
+  let help = '';
+  assert.equal(await run(['--help'], { ...swarm.io(), out: (text) => void (help += text) }), 0);
+  assert.match(help, /^Example[^]*^ {2}swarm stack deploy /m);
+  const listed = [...help.slice(help.indexOf('Every day:')).matchAll(/^ {2}([a-z-]+) /gm)].map(([, name]) => name);
+  assert.deepEqual(listed.slice(0, 3), ['stack', 'status', 'logs']);
+  assert.deepEqual(listed.sort(), [...swarmVerbs, ...nouns, { name: 'help' }].map(({ name }) => name).sort());
+  assert.match(help, /^ {2}backup .*without the data in volumes/m);
+});

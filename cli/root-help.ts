@@ -1,0 +1,32 @@
+/** The text of `swarm --help`: an example, and the commands in groups, with the daily ones first. */
+import { must } from '../lib/assert.js';
+
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'Every day:': ['stack', 'status', 'logs', 'timeline', 'exec', 'ui'],
+  'Set up a swarm:': ['init', 'node', 'context', 'access', 'alert', 'update', 'upgrade'],
+  'Parts of a stack:': ['service', 'task', 'route', 'volume', 'secret', 'config', 'network', 'image'],
+  'Look inside tasks:': ['stats', 'top', 'cp', 'port-forward', 'attach'],
+  'Keys and recovery:': ['backup', 'restore', 'ca', 'unlock', 'unlock-key'],
+  'One host:': ['check', 'info', 'join', 'join-token', 'leave', 'start-daemon', 'restart-daemon'],
+  'Other commands:': ['migrate', 'events', 'api', 'completion', 'version', 'help'],
+};
+
+export const INTRODUCTION = `Run containers on many machines as if they were one machine
+
+Example (docs/guides/tutorial.md leads to production):
+  export SWARM_HOST=ssh://root@host-1
+  swarm init                        # make a swarm on that host
+  swarm stack deploy --build shop   # build and deploy ./compose.yaml
+  swarm status                      # is all well?`;
+
+/** Returns the heading under which help lists a command of the top level. */
+export const groupOf = (name: string): string =>
+  must(
+    Object.keys(GROUPS).find((group) => GROUPS[group]?.includes(name)),
+    `the group of the command "${name}"`,
+  );
+
+const ORDER = Object.values(GROUPS).flat();
+
+export const inHelpOrder = <Row extends { name: string }>(rows: readonly Row[]): Row[] =>
+  rows.toSorted((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
