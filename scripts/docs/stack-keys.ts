@@ -1,6 +1,6 @@
 /** The reference of the keys of stack files, from the forms of their readers. */
 import { choicesOf, type FieldForm, type Form, type RecordForm } from '../../stackfiles/schema/form.js';
-import { code, link, page, table } from './markdown.js';
+import { code, link, page, paragraph, table } from './markdown.js';
 
 const INTRODUCTION = `# Keys of stack files
 
@@ -41,6 +41,8 @@ interface Section {
   path: string;
   /** Other places that have the same keys. */
   also: string[];
+  /** Keys that mean the same one level further out, and are listed there. */
+  shared: string[];
   keys: Key[];
 }
 
@@ -50,9 +52,12 @@ export function stackKeysPage(file: RecordForm): string {
   const reasons = (keys: Key[]): string[][] => keys.map(({ path, about }) => [code(path), sentence(about)]);
   return page(
     INTRODUCTION,
-    ...[...sections.values()].flatMap(({ path, also, keys }) => [
+    ...[...sections.values()].flatMap(({ path, also, shared, keys }) => [
       `## ${headingOf(path)}`,
       also.map((other) => `The same keys are in ${code(other)}.`).join('\n'),
+      shared.length > 0
+        ? paragraph(`These keys of the level above also work here: ${shared.sort().map(code).join(', ')}.`)
+        : '',
       table(
         ['key', 'value', 'what it does'],
         keys
@@ -83,12 +88,15 @@ const headingOf = (path: string): string => (path === '' ? 'Top level' : code(pa
 /** A record that several keys share gets one section, under the first of them. */
 function sectionsOf(file: RecordForm): Map<RecordForm, Section> {
   const sections = new Map<RecordForm, Section>();
-  const addSection = (record: RecordForm, path: string): void => {
+  const addSection = (record: RecordForm, path: string, outer: RecordForm['fields'] = {}): void => {
     const known = sections.get(record);
     if (known) return void known.also.push(path);
     const keys: Key[] = [];
-    sections.set(record, { path, also: [], keys });
-    keys.push(...keysOf(record, path));
+    const isOuter = ([name, field]: [string, FieldForm]): boolean =>
+      outer[name] === field && field.form.kind !== 'refused';
+    const entries = Object.entries(record.fields);
+    sections.set(record, { path, also: [], shared: entries.filter(isOuter).map(([name]) => name), keys });
+    keys.push(...keysOf({ ...record, fields: Object.fromEntries(entries.filter((one) => !isOuter(one))) }, path));
   };
   const keysOf = ({ fields }: RecordForm, parent: string): Key[] =>
     Object.entries(fields)
@@ -97,7 +105,7 @@ function sectionsOf(file: RecordForm): Map<RecordForm, Section> {
         const path = parent === '' ? name : `${parent}.${name}`;
         const inner = recordsIn(field.form, path).flatMap(([record, at]) => {
           if (Object.keys(record.fields).length < SECTION_KEYS_MIN) return keysOf(record, at);
-          addSection(record, at);
+          addSection(record, at, fields);
           return [];
         });
         return [{ ...field, path }, ...inner];
