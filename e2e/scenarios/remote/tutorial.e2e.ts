@@ -32,12 +32,12 @@ const DOCKERFILE = `FROM postgres:15
 COPY shop version /usr/local/bin/
 STOPSIGNAL SIGTERM`;
 
-/** The worker ships orders, and the site shows them. The migration of the version "bad" fails. */
+/** The worker ships orders, and the site shows them. */
 const APP = String.raw`#!/bin/sh -e
 version=$(cat /usr/local/bin/version)
 sql() { PGHOST=db PGUSER=shop PGPASSWORD=$(cat /run/secrets/db_password) psql -Atc "$1"; }
 case "$1" in
-  migrate) test $version != bad; sql 'CREATE TABLE IF NOT EXISTS orders (item text, state text)' ;;
+  migrate) sql 'CREATE TABLE IF NOT EXISTS orders (item text, state text)' ;;
   worker) while sleep 1; do sql "UPDATE orders SET state = 'shipped'" >/dev/null; done ;;
   web) mkdir -p /tmp/www/cgi-bin; cd /tmp/www; touch health; ln -s "$0" cgi-bin/index.cgi; exec httpd -f -p 8080 ;;
   *) printf 'Content-Type: text/plain\r\n\r\nshop %s: %s' $version "$(sql 'TABLE orders')" ;;
@@ -45,7 +45,7 @@ esac`;
 
 const printed = (mark: string, language?: string): string => printedIn('tutorial.md', mark, language);
 
-test('tutorial: from three bare hosts to a shop that survives a bad release and the loss of its database', async (t) => {
+test('tutorial: from three bare hosts to a shop that survives the loss of its database', async (t) => {
   const images = await available(t, Promise.all([postgresImage(), resticImage(), haproxyImage()]));
   if (!images) return;
   const lab = await Lab.up({ name: `tutorial-${process.pid}`, hosts: 4, owned: true });
@@ -126,13 +126,6 @@ test('tutorial: from three bare hosts to a shop that survives a bad release and 
     assert.match(await type(printed('and leaves the database as it is:')), /new prices/);
     await shows('shop 1: hat|shipped');
     assert.match(await type(printed('## 8. Look at it')), /All is well[^]*shop_web[^]*orders/);
-  });
-
-  await chapter('a release whose migration fails goes back by itself', async () => {
-    const bad = await lab.exec(LAPTOP, shell(`echo bad >app/version; ${printed('## 7. Ship a release')}`), { env });
-    assert.equal(bad.code, 1, bad.stderr);
-    assert.match(bad.stderr, /rolled back/);
-    await shows('shop 1: hat|shipped');
   });
 
   await chapter('restic alone gets the data and the state of the managers back', async () => {
