@@ -78,6 +78,8 @@ const NEVER_SHOWN = new Set([
   'stack_revision',
   'excused',
   'volume_marks',
+  'confinement',
+  'driver_volumes',
   'unsurveyed_nodes',
   'last_outage',
 ]);

@@ -125,3 +125,4 @@ export type { _swarm_v1_Task_State as TaskState } from './gen/swarm/v1/Task.js';
 export type { _swarm_v1_NodeSpec_Role as NodeRole } from './gen/swarm/v1/NodeSpec.js';
 export type { _swarm_v1_NodeSpec_Availability as Availability } from './gen/swarm/v1/NodeSpec.js';
 export type { _swarm_v1_NodeStatus_State as NodeState } from './gen/swarm/v1/NodeStatus.js';
+export type { Confinement } from './gen/swarm/v1/Confinement.js';

@@ -28,6 +28,7 @@ export interface InfoAnswer extends EngineStorage {
   Plugins: Record<string, string[] | null> | null;
   SecurityOptions?: string[] | null;
   LiveRestoreEnabled?: boolean;
+  DefaultRuntime?: string;
   FirewallBackend?: { Driver?: string } | null;
   GenericResources?:
     | (
@@ -68,6 +69,7 @@ export function readInfo(answer: InfoAnswer, apiVersion: string): EngineInfo {
     apiVersion,
     selinux: (answer.SecurityOptions ?? []).includes('name=selinux'),
     liveRestore: answer.LiveRestoreEnabled === true,
+    defaultRuntime: answer.DefaultRuntime ?? 'runc',
     firewall: answer.FirewallBackend?.Driver ?? 'iptables',
     rootDir: answer.DockerRootDir ?? '',
     imagesDir: imagesFolder(answer),

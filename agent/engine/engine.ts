@@ -31,6 +31,8 @@ export interface EngineInfo {
   selinux: boolean;
   /** Whether its containers keep running while it is stopped. */
   liveRestore: boolean;
+  /** Name of the runtime for containers that ask for none. */
+  defaultRuntime: string;
   /**
    * The tool for its firewall rules: "iptables" or "nftables", with "+firewalld" if that runs. Engines before 28
    * support only the first.

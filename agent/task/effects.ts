@@ -4,7 +4,8 @@
  */
 import { assertNever } from '../../lib/assert.js';
 import { nanosToMillis, type Clock } from '../../lib/clock.js';
-import { hasCode, messageOf } from '../../lib/errors.js';
+import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { containerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
@@ -40,6 +41,8 @@ export interface Runner {
   awaitsManager(): boolean;
   learn(fact: Fact): void;
   onCreated(made: Made): void;
+  /** The container holds its volumes, so this stays true. */
+  onDriverVolumes(names: string[]): void;
   onReleased(): void;
 }
 
@@ -47,6 +50,7 @@ export class Effects {
   readonly #deps: EffectDeps;
   readonly #runner: Runner;
   readonly #wakeup: Wakeup;
+  #knowsVolumes = false;
 
   constructor(deps: EffectDeps, runner: Runner, wakeup: Wakeup) {
     this.#deps = deps;
@@ -60,6 +64,7 @@ export class Effects {
     const id = runner.watch().id ?? containerName(runner.task());
     switch (effect) {
       case 'inspect': {
+        if (runner.state() === 'running') await this.#lookAtVolumesAgain();
         const asked = clock.monotonic();
         const container = await engine.inspectContainer(id);
         return runner.learn({ is: 'inspected', container, answeredIn: clock.monotonic() - asked });
@@ -121,6 +126,7 @@ export class Effects {
     const runner = this.#runner;
     if (runner.awaitsManager() && !(await preparer.hasFiles(runner.task()))) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
+    await this.#lookAtVolumes();
     for (const { network, endpoint } of await preparer.connections(runner.task())) {
       await engine.connectNetwork(network, id, endpoint);
     }
@@ -130,6 +136,21 @@ export class Effects {
     await gate.run(start, { urgent: true });
     runner.learn({ is: 'outdated' });
     await preparer.started(runner.task());
+  }
+  async #lookAtVolumes(): Promise<void> {
+    if (this.#knowsVolumes) return;
+    const volumes = await this.#deps.preparer.driverVolumes(this.#runner.task());
+    this.#knowsVolumes = true;
+    this.#runner.onDriverVolumes(volumes.slice(0, limits.task_driver_volumes_max).map(({ name }) => name));
+  }
+  /** An earlier version may have started the task. A volume's plugin that hangs must not hide the container's end. */
+  async #lookAtVolumesAgain(): Promise<void> {
+    try {
+      await this.#lookAtVolumes();
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error;
+      this.#deps.log.debug({ task: this.#runner.task().id, err: error.message }, 'cannot look at its volumes');
+    }
   }
   /** The files were lost with the host's memory, and only a manager has their content. */
   async #awaitManager(): Promise<void> {

@@ -15,7 +15,8 @@ import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
 import { differsByNode, expandContainerSpec, type TemplateContext } from '../../model/template/template.js';
 import { templateContext } from '../../model/template/context.js';
-import type { ContainerSpec, Task } from '../../proto/types.js';
+import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
+import { checkConfined, runtimeOf, type DriverVolume } from './confine.js';
 
 export interface PreparerOptions {
   nodeId: string;
@@ -28,7 +29,7 @@ export interface PreparerOptions {
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
   volumes?: Pick<VolumeWork, 'check' | 'mark'> | undefined;
-  driverOptions?: () => Pick<DriverOptions, 'mountFor' | 'beforeStart'> | undefined;
+  driverOptions?: () => Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'hasDriver'> | undefined;
 }
 
 /** The part of the node's networks that tasks use (agent/network/networks.ts). */
@@ -41,6 +42,8 @@ export interface TaskNetworks {
   putOut(task: Task, containerId: string): Promise<void>;
 }
 
+const isNamedVolume = ({ type, source }: Mount): boolean => type === 'volume' && source !== '';
+
 export class Preparer {
   readonly #options: PreparerOptions;
 
@@ -50,7 +53,7 @@ export class Preparer {
 
   /**
    * Writes the task's files, waits for its networks, and returns the configuration. Throws if the task cannot run here:
-   * NOT_ALLOWED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING,
+   * NOT_ALLOWED, UNCONFINED, ENGINE_TOO_OLD, INVALID_TEMPLATE, INVALID_FIELD, INVALID_SPEC, DEPENDENCY_MISSING,
    * SECRETS_UNAVAILABLE, NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws NETWORK_MISSING, NETWORK_NOT_READY,
    * VOLUME_AWAITED or VOLUME_UNFILLED if it cannot run yet.
    */
@@ -59,13 +62,15 @@ export class Preparer {
     const { apiVersion, version: engineVersion, selinux, cpus } = info();
     admit(task.spec.container_spec, { allowed, apiVersion, engineVersion });
     const container_spec = this.#expanded(task);
+    await this.#checkConfined(task); // the engine writes to an empty volume as soon as it creates the container
     const files = needsFiles(container_spec) ? await this.#write(task, container_spec) : [];
     const networking = (await networks?.attach(task)) ?? DEFAULT_NETWORKING;
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
     const mounts = [];
     for (const mount of container_spec.mounts) mounts.push(drivers ? await drivers.mountFor(mount) : mount);
-    const expanded = { ...task, spec: { ...task.spec, container_spec: { ...container_spec, mounts } } };
+    const runtime = runtimeOf(task, info());
+    const expanded = { ...task, spec: { ...task.spec, container_spec: { ...container_spec, mounts, runtime } } };
     const host = {
       nodeId,
       files,
@@ -98,6 +103,7 @@ export class Preparer {
   async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>): Promise<void> {
     const { dockerApi } = this.#options;
     const expanded = this.#expanded(task);
+    await this.#checkConfined(task); // now the container keeps its volumes from being replaced
     await this.#checkVolumes(task, expanded);
     await this.markVolumes(task); // the agent may have ended right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
@@ -109,6 +115,17 @@ export class Preparer {
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))
       if (!expected_volumes.includes(name)) await this.#options.volumes?.mark(name, mark);
+  }
+  /** Returns its volumes that have a driver or options in the engine, though their mounts may name none. */
+  async driverVolumes(task: Task): Promise<DriverVolume[]> {
+    const drivers = this.#options.driverOptions?.();
+    const { mounts } = task.spec.container_spec;
+    if (!drivers || !mounts.some(isNamedVolume)) return [];
+    const found: DriverVolume[] = [];
+    for (const [at, mount] of this.#expanded(task).mounts.entries())
+      if (isNamedVolume(mount) && (await drivers.hasDriver(mount.source)))
+        found.push({ name: mount.source, source: mounts[at]?.source ?? '' });
+    return found;
   }
   /** Whether the files of its secrets and configs exist, or it needs none. */
   async hasFiles(task: Task): Promise<boolean> {
@@ -137,6 +154,9 @@ export class Preparer {
     return this.#options.folder.release(task.id);
   }
 
+  async #checkConfined(task: Task): Promise<void> {
+    if (task.confinement) checkConfined(task, await this.driverVolumes(task));
+  }
   async #checkVolumes({ expected_volumes, volume_marks }: Task, { mounts }: ContainerSpec): Promise<void> {
     const { volumes } = this.#options;
     if (!volumes) return;

@@ -11,6 +11,7 @@ import type { Backoff } from '../../lib/backoff.js';
 import { rfc3339 } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
 import { assertForward, isAtLeast, isTerminal } from '../../model/task/state.js';
+import { sameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsFiles } from '../dependencies/task-files.js';
 import type { EngineEvent } from '../engine/engine.js';
@@ -186,6 +187,11 @@ export class TaskRunner {
         this.#past.note = note;
         this.#status = { ...this.#status, warning };
       },
+      onDriverVolumes: (driver_volumes) => {
+        if (sameMessage(driver_volumes, this.#status.driver_volumes)) return;
+        this.#status = { ...this.#status, driver_volumes };
+        this.#isAwaited = true;
+      },
       onReleased: () => {
         this.#past.hasFiles = false;
       },
@@ -301,6 +307,7 @@ export class TaskRunner {
       unheard,
       not_ready,
       warning: this.#status.warning,
+      driver_volumes: this.#status.driver_volumes,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };
     this.#send();

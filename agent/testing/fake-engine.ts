@@ -91,6 +91,7 @@ export class FakeEngine implements Engine {
     apiVersion: '1.41',
     selinux: false,
     liveRestore: false,
+    defaultRuntime: 'runc',
     firewall: 'iptables',
     rootDir: '/nonexistent',
     imagesDir: '/nonexistent',

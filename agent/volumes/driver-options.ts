@@ -10,7 +10,7 @@
  */
 import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { EngineVolume } from '../../engine/archives/volume-folder.js';
+import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
@@ -74,6 +74,17 @@ export class DriverOptions {
     if (!wanted) return;
     const blocked = await this.#inTurn(mount.source, () => this.#renew(mount, wanted));
     if (blocked?.users.some(({ Labels }) => Labels[TASK_LABEL] === taskId)) throw inUseError(mount, wanted, blocked);
+  }
+
+  /** Whether the volume exists with a driver or options. An engine that refuses to say has a plugin that fails. */
+  async hasDriver(name: string): Promise<boolean> {
+    try {
+      const volume = await this.#inTurn(name, () => this.#engine.named(name));
+      return volume !== undefined && isShared(volume);
+    } catch (error) {
+      if (hasCode(error, 'ENGINE_REFUSED')) return true;
+      throw error;
+    }
   }
 
   /** Returns undefined if the volume of this name is, or will be created, as the mount describes it. */

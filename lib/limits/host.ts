@@ -5,6 +5,8 @@ export const host = {
    * CPU. With more at once, all finish no sooner, and the first ones later.
    */
   task_starts_concurrent_max: 8,
+  /** Volumes with a driver or options that the status of one task names. */
+  task_driver_volumes_max: 100,
   /**
    * Milliseconds after which such an operation is no longer counted. An engine needs a second for this many together,
    * and a slow disk somewhat more.

@@ -16,9 +16,10 @@ import { withStoredIds } from '../control/validate/against-stored.js';
 import { ofService } from '../control/validate/problem.js';
 import { resolveConfig, resolveSecret, resolveService } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
+import { confined } from './confined.js';
 import { OwnStacks, type Named } from './own-stacks.js';
 
-/** Returns the same store, which refuses all changes but those of the holder's stacks. */
+/** Returns the same store, which refuses all changes but those of the holder's stacks, and confines their services. */
 export function limitedTo(holder: Holder, store: Store): Store {
   return {
     view: store.view,
@@ -28,7 +29,7 @@ export function limitedTo(holder: Holder, store: Store): Store {
         const changes = decide(view);
         const own = new OwnStacks(view, holder);
         for (const change of changes) checkChange(own, view, change, holder);
-        return changes;
+        return changes.map((change) => confined(view, change, holder));
       }, options),
   };
 }

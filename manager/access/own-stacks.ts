@@ -1,7 +1,13 @@
 /** Decides what belongs to the stacks of one holder, and whether their services stay within them. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import { shellQuote } from '../../lib/shell-quote.js';
-import { faultsOfNetwork, findingsOfService, type Finding, type Use } from '../../model/access/confinement.js';
+import {
+  faultsOfNetwork,
+  findingsOfService,
+  howToShare,
+  withDriver,
+  type Finding,
+  type Use,
+} from '../../model/access/confinement.js';
 import { builtStackOf, isBuiltFor } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { lastGood } from '../../model/revision/service-history.js';
@@ -9,6 +15,7 @@ import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../model/rout
 import { secretBase } from '../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { BASE_LABEL, isVersionOf } from '../../model/stack/payload-versions.js';
+import { isTerminal } from '../../model/task/state.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { NetworkSpec, Route, Service, ServiceSpec, Task } from '../../proto/types.js';
@@ -25,8 +32,9 @@ export interface Named {
 const ID = /^[0-9a-z]{25}$/;
 const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
 
-const howToShare = (kind: string, name: string): string =>
-  `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
+const returnsByItself = ({ update_config, canary, auto_update }: ServiceSpec): boolean =>
+  update_config?.failure_action === 'rollback' || canary !== null || auto_update !== '';
+const wayBackOf = ({ name }: ServiceSpec): string => `the version of ${name} that a failed update would return to`;
 
 /** Is for one moment of the store. All checks throw STACK_REFUSED or UNCONFINED. */
 export class OwnStacks {
@@ -88,13 +96,15 @@ export class OwnStacks {
     else this.checkNew('service', spec);
     this.#checkConfined(spec, `the service ${spec.name}`, 'it');
     this.#checkHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
+    // While no version has run well, a failed update returns to the one before the present one.
+    if (stored?.previous_spec && returnsByItself(spec) && !lastGood(this.#view.serviceRevisions.byService(stored.id)))
+      this.#checkConfined(stored.previous_spec, wayBackOf(spec), 'it');
   }
 
   /** A failed update may go back by itself, to a version whose host another stack serves by now. */
   checkWayBack({ spec, previous_spec: previous }: Service): void {
-    if (!previous || (spec.update_config?.failure_action !== 'rollback' && !spec.canary)) return;
-    const what = `the version of ${spec.name} that a failed update would return to`;
-    this.#checkHosts(previous.routes, this.#view.services.byName(spec.name)?.spec.routes ?? [], what);
+    if (!previous || !returnsByItself(spec)) return;
+    this.#checkHosts(previous.routes, this.#view.services.byName(spec.name)?.spec.routes ?? [], wayBackOf(spec));
   }
 
   /**
@@ -134,9 +144,14 @@ export class OwnStacks {
   checkUntouchedByAdmin(object: Named): void {
     const stack = object.labels[STACK_LABEL] ?? this.#stackByName(object.name) ?? '';
     if (this.#untouched.has(stack)) return;
-    for (const service of this.#servicesOf(stack))
-      for (const spec of this.#versionsOf(service))
-        this.#checkConfined(spec, `changes of the stack ${stack}`, `its service ${spec.name}`);
+    const what = `changes of the stack ${stack}`;
+    for (const service of this.#servicesOf(stack)) {
+      const subject = `its service ${service.spec.name}`;
+      for (const spec of this.#versionsOf(service)) this.#checkConfined(spec, what, subject);
+      for (const task of this.#view.tasks.byService(service.id))
+        if (!isTerminal(task.status.state) || task.spec_version.index === service.spec_version.index)
+          this.#checkVolumes(task, what, subject);
+    }
     this.#untouched.add(stack);
   }
 
@@ -145,6 +160,7 @@ export class OwnStacks {
     this.checkOwn('service', service);
     const spec = makeServiceSpec({ ...service, task_template: task.spec });
     this.#checkConfined(spec, `work in the service ${spec.name}`, 'it');
+    this.#checkVolumes(task, `work in the service ${spec.name}`, 'it');
     this.checkUntouchedByAdmin(service);
   }
 
@@ -161,6 +177,12 @@ export class OwnStacks {
   #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
     const finding = findingsOfService(spec).find((each) => typeof each === 'string' || !this.#mayUse(each));
     if (finding !== undefined) throw swarmError('UNCONFINED', { what, ...this.#inWords(finding, subject) });
+  }
+
+  /** Only a task's node knows what its volumes really are. */
+  #checkVolumes({ status, node_id }: Task, what: string, subject: string): void {
+    const volume = status.driver_volumes.find((name) => !this.#isShared('volume', name));
+    if (volume !== undefined) throw swarmError('UNCONFINED', { what, ...withDriver(subject, volume, node_id) });
   }
 
   #inWords(finding: Finding, subject: string): { why: string; remedy: string } {

@@ -172,8 +172,8 @@ function handlers(options: Options): Handlers {
     listServiceRevisions: ({ ref }) => ({ revisions: services.revisions(ref) }),
 
     listStackRevisions: (request) => ({ revisions: stacks.revisions(request) }),
-    deployStack: async (request, { author }) => ({
-      revision: await stacks.deploy(request, author),
+    deployStack: async (request, { author, caller }) => ({
+      revision: await stacks.deploy(request, author, limitedHolder(caller)),
     }),
 
     listTasks: (request) => ({ tasks: tasks.list(request) }),

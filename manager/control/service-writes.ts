@@ -25,7 +25,7 @@ import { noVersions } from './versions.js';
 const BLANK = makeService({});
 
 /** Who asks for a change. */
-type Asker = Pick<Origin, 'author' | 'stack_revision'>;
+type Asker = Pick<Origin, 'author' | 'stack_revision' | 'confinement'>;
 
 /**
  * `skipsRun`: if the service is a job, it has done its work with this version before, and does not run.

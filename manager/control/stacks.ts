@@ -5,8 +5,11 @@ import { knownFeatures } from '../../model/features/features.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ListStackRevisionsRequest } from '../../proto/gen/swarm/v1/ListStackRevisionsRequest.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { Holder } from '../../proto/rpc/caller.js';
 import type { StackRevision } from '../../proto/types.js';
 import { accept } from '../deploys/request.js';
+import type { Step } from '../deploys/revision.js';
 import { changesOf, isChange } from '../deploys/steps.js';
 import { checkAvailable } from '../features/levels.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -29,25 +32,28 @@ export class StackApi {
   }
 
   /** Returns the revision that carries out the request, without its specifications. Null: there is nothing to do. */
-  async deploy(request: DeployStackRequest, author = ''): Promise<StackRevision | null> {
+  async deploy(request: DeployStackRequest, author = '', holder?: Holder): Promise<StackRevision | null> {
     const history = (): StackRevision[] => historyOf(this.#store.view, request.stack);
     const own = (): StackRevision | undefined =>
       history().find(({ request_id }) => request_id !== '' && request_id === request.id);
     let needless: StackRevision | undefined;
     await this.#store.update((view) => {
       if (own()) return [];
-      const { changes, asked } = accept({ view, now: this.#clock.now() }, request, author);
+      const { changes, asked } = accept({ view, now: this.#clock.now() }, request, { author, holder });
       needless = changes.length === 0 ? asked : undefined;
       return changes;
     });
     const revision = own() ?? history().find(isUnderWay);
-    if (needless) await this.#storeLogins(needless);
+    if (needless) await this.#storeUnshown(needless);
     return revision ? stackRevisionSummary(revision) : null;
   }
 
-  /** Logins are never shown, so only the managers can tell whether they are new. */
-  async #storeLogins(asked: StackRevision): Promise<void> {
-    for (const step of asked.steps.filter(({ service }) => service in asked.logins)) {
+  /** Logins and confinements are in no plan, so only the managers can tell whether they are new. */
+  async #storeUnshown(asked: StackRevision): Promise<void> {
+    const isNew = ({ service }: Step): boolean =>
+      service in asked.logins ||
+      !sameMessage(this.#store.view.services.byName(service)?.confinement, asked.confinements[service]);
+    for (const step of asked.steps.filter(isNew)) {
       await this.#store.update((view) => {
         const occasion = { view, now: this.#clock.now(), newId: () => newId(this.#random) };
         return isChange(occasion, asked, step) ? [] : changesOf(occasion, asked, step);

@@ -7,6 +7,7 @@ import { isSameTask } from '../../model/revision/version.js';
 import { isJob } from '../../model/service/mode.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/types.js';
 import type { Moment } from '../orchestrator/plan.js';
+import { confinementsOf } from './revision.js';
 import { observedOf, withLogin } from './stack.js';
 
 /** A version that fails some time after each start looks well at most moments. */
@@ -32,6 +33,7 @@ export function foundState(
   return {
     cause: 'found',
     services,
+    confinements: confinementsOf(live),
     state: unwell ? 'failed' : 'succeeded',
     message: unwell ? `service ${unwell} did not run well` : '',
     unproven,

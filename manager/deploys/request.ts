@@ -8,7 +8,9 @@ import { checkRollbackWithin } from '../../model/revision/rollback-within.js';
 import { checkStackSize } from '../../model/revision/stack-size.js';
 import { isSameStack, isUnderWay, lastRequested, rollbackTarget } from '../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { Holder } from '../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../proto/types.js';
+import { confinementOf } from '../access/confined.js';
 import { readSpec } from '../control/service-writes.js';
 import { withStoredIds } from '../control/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../control/validate/problem.js';
@@ -31,8 +33,14 @@ export interface Acceptance {
   asked: StackRevision;
 }
 
+interface Asker {
+  author: string;
+  /** Undefined: an administrator without a name. */
+  holder?: Holder | undefined;
+}
+
 /** Throws DEPLOY_OVERTAKEN, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
-export function accept(moment: Moment, request: DeployStackRequest, author: string): Acceptance {
+export function accept(moment: Moment, request: DeployStackRequest, { author, holder }: Asker): Acceptance {
   const { view } = moment;
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout } = request;
   const stored = view.stackRevisions.byStack(stack);
@@ -44,8 +52,16 @@ export function accept(moment: Moment, request: DeployStackRequest, author: stri
   const state = foundState(moment, history, live);
   const next = (stored.at(-1)?.number ?? 0) + 1;
   const found = state ? [revisionOf(stack, next, state)] : [];
+  const content = contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back');
+  const own = confinementOf(view, holder);
+  const restored = history.find(({ number }) => number === restores)?.confinements ?? {};
+  const confinements = work.changed.flatMap(({ spec: { name } }) => {
+    const confinement = own ?? restored[name];
+    return confinement ? [[name, confinement] as const] : [];
+  });
   const plain = revisionOf(stack, next + found.length, {
-    ...contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back'),
+    ...content,
+    confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
     name: clusterLevel(view) < FAULTS_LEVEL ? '' : nameOf(request, history),
     request_id: id,

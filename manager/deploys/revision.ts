@@ -24,7 +24,7 @@ export function contentOf(
   { removed, changed }: Work,
   live: readonly Service[],
   cause: 'deployed' | 'rolled_back',
-): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps'> {
+): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps' | 'confinements'> {
   const blank = { removes: false, forces: false, keeps_replicas: false, replicas: 0, dependents: [], port_givers: [] };
   const removals = removed.map(({ id, spec }, at): Step => {
     const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);
@@ -51,9 +51,13 @@ export function contentOf(
   }));
   const steps = [...removals, ...changes];
   const named = new Set(steps.map(({ service }) => service));
-  const all = [...changed, ...live.filter(({ spec }) => !named.has(spec.name))];
-  return { cause, state: 'applying', services: all.map(({ spec }) => withLogin(spec, '')), steps };
+  const untouched = live.filter(({ spec }) => !named.has(spec.name));
+  const services = [...changed, ...untouched].map(({ spec }) => withLogin(spec, ''));
+  return { cause, state: 'applying', services, steps, confinements: confinementsOf(untouched) };
 }
+
+export const confinementsOf = (services: readonly Service[]): StackRevision['confinements'] =>
+  Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
 
 export interface End extends Partial<Pick<StackRevision, 'fault'>> {
   state: 'succeeded' | 'failed' | 'superseded' | 'untried';

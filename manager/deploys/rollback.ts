@@ -37,7 +37,9 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
   });
   try {
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
-    const revision = { ...blank, ...content, logins: failed.former_logins };
+    // Who has caused the failed deploy has caused the way back too.
+    const confinements = { ...target?.confinements, ...failed.confinements };
+    const revision = { ...blank, ...content, confinements, logins: failed.former_logins };
     checkObjectsExist(moment, revision);
     return revision;
   } catch (error) {

@@ -11,7 +11,7 @@ import { graceOf } from '../../model/service/defaults.js';
 import { isJob, modeOf } from '../../model/service/mode.js';
 import { meaningOf } from '../../model/task/meaning.js';
 import { sameMessage } from '../../proto/objects.js';
-import type { Service, ServiceSpec, StackRevision } from '../../proto/types.js';
+import type { Confinement, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import { withCredentials } from '../control/registry-auth.js';
 import { changeOf } from '../control/service-changes.js';
 import { creation, restoration, update } from '../control/service-writes.js';
@@ -86,12 +86,26 @@ function dependentsAwaitedUntil(
 
 /** Returns the writes of one step, whatever state its service has by now. */
 export function changesOf(occasion: Occasion, revision: StackRevision, step: Step): StoreChange[] {
+  const live = serviceOf(occasion.view, revision.stack, step.service);
+  if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
+  const confinement = revision.confinements[step.service] ?? null;
+  const changes = writesOf(occasion, revision, step, confinement);
+  if (changes.length > 0 || !live || sameMessage(live.confinement, confinement)) return changes;
+  // Who deploys a service answers for it, also if it stays as it is.
+  return [{ action: 'update', kind: 'service', object: { ...live, confinement } }];
+}
+
+function writesOf(
+  occasion: Occasion,
+  revision: StackRevision,
+  step: Step,
+  confinement: Confinement | null,
+): StoreChange[] {
   const { view } = occasion;
   const live = serviceOf(view, revision.stack, step.service);
-  if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
   const spec = specOf(revision, step);
   const login = revision.logins[step.service] ?? '';
-  const by = { author: revision.author, stack_revision: revision.number };
+  const by = { author: revision.author, stack_revision: revision.number, confinement };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
   const skipsRun = target !== undefined && hasProvedItself(spec, target, history);
@@ -106,7 +120,7 @@ export function changesOf(occasion: Occasion, revision: StackRevision, step: Ste
   return update(occasion, live, takesLogin ? withLogin(wanted, login) : wanted, by);
 }
 
-/** Whether the step does more than store a login. Throws MODE_CHANGE. */
+/** Whether the step does more than store a login or a confinement. Throws MODE_CHANGE. */
 export function isChange(moment: Moment, revision: StackRevision, step: Step): boolean {
   const live = serviceOf(moment.view, revision.stack, step.service);
   if (step.removes || !live) return true;

@@ -17,7 +17,7 @@ import type { StoreView } from '../store/types.js';
 import { isDirty, serves } from './task.js';
 
 /** What a task is made from. */
-type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports'>;
+type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
 
 /**
  * Returns the service in the version that the slot with these tasks should run. If a secret, config or network of an
@@ -74,11 +74,11 @@ function stableSource(service: Service, view: StoreView): Source | undefined {
     .sort((a, b) => a.spec_version.index - b.spec_version.index)
     .findLast((task) => isSameTask(task.spec, spec));
   const ports = { ports: portsOf(good.spec), route_ports: routePortsOf(good.spec) };
-  return sample ?? { spec, spec_version: good.spec_version, ...ports };
+  return sample ?? { spec, spec_version: good.spec_version, confinement: good.confinement, ...ports };
 }
 
 function asMadeFrom(source: Source, service: Service, view: StoreView): Service | undefined {
-  const { spec, spec_version, ports } = source;
+  const { spec, spec_version, ports, confinement } = source;
   if (!hasReferences(spec, view)) return undefined;
   const versions = earlier.get(service) ?? new Map<number, Service>();
   earlier.set(service, versions);
@@ -88,7 +88,12 @@ function asMadeFrom(source: Source, service: Service, view: StoreView): Service 
   const task_template = withLoginOf(service.spec.task_template, spec);
   // Tasks take nothing but the ports from routes.
   const routes = source.route_ports.map((port) => makeRoute({ port }));
-  const made = { ...service, spec: { ...service.spec, endpoint_spec, routes, task_template }, spec_version };
+  const made = {
+    ...service,
+    spec: { ...service.spec, endpoint_spec, routes, task_template },
+    spec_version,
+    confinement,
+  };
   versions.set(spec_version.index, made);
   return made;
 }

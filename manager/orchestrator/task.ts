@@ -171,6 +171,7 @@ export function newTask(
     job_iteration: service.job_status?.job_iteration ?? null,
     ports: portsOf(service.spec),
     route_ports: routePortsOf(service.spec),
+    confinement: service.confinement,
     status: { state: 'pending', timestamp: rfc3339(now), message: PENDING_MESSAGE },
     ...wanted,
   });

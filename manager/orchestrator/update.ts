@@ -270,7 +270,9 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
       message: `update rolled back ${because}`,
       reason_code,
     });
-    plan.changes.push(...withRevision(plan, service, next, { cause: 'rolled_back', hasFailed: !isUntried }));
+    // Who has caused the failed update has caused the way back too.
+    const by = service.confinement && { confinement: service.confinement };
+    plan.changes.push(...withRevision(plan, service, next, { ...by, cause: 'rolled_back', hasFailed: !isUntried }));
   } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
 }
 

@@ -1,18 +1,21 @@
 /** Decides what the history of a service gains and loses. Pure. */
 import { limits } from '../../lib/limits.js';
+import { confinementAfter } from '../../model/access/confined-by.js';
 import { REVISIONS_LEVEL } from '../../model/features/table.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isSameVersion, withLoginOf } from '../../model/revision/version.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
-import { makeServiceRevision } from '../../proto/objects.js';
+import { makeServiceRevision, sameMessage } from '../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { lastOutcomeOf } from './outcome.js';
 
-/** Why a service gets another specification. */
-export interface Origin extends Partial<Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores'>> {
+/** Why a service gets another specification. Without `confinement`, the service's past decides on that. */
+export interface Origin extends Partial<
+  Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores' | 'confinement'>
+> {
   cause: ServiceRevision['cause'];
   /** The writer knows that the version before has failed. */
   hasFailed?: boolean;
@@ -27,15 +30,17 @@ export const keepsRevisions = (view: StoreView): boolean => clusterLevel(view) >
 export function withRevision(
   moment: Moment,
   stored: Service | undefined,
-  next: Service,
+  wanted: Service,
   origin: Origin,
 ): StoreChange[] {
+  const history = moment.view.serviceRevisions.byService(wanted.id);
+  const { confinement = confinementAfter(stored, wanted.spec, origin.cause === 'rolled_back' ? history : []) } = origin;
+  const next = { ...wanted, confinement };
   const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
   const isNew = !stored || !isSameVersion(stored.spec, next.spec);
   // The tasks that show the outcome would be gone before the recorder looks.
   if (!keepsRevisions(moment.view) || (!isNew && !wantsNoTasks(next))) return [write(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
-  const history = moment.view.serviceRevisions.byService(next.id);
   const closed = stored && closing(stored, history, hasFailed ? 'failed' : lastOutcomeOf(moment, stored));
   if (!isNew) return closed ? [write(next), closed] : [write(next)];
   const before = closed?.action === 'create' ? [closed.object] : history;
@@ -56,21 +61,24 @@ export function withRevision(
 type RevisionChange = StoreChange & { kind: 'service_revision' };
 
 /**
- * Returns the write that gives the present version its outcome, if that is news. It also begins the history of a
- * service that has none.
+ * Returns the write that gives the present version its outcome and its confinement, if these are news. It also begins
+ * the history of a service that has none.
  */
 export function closing(
   service: Service,
   history: readonly ServiceRevision[],
   outcome: ServiceRevision['outcome'],
 ): RevisionChange | undefined {
+  const { spec_version, confinement } = service;
   const present = history.at(-1);
   if (!present) {
-    const object = revisionOf(service, 1, { cause: 'found', spec_version: service.spec_version, outcome });
+    const object = revisionOf(service, 1, { cause: 'found', spec_version, outcome, confinement });
     return { action: 'create', kind: 'service_revision', object };
   }
-  if (present.outcome === 'well' || present.outcome === outcome || outcome === 'untried') return undefined;
-  return { action: 'update', kind: 'service_revision', object: { ...present, outcome } };
+  const isNews = present.outcome !== 'well' && present.outcome !== outcome && outcome !== 'untried';
+  if (!isNews && sameMessage(present.confinement, confinement)) return undefined;
+  const object = { ...present, confinement, ...(isNews && { outcome }) };
+  return { action: 'update', kind: 'service_revision', object };
 }
 
 const revisionOf = ({ id, spec }: Service, number: number, more: Partial<ServiceRevision>): ServiceRevision =>

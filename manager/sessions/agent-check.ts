@@ -150,6 +150,7 @@ const status = fields<TaskStatus>({
   ),
   withdrawn: anything,
   not_ready: anything,
+  driver_volumes: list(sentence, limits.task_driver_volumes_max),
   unheard: anything,
   final: anything,
 });

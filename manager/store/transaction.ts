@@ -242,6 +242,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     volume_marks: task.volume_marks,
     excused: task.excused,
     not_ready_since: task.not_ready_since,
+    confinement: task.confinement,
     canary: task.canary,
     route_ports: task.route_ports,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset

@@ -2,6 +2,7 @@
  * What the role `deploy` may put into a specification: nothing that reaches a node's host, or another stack. Each field
  * has a rule, so the compiler demands a decision for a new one.
  */
+import { shellQuote } from '../../lib/shell-quote.js';
 import type {
   ContainerSpec,
   Mount,
@@ -107,12 +108,16 @@ const CONTAINER: Rules<ContainerSpec> = {
 };
 
 const TASK: Rules<TaskSpec> = {
-  resources: harmless,
   restart_policy: harmless,
   placement: harmless,
   force_update: harmless,
   ready: harmless,
 
+  // The task gets their ids in a variable, and a runtime for GPUs obeys that.
+  resources: (resources) =>
+    (resources?.reservations?.generic_resources ?? []).flatMap((each) =>
+      refusedIf(/gpu/i.test((each.discrete_resource_spec ?? each.named_resource_spec)?.kind ?? ''), 'reserves a GPU'),
+    ),
   container_spec: (container, spec) => findings(CONTAINER, container, spec),
   log_driver: (driver) => oneOf('logging.driver', ...LOG_DRIVERS)(driver?.name ?? '').concat(ofLogOptions(driver)),
   networks: (all) =>
@@ -147,6 +152,19 @@ const SERVICE: Rules<ServiceSpec> = {
 };
 
 export const findingsOfService = (spec: ServiceSpec): Finding[] => findings(SERVICE, spec, spec);
+
+/** Returns what is never allowed, whoever owns the objects that the service uses. */
+export const forbiddenIn = (spec: ServiceSpec): string[] =>
+  findingsOfService(spec).filter((finding) => typeof finding === 'string');
+
+export const howToShare = (kind: string, name: string): string =>
+  `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
+
+/** Words the refusal of a volume that has a driver or options on a node, though its mount names none. */
+export const withDriver = (subject: string, volume: string, node: string): { why: string; remedy: string } => ({
+  why: `${subject} mounts the volume ${volume}, which has a driver or options on its node`,
+  remedy: `${howToShare('volume', volume)}, or remove it by "swarm volume rm ${shellQuote(`${node}:${volume}`)}"`,
+});
 
 const NETWORK_OPTIONS = ['encrypted', 'com.docker.network.driver.mtu'];
 

@@ -58,6 +58,12 @@ export const FEATURES: readonly Feature[] = [
       (field) => `StackRevision.${field}`,
     ),
   },
+  {
+    // Tasks have no mark: they must still get to older nodes, which run them as they always did.
+    name: 'the confinement of tasks',
+    level: 9,
+    marks: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -78,3 +84,5 @@ export const MARKS_LEVEL = 8;
 export const OUTAGES_LEVEL = 9;
 /** From this level on, a release has a name, and is judged by its routes' answers and by its first minutes. */
 export const FAULTS_LEVEL = 9;
+/** From this level on, a task says whether the role `deploy` has caused it, and its node checks such a task. */
+export const CONFINEMENT_LEVEL = 9;

@@ -531,6 +531,23 @@ export const schema: object = {
         "stack_revision": {
          "type": "uint64",
          "id": 21
+        },
+        "confinement": {
+         "type": "Confinement",
+         "id": 22
+        }
+       }
+      },
+      "Confinement": {
+       "fields": {
+        "holder": {
+         "type": "string",
+         "id": 1
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -700,6 +717,10 @@ export const schema: object = {
          "type": "NetworkAttachment",
          "id": 22
         },
+        "confinement": {
+         "type": "Confinement",
+         "id": 34
+        },
         "route_ports": {
          "rule": "repeated",
          "type": "uint32",
@@ -821,6 +842,11 @@ export const schema: object = {
         "not_ready": {
          "type": "bool",
          "id": 13
+        },
+        "driver_volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 14
         }
        }
       },
@@ -4103,6 +4129,10 @@ export const schema: object = {
         "outcome": {
          "type": "Outcome",
          "id": 13
+        },
+        "confinement": {
+         "type": "Confinement",
+         "id": 14
         }
        },
        "nested": {
@@ -4239,6 +4269,11 @@ export const schema: object = {
         "rollback_within": {
          "type": "int64",
          "id": 27
+        },
+        "confinements": {
+         "keyType": "string",
+         "type": "Confinement",
+         "id": 28
         }
        },
        "nested": {

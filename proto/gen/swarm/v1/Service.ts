@@ -9,6 +9,7 @@ import type { ScheduleStatusInput as _swarm_v1_ScheduleStatusInput, ScheduleStat
 import type { AutoUpdateStatusInput as _swarm_v1_AutoUpdateStatusInput, AutoUpdateStatus as _swarm_v1_AutoUpdateStatus } from '../../swarm/v1/AutoUpdateStatus.js';
 import type { AutoscaleStatusInput as _swarm_v1_AutoscaleStatusInput, AutoscaleStatus as _swarm_v1_AutoscaleStatus } from '../../swarm/v1/AutoscaleStatus.js';
 import type { ScaledVersionInput as _swarm_v1_ScaledVersionInput, ScaledVersion as _swarm_v1_ScaledVersion } from '../../swarm/v1/ScaledVersion.js';
+import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ServiceInput {
@@ -32,6 +33,7 @@ export interface ServiceInput {
   'run_skipped'?: (boolean);
   'stopped'?: (boolean);
   'stack_revision'?: (number | string | Long);
+  'confinement'?: (_swarm_v1_ConfinementInput | null);
 }
 
 export interface Service {
@@ -55,4 +57,5 @@ export interface Service {
   'run_skipped': (boolean);
   'stopped': (boolean);
   'stack_revision': (number);
+  'confinement': (_swarm_v1_Confinement | null);
 }

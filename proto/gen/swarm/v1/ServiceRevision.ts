@@ -2,6 +2,7 @@
 
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
+import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/revision.proto
@@ -60,6 +61,7 @@ export interface ServiceRevisionInput {
   'restores'?: (number | string | Long);
   'stack_revision'?: (number | string | Long);
   'outcome'?: (_swarm_v1_ServiceRevision_OutcomeInput);
+  'confinement'?: (_swarm_v1_ConfinementInput | null);
 }
 
 export interface ServiceRevision {
@@ -76,4 +78,5 @@ export interface ServiceRevision {
   'restores': (number);
   'stack_revision': (number);
   'outcome': (_swarm_v1_ServiceRevision_Outcome);
+  'confinement': (_swarm_v1_Confinement | null);
 }

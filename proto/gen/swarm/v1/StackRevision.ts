@@ -2,6 +2,7 @@
 
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
+import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface _swarm_v1_StackRevision_AnswersInput {
@@ -143,6 +144,7 @@ export interface StackRevisionInput {
   'settled_at'?: (string);
   'fault'?: (_swarm_v1_StackRevision_FaultInput | null);
   'rollback_within'?: (number | string | Long);
+  'confinements'?: ({[key: string]: _swarm_v1_ConfinementInput});
 }
 
 export interface StackRevision {
@@ -173,4 +175,5 @@ export interface StackRevision {
   'settled_at': (string);
   'fault': (_swarm_v1_StackRevision_Fault | null);
   'rollback_within': (number);
+  'confinements': ({[key: string]: _swarm_v1_Confinement});
 }

@@ -7,6 +7,7 @@ import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from '../../swarm/v1/GenericResource.js';
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from '../../swarm/v1/Relocation.js';
 import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, NetworkAttachment as _swarm_v1_NetworkAttachment } from '../../swarm/v1/NetworkAttachment.js';
+import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -93,6 +94,7 @@ export interface TaskInput {
   'not_ready_since'?: (string);
   'route_ports'?: (number)[];
   'volume_marks'?: ({[key: string]: string});
+  'confinement'?: (_swarm_v1_ConfinementInput | null);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -129,4 +131,5 @@ export interface Task {
   'not_ready_since': (string);
   'route_ports': (number)[];
   'volume_marks': ({[key: string]: string});
+  'confinement': (_swarm_v1_Confinement | null);
 }

@@ -18,6 +18,7 @@ export interface TaskStatusInput {
   'reason_code'?: (string);
   'awaited_services'?: (string)[];
   'not_ready'?: (boolean);
+  'driver_volumes'?: (string)[];
 }
 
 export interface TaskStatus {
@@ -34,4 +35,5 @@ export interface TaskStatus {
   'reason_code': (string);
   'awaited_services': (string)[];
   'not_ready': (boolean);
+  'driver_volumes': (string)[];
 }
