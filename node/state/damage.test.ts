@@ -217,6 +217,8 @@ test('damage: an old log is kept until a majority has what it lacks', async (t) 
    * rest.
    */
   const isNoticed = async (): Promise<boolean> => {
+    // Alone, a leader steps down within a second, and then no longer knows what the second manager had.
+    first.clock.slowDown((await first.status()).manager?.leader ? 30 : 1);
     await second.stop();
     await rm(second.stateDir, { recursive: true });
     await cp(copy, second.stateDir, { recursive: true });
@@ -228,9 +230,10 @@ test('damage: an old log is kept until a majority has what it lacks', async (t) 
       hasGivenUp = !manager && error !== '' && !error.startsWith('this node is');
       return hasGivenUp || (await unary(second.control, 'ListServices', {})).services.length === 1;
     });
+    first.clock.slowDown(1);
     return hasGivenUp;
   };
-  // Alone, the first manager soon steps down, and no longer knows what the second one had.
+  // The second one may lead at first. With its old log, it does not.
   while (!(await isNoticed()));
   assert.ok(existsSync(witness));
 });

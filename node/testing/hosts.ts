@@ -13,6 +13,7 @@ import { messageOf } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { freePort } from '../../lib/testing/free-port.js';
+import { StretchedClock } from '../../lib/testing/stretched-clock.js';
 import type { PageSettings } from '../../model/access/page-flags.js';
 import type { BackupResponse } from '../../proto/gen/swarm/v1/BackupResponse.js';
 import type { RestoreResponse } from '../../proto/gen/swarm/v1/RestoreResponse.js';
@@ -37,6 +38,8 @@ const clock = new SystemClock();
 export class Host {
   readonly dir: string;
   readonly engine = new FakeEngine({ clock });
+  /** That of its daemons. */
+  readonly clock = new StretchedClock();
   readonly #t: TestContext;
   #daemon: Daemon | undefined;
   #emptyEngine: Promise<string> | undefined;
@@ -90,7 +93,7 @@ export class Host {
       engine: this.engine,
       interfaces: () => this.interfaces,
       version: 'test',
-      clock,
+      clock: this.clock,
       random: new SystemRandom(),
       log: silentLog,
       onFatal: (error) => {
