@@ -10,8 +10,8 @@ export interface Tunnels {
   open(request: TunnelRequest): void;
   /** Knows the marks of volumes, and which have only a part of their data, because a copy runs or was interrupted. */
   readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
-  /** Missing if the engine has no volumes, as in simulations. */
-  readonly driverOptions?: DriverOptions;
+  /** Missing if the engine has no volumes, as in some tests. */
+  readonly driverOptions?: Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'hasDriver'>;
   close(): void;
 }
 

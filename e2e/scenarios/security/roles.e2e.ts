@@ -1,6 +1,6 @@
 // Tier: rest
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -108,6 +108,28 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await lab.must('h3', ['docker', 'save', '-o', join(dir, 'image.tar'), 'proxy:3']);
     await ci.isRefused('docker -H $DOCKER_HOST/node/h2 load -i image.tar', /and not the image proxy:3/);
     assert.equal(await images(), '');
+  });
+
+  await t.test('deploy gets no folder of a host by a volume that is left over', async () => {
+    const folder = join(dir, 'of-the-host');
+    mkdirSync(folder);
+    const write = (name: string, volume: string): string => {
+      const web = `{ image: busybox, command: [sh, -c, 'touch /d/${name}; exec sleep 100000'], init: true, volumes: [files:/d],
+        deploy: { placement: { constraints: [node.hostname==h2] } } }`;
+      writeFileSync(join(dir, `${name}.yml`), `{ services: { web: ${web} }, volumes: { files: ${volume} } }`);
+      return join(dir, `${name}.yml`);
+    };
+    const asAdmin = (file: string) => lab.swarm('h1', ['stack', 'deploy', '-c', file, 'blog']);
+    await asAdmin(write('first', `{ driver_opts: { type: none, o: bind, device: ${folder} } }`));
+    await lab.swarm('h1', ['stack', 'rm', 'blog']);
+    const why = /mounts the volume blog_files, which has a driver or options/;
+    await ci.isRefused(`swarm stack deploy -c ${write('ci', '{}')} blog`, why);
+    assert.deepEqual(readdirSync(folder), ['first']);
+
+    await asAdmin(write('second', '{}'));
+    await until('it runs for an administrator', () => readdirSync(folder).includes('second'));
+    for (const line of ['swarm exec blog_web id', 'swarm stack deploy -c ci.yml blog']) await ci.isRefused(line, why);
+    await lab.swarm('h1', ['stack', 'rm', 'blog']);
   });
 
   await t.test('view reads, and sees no password', async () => {

@@ -21,7 +21,7 @@ import { PORT, type Machine } from './machine.js';
 import { steadyMeter } from './meter.js';
 import { Process } from './process.js';
 import { RaftFolder, taskFiles } from './storage.js';
-import { volumeWork } from './volume-work.js';
+import { driverOptions, volumeWork } from './volume-work.js';
 
 /** The simulated disks seal nothing. */
 const KEYS = { cipher: testCipher(), lockWith: () => Promise.resolve(false) };
@@ -87,7 +87,12 @@ export class Daemon {
       commands: process.reach(host.kernel),
       databases: (path) => process.reach(host.databases(path)),
       taskFiles: process.reach(taskFiles(host.filesOfTasks)),
-      tunnels: () => ({ open: () => undefined, close: () => undefined, volumeWork: process.reach(volumeWork(host)) }),
+      tunnels: () => ({
+        open: () => undefined,
+        close: () => undefined,
+        volumeWork: process.reach(volumeWork(host)),
+        driverOptions: process.reach(driverOptions(host)),
+      }),
       probes: new FakeProbes().probes,
       meter: steadyMeter(host.engine, process.clock),
       nameServer: {

@@ -15,6 +15,10 @@ export const volumesOf = ({ config }: { config: ContainerConfig }): string[] =>
   (config.HostConfig?.Mounts ?? []).flatMap(({ Type, Source }) => (Type === 'volume' ? Source : []));
 
 export class DiskEngine extends FakeEngine {
+  /** Names of the volumes that were created with options. */
+  readonly driverVolumes = new Set<string>();
+  /** What each container has got so far, also those that are removed. */
+  readonly created: { config: ContainerConfig; driverVolumes: string[] }[] = [];
   readonly #options: Options;
   #isUp = true;
 
@@ -44,7 +48,10 @@ export class DiskEngine extends FakeEngine {
   }
   override async createContainer(config: ContainerConfig): Promise<Created> {
     const created = await super.createContainer(config);
+    for (const { Source, VolumeOptions } of config.HostConfig?.Mounts ?? [])
+      if (VolumeOptions?.DriverConfig && !this.#options.disk.volumes.has(Source)) this.driverVolumes.add(Source);
     for (const name of volumesOf({ config })) this.#options.disk.mount(name);
+    this.created.push({ config, driverVolumes: volumesOf({ config }).filter((name) => this.driverVolumes.has(name)) });
     return created;
   }
   override async startContainer(id: string): Promise<void> {

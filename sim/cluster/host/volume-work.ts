@@ -17,3 +17,10 @@ export const volumeWork = ({ disk, engine }: Machine): Tunnels['volumeWork'] => 
   },
   removeLeft: () => Promise.resolve(),
 });
+
+/** No simulated user changes the options of a volume. */
+export const driverOptions = ({ engine }: Machine): NonNullable<Tunnels['driverOptions']> => ({
+  mountFor: (mount) => Promise.resolve(mount),
+  beforeStart: () => Promise.resolve(),
+  hasDriver: (name) => Promise.resolve(engine.driverVolumes.has(name)),
+});
