@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { must } from '../lib/assert.js';
+import { parseTime, SystemClock } from '../lib/clock.js';
+import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
+import { unary } from '../proto/rpc/client.js';
+import { startCluster, type TestHost } from './testing/managers.js';
+import { localCall, readTimeline } from './testing/timeline.js';
+
+interface OldState {
+  written_at: string;
+  /** By kind: the id, and the name or the image. */
+  objects: Record<string, string[]>;
+  timeline?: string[];
+  usage?: { request: Partial<GetUsageRequest>; answer: string };
+  files: Record<string, string>;
+}
+
+/** Starts today's manager on the folder, at the time when that was written, so that nothing has expired. */
+async function open(t: TestContext, commit: string): Promise<{ host: TestHost; state: OldState }> {
+  const file = new URL(`../../manager/testdata/state-${commit}.json`, import.meta.url);
+  const state = JSON.parse(await readFile(file, 'utf8')) as OldState;
+  const host = must((await startCluster(t, ['a']))[0], 'a host');
+  await host.stop();
+  await host.wipe();
+  for (const [name, content] of Object.entries(state.files)) {
+    await mkdir(dirname(join(host.dir, name)), { recursive: true });
+    await writeFile(join(host.dir, name), gunzipSync(Buffer.from(content, 'base64')));
+  }
+  const clock = new SystemClock();
+  const began = clock.monotonic();
+  clock.now = () => parseTime(state.written_at) + Math.round(clock.monotonic() - began);
+  host.clock = clock;
+  await host.start();
+  return { host, state };
+}
+
+async function objectsOf({ control }: TestHost): Promise<OldState['objects']> {
+  const named = (objects: readonly { id: string; spec: { name: string } | null }[]): string[] =>
+    objects.map(({ id, spec }) => `${id} ${spec?.name}`).sort();
+  const { tasks } = await unary(control, 'ListTasks', {});
+  return {
+    services: named((await unary(control, 'ListServices', {})).services.flatMap(({ service }) => service ?? [])),
+    tasks: tasks.map(({ id, spec }) => `${id} ${spec?.container_spec?.image}`).sort(),
+    networks: named((await unary(control, 'ListNetworks', {})).networks),
+    secrets: named((await unary(control, 'ListSecrets', {})).secrets),
+    configs: named((await unary(control, 'ListConfigs', {})).configs),
+  };
+}
+
+for (const commit of ['7fda28f', '446f7d0f', '4d6771e6']) {
+  test(`the state of ${commit} opens with all that it had, and takes a change`, async (t) => {
+    const { host, state } = await open(t, commit);
+    const { api } = host.manager;
+    const task_template = { container_spec: { image: 'mail:1' } };
+    const spec = { name: 'mail', mode: { replicated: { replicas: 0 } }, task_template };
+    await api.createService({ spec }, localCall());
+
+    const { services = [], ...others } = await objectsOf(host);
+    assert.deepEqual({ services: services.filter((text) => !text.endsWith(' mail')), ...others }, state.objects);
+    assert.equal(services.length, 4);
+    if (state.usage)
+      assert.equal(JSON.stringify(await api.getUsage(state.usage.request, localCall())), state.usage.answer);
+    if (state.timeline) {
+      const entries = await readTimeline(api.timeline);
+      const lines = entries.map(({ key, time, type, service }) => `${key} ${time} ${type} ${service}`.trim());
+      assert.deepEqual(lines.slice(0, state.timeline.length), state.timeline);
+      assert.ok(lines.some((line) => line.endsWith('service.created mail')));
+    }
+  });
+}
