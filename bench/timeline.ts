@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { rfc3339 } from '../lib/clock.js';
+import { sizeOf } from '../lib/history/sealed-db.js';
 import { newId } from '../lib/id.js';
 import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
-import { sizeOf } from '../manager/sealed-db.js';
 import { writeNotes } from '../manager/store/origin.js';
 import { TimelineWorld } from '../manager/testing/timeline.js';
 import { entriesOf } from '../manager/timeline/derive/commit.js';

@@ -1,11 +1,11 @@
 /** What a manager keeps between its starts. The simulator has another implementation. */
 import { join } from 'node:path';
+import type { Cipher } from '../lib/cipher.js';
 import type { Clock } from '../lib/clock.js';
+import { SealedDb, type HistoryDb } from '../lib/history/sealed-db.js';
 import type { Log } from '../lib/log.js';
-import type { Cipher } from '../raft/cipher.js';
 import { LevelStorage } from '../raft/storage-level.js';
 import type { RaftStorage } from '../raft/storage.js';
-import { SealedDb, type HistoryDb } from './sealed-db.js';
 
 export type LogStorage = RaftStorage & Pick<LevelStorage, 'reseal'>;
 
@@ -15,7 +15,7 @@ export interface ManagerDisk {
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
 }
 
-/** Sealed LevelDBs in one folder. */
+/** Sealed LevelDBs in one folder, so that the histories are removed together with the raft log. */
 export const levelDisk = (options: { dir: string; cipher: Cipher; clock: Clock; log: Log }): ManagerDisk => ({
   raftLog: () => new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher }),
   history: (name, onLost) => new SealedDb({ ...options, dir: join(options.dir, name), onLost }),

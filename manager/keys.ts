@@ -1,4 +1,4 @@
-import type { Cipher } from '../raft/cipher.js';
+import type { Cipher } from '../lib/cipher.js';
 
 /**
  * Protects a manager's files. In a cluster with autolock, someone who has the host's disk but not the unlock key can

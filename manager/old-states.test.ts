@@ -19,7 +19,7 @@ interface OldState {
   files: Record<string, string>;
 }
 
-/** Starts today's manager on the folder, at the time when that was written, so that nothing has expired. */
+/** Starts a manager on the folder, at the time when that was written, so that nothing has expired. */
 async function open(t: TestContext, commit: string): Promise<{ host: TestHost; state: OldState }> {
   const file = new URL(`../../manager/testdata/state-${commit}.json`, import.meta.url);
   const state = JSON.parse(await readFile(file, 'utf8')) as OldState;

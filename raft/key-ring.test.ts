@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SealBroken, SealedElse } from './cipher.js';
+import { SealBroken, SealedElse } from '../lib/cipher.js';
 import { KeyRing, newDataKey, type DataKey } from './key-ring.js';
 
 const plain = Buffer.from('an entry');

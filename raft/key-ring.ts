@@ -4,10 +4,10 @@
  */
 import { randomBytes } from 'node:crypto';
 import { must } from '../lib/assert.js';
+import { SealBroken, SealedElse, type Cipher } from '../lib/cipher.js';
 import type { Cancel } from '../lib/clock.js';
 import type { Pieces } from '../lib/pieces.js';
 import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE, sealPieces } from '../lib/seal.js';
-import { SealBroken, SealedElse, type Cipher } from './cipher.js';
 
 const ID_BYTES = 4;
 

@@ -6,16 +6,15 @@
  */
 import { Level } from 'level';
 import { must } from '../lib/assert.js';
+import { SealBroken, SealedElse, type Cipher } from '../lib/cipher.js';
 import { nextTurn } from '../lib/clock.js';
 import { isDiskFull } from '../lib/disk.js';
 import { messageOf, swarmError } from '../lib/errors.js';
+import { codeOf, compactFiles, findFlaw, isCorruption } from '../lib/level-files.js';
 import { limits } from '../lib/limits.js';
 import { joined, piecesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
-import { SealBroken, SealedElse, type Cipher } from './cipher.js';
 import type { Stored } from './core.js';
-import { codeOf, compactFiles, findFlaw, isCorruption } from './level-files.js';
 import { entryBytes, type Entry, type Snapshot } from './messages.js';
-import type { RaftStorage, StorageWrite } from './storage.js';
 import {
   checkWhole,
   DamagedValue,
@@ -41,6 +40,7 @@ import {
   partKeys,
   partRange,
 } from './storage-codec.js';
+import type { RaftStorage, StorageWrite } from './storage.js';
 
 type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string };
 

@@ -8,7 +8,7 @@
  */
 import { parseTime, rfc3339, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
-import type { HistoryDb, OpenDb } from '../sealed-db.js';
+import type { HistoryDb, OpenDb } from '../../lib/history/sealed-db.js';
 
 /** After a crash, an outage seems to begin up to this much too early. */
 export const NOTE_EVERY: Millis = 10_000;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339, type Millis } from '../../lib/clock.js';
+import type { HistoryDb } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { makeNotice } from '../../proto/alert-objects.js';
-import type { HistoryDb } from '../sealed-db.js';
 import { AlertWorld } from '../testing/alerts.js';
 import { localCall } from '../testing/timeline.js';
 import { ofCluster } from '../timeline/derive/cluster.js';

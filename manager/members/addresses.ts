@@ -12,6 +12,15 @@ export function managerAddrs(view: StoreView, leader: string | undefined): strin
   return managers.flatMap(({ manager_status }) => manager_status?.addr ?? []);
 }
 
+/** Returns the addresses of the other managers. Unreachable ones come last, since they take long to fail. */
+export function peerAddrs(view: StoreView, self: string): string[] {
+  const others = [...view.nodes.values()].flatMap(({ id, manager_status: status }) =>
+    status?.addr && id !== self ? [status] : [],
+  );
+  others.sort((a, b) => Number(a.reachability === 'unreachable') - Number(b.reachability === 'unreachable'));
+  return others.map(({ addr }) => addr);
+}
+
 export function managerAddr(view: StoreView, id: string | undefined): string | undefined {
   return (id !== undefined && view.nodes.get(id)?.manager_status?.addr) || undefined;
 }

@@ -3,6 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SimClock } from '../../lib/clock.js';
+import type { Peer } from '../../lib/history/catch-up.js';
+import { SealedDb, type SealedDbOptions } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
@@ -11,9 +13,8 @@ import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
 import { makeCluster } from '../../proto/objects.js';
 import { testCipher } from '../../raft/testing/cipher.js';
-import { SealedDb, type SealedDbOptions } from '../sealed-db.js';
 import { MemoryStore } from '../store/memory-store.js';
-import type { Peer } from '../timeline/catch-up.js';
+import type { TimelineCalls } from '../timeline/gaps.js';
 import { Timeline, type TimelineOptions } from '../timeline/timeline.js';
 import { localStore } from './store.js';
 
@@ -106,7 +107,7 @@ export class TimelineWorld {
   }
 }
 
-const peerOf = ([addr, { timeline }]: [string, Copy]): Peer => ({
+const peerOf = ([addr, { timeline }]: [string, Copy]): Peer<TimelineCalls> => ({
   addr,
   fetch: (budget, span) => timeline.firstRun(budget, span),
   close: () => undefined,

@@ -3,15 +3,16 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rfc3339, SimClock, type Millis } from '../../lib/clock.js';
+import type { Peer } from '../../lib/history/catch-up.js';
+import { SealedDb } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { Usage } from '../../model/usage/history.js';
 import type { GetUsageRequest } from '../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { testCipher } from '../../raft/testing/cipher.js';
-import { SealedDb } from '../sealed-db.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import type { Peer } from '../usage/history/copies.js';
+import type { UsageCalls } from '../usage/history/copies.js';
 import { UsageHistory } from '../usage/history/history.js';
 import { storeWith } from './store.js';
 import { localCall } from './timeline.js';
@@ -21,7 +22,7 @@ export class UsageWorld {
   readonly store: MemoryStore;
   readonly dir: string;
   /** Managers besides the running ones. */
-  readonly strangers: Peer[] = [];
+  readonly strangers: Peer<UsageCalls>[] = [];
   freeBytes = Infinity;
   /** Blocks that managers have fetched from each other. */
   fetched = 0;
@@ -74,7 +75,7 @@ export class UsageWorld {
     return history.getUsage({ since: rfc3339(since), ...request }, localCall());
   }
 
-  #peer(addr: string, other: UsageHistory): Peer {
+  #peer(addr: string, other: UsageHistory): Peer<UsageCalls> {
     return {
       addr,
       addMinute: (minute) => other.addMinute(minute),

@@ -1,18 +1,19 @@
 /**
- * This manager's copy of the timeline: two shelves in one database, and the entries that wait to be written.
+ * This manager's copy of the timeline: a partition for each budget, and the entries that wait to be written.
  *
  * Owns: the database, when it is written, and its bounds.
  * Never: touches the disk in `append`; fails because the disk does.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { hasCode } from '../../lib/errors.js';
+import type { OpenDb } from '../../lib/history/sealed-db.js';
+import { HistoryStore, unlessUnavailable } from '../../lib/history/store.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { Turns } from '../../lib/turns.js';
-import { budgetOf, type Budget } from '../../model/timeline/types.js';
-import type { HistoryDb, OpenDb } from '../sealed-db.js';
-import { Shelf, type Bounds, type Contents, type Run } from './shelf.js';
-import { including } from './spans.js';
+import { budgetOf, type Budget, type TimelineEntry } from '../../model/timeline/types.js';
+import { entriesOf, type Head } from './pages.js';
+import { Partition, readPage, type Bounds, type Run } from './partition.js';
+import { including, type Span } from './spans.js';
 
 export interface ArchiveOptions {
   openDb: OpenDb;
@@ -25,11 +26,18 @@ export interface ArchiveOptions {
 }
 
 /** What one budget has at a moment. An entry may be both in a page and waiting. */
-export interface Holding extends Pick<Contents, 'heads' | 'known'> {
-  shelf: Shelf;
-  waiting: Run['entries'];
+export interface Contents {
+  budget: Budget;
+  /** In the order of their keys. */
+  heads: readonly Head[];
+  known: readonly Span[];
+  waiting: TimelineEntry[];
+  /** Returns the entries of a page: none if it has been removed, or if `mentions` are given and it has none of them. */
+  read: (head: Head, mentions: readonly string[]) => Promise<TimelineEntry[]>;
 }
 
+/** The more valuable one comes first. */
+const BUDGETS = ['changes', 'activity'] as const;
 const BOUNDS = {
   changes: { age: limits.timeline_changes_ms, bytes: limits.timeline_changes_bytes },
   activity: { age: limits.timeline_activity_ms, bytes: limits.timeline_activity_bytes },
@@ -42,10 +50,8 @@ const RUN_ENTRIES = 1_000;
 const LOOK_EVERY: Millis = 30_000;
 
 export class Archive {
-  /** The more valuable one comes first. */
-  readonly shelves: readonly Shelf[];
   readonly #options: ArchiveOptions;
-  readonly #db: HistoryDb;
+  readonly #store: HistoryStore<Record<Budget, Partition>>;
   readonly #turns = new Turns();
   /** Entries of both budgets, oldest first. A run that is being written does not change. */
   #waiting: Run[] = [];
@@ -55,16 +61,14 @@ export class Archive {
   #isClosed = false;
 
   constructor(options: ArchiveOptions) {
-    const { clock, onLost, bounds = BOUNDS } = options;
     this.#options = options;
-    const forget = (): void => {
-      for (const shelf of this.shelves) shelf.forget();
-      onLost();
-    };
-    const db = (this.#db = options.openDb(forget));
-    this.shelves = (['changes', 'activity'] as const).map(
-      (budget) => new Shelf({ db, budget, bounds: bounds[budget], clock }),
-    );
+    this.#store = new HistoryStore({
+      ...options,
+      load: async (db) => ({
+        changes: await Partition.load(db, 'changes'),
+        activity: await Partition.load(db, 'activity'),
+      }),
+    });
     this.#writeAfter(LOOK_EVERY);
   }
 
@@ -85,18 +89,38 @@ export class Archive {
 
   /** Whether the disk has room for entries of other managers, with some to spare so that they do not leave at once. */
   get hasRoom(): boolean {
-    return this.#db.room() > limits.history_kept_bytes;
+    return this.#store.db.room() > limits.history_kept_bytes;
   }
 
   /** While the database cannot be read, only the waiting entries are known. */
-  holdings(): Promise<Holding[]> {
+  async contents(): Promise<Contents[]> {
     const runs = this.#waiting.map(({ span, entries }) => ({ span, entries: [...entries] }));
-    const holding = async (shelf: Shelf): Promise<Holding> => {
-      const { heads, known } = (await unlessUnavailable(shelf.contents())) ?? { heads: [], known: [] };
-      const waiting = runs.flatMap((run) => partFor(shelf, run).entries);
-      return { shelf, heads, known: runs.reduce((all, { span }) => including(all, span), known), waiting };
-    };
-    return Promise.all(this.shelves.map(holding));
+    const contentsOf = (budget: Budget, stored?: Partition): Contents => ({
+      budget,
+      heads: stored?.pages.heads ?? [],
+      known: runs.reduce((all, { span }) => including(all, span), stored?.known ?? []),
+      waiting: runs.flatMap((run) => partFor(budget, run).entries),
+      read: async (head, mentions) => {
+        const content = await readPage(this.#store.db, budget, head);
+        const isWanted = content && (mentions.length === 0 || mentions.some((text) => content.includes(text)));
+        return isWanted ? entriesOf(content) : [];
+      },
+    });
+    const whole = this.#store.use((stored) => BUDGETS.map((budget) => contentsOf(budget, stored[budget])));
+    return (await unlessUnavailable(whole)) ?? BUDGETS.map((budget) => contentsOf(budget));
+  }
+
+  /** Answers another manager: see Partition.firstRun. Throws HISTORY_UNAVAILABLE. */
+  async firstRun(name: string, span: Span): Promise<Run | undefined> {
+    await this.write();
+    const budget = BUDGETS.find((each) => each === name);
+    return budget && this.#store.use((stored) => stored[budget].firstRun(span));
+  }
+
+  /** Stores a run of another manager. Throws HISTORY_UNAVAILABLE. */
+  async add(budget: Budget, run: Run): Promise<void> {
+    await this.#addPages(budget, run);
+    await this.#expire(budget);
   }
 
   /** Writes the waiting entries, and enforces the bounds. If the disk refuses, they keep waiting. */
@@ -111,20 +135,30 @@ export class Archive {
     this.#cancel();
     // A manager that could not start leaves its files alone.
     await (this.#waiting.length > 0 ? this.write() : this.#turns.take(() => Promise.resolve()));
-    await this.#db.close();
+    await this.#store.db.close();
   }
 
   async #write(): Promise<void> {
-    for (const shelf of [...this.shelves].reverse()) {
-      const room = this.#db.room();
-      if (room < 0 && (await shelf.shrink(-room))) this.#options.onLost();
+    for (const budget of BUDGETS.toReversed()) {
+      const room = this.#store.db.room();
+      if (room < 0 && (await this.#store.use((stored) => stored[budget].shrink(-room)))) this.#options.onLost();
     }
     this.#growing = undefined;
     for (const run of [...this.#waiting]) {
-      for (const shelf of this.shelves) await shelf.add(partFor(shelf, run));
+      for (const budget of BUDGETS) await this.#addPages(budget, partFor(budget, run));
       this.#waiting = this.#waiting.filter((other) => other !== run);
     }
-    for (const shelf of this.shelves) await shelf.expire();
+    for (const budget of BUDGETS) await this.#expire(budget);
+  }
+
+  /** One page in each turn, so that readers and other writers get theirs. */
+  async #addPages(budget: Budget, run: Run): Promise<void> {
+    while (await this.#store.use((stored) => stored[budget].addPage(run)));
+  }
+
+  #expire(budget: Budget): Promise<void> {
+    const { bounds = BOUNDS, clock } = this.#options;
+    return this.#store.use((stored) => stored[budget].expire(bounds[budget], clock.now()));
   }
 
   #writeAfter(ms: Millis): void {
@@ -146,17 +180,7 @@ export class Archive {
   }
 }
 
-const partFor = ({ budget }: Shelf, { span, entries }: Run): Run => ({
+const partFor = (budget: Budget, { span, entries }: Run): Run => ({
   span,
   entries: entries.filter(({ type }) => budgetOf(type) === budget),
 });
-
-/** Returns undefined if the database has failed, which it logs itself. */
-export async function unlessUnavailable<Result>(work: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await work;
-  } catch (error) {
-    if (hasCode(error, 'HISTORY_UNAVAILABLE')) return undefined;
-    throw error;
-  }
-}

@@ -1,7 +1,7 @@
 /** Reads past entries from both budgets, in order, with the gaps between them. It holds one page of each at a time. */
 import { groupBy } from '../../lib/group-by.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
-import type { Holding } from './archive.js';
+import type { Contents } from './archive.js';
 import { makeEntry } from './entry.js';
 import { fold, minuteOf } from './fold.js';
 import { BEGINNING, byKey, keyOfGap, type Position } from './keys.js';
@@ -12,7 +12,7 @@ type Batches = AsyncGenerator<TimelineEntry[], void>;
 type Direction = 'forward' | 'backward';
 
 interface Reading {
-  holdings: readonly Holding[];
+  contents: readonly Contents[];
   query: Query;
   /** Later entries are left out. */
   through: Position;
@@ -57,20 +57,20 @@ const ordered = <Item>(items: readonly Item[], direction: Direction): Item[] =>
 
 type Source = AsyncIterator<TimelineEntry[], void> | Iterator<TimelineEntry[], void>;
 
-function sourcesOf({ holdings, query, through, now, signal }: Reading, direction: Direction): Source[] {
+function sourcesOf({ contents, query, through, now, signal }: Reading, direction: Direction): Source[] {
   const wanted = (entries: readonly TimelineEntry[]): TimelineEntry[] =>
     ordered(
       entries.filter((entry) => entry.key <= through && matches(query, entry)),
       direction,
     );
-  async function* pagesOf({ shelf, heads }: Holding): Batches {
+  async function* pagesOf({ heads, read }: Contents): Batches {
     for (const head of ordered(heads, direction)) {
       signal.throwIfAborted();
-      if (mayMatch(query, head)) yield wanted(await shelf.entries(head, query.subjects));
+      if (mayMatch(query, head)) yield wanted(await read(head, query.subjects));
     }
   }
-  const inMemory = [...holdings.flatMap(({ waiting }) => waiting), ...gapsIn(holdings, through, now)].sort(byKey);
-  return [...holdings.map(pagesOf), [wanted(inMemory)].values()];
+  const inMemory = [...contents.flatMap(({ waiting }) => waiting), ...gapsIn(contents, through, now)].sort(byKey);
+  return [...contents.map(pagesOf), [wanted(inMemory)].values()];
 }
 
 /** Merges sorted sources. An entry that two of them have comes once. */
@@ -97,12 +97,12 @@ async function* merged(sources: readonly Source[], direction: Direction): Batche
 }
 
 /** A gap is timed by the entries around it, so it may be shorter than it looks. */
-function gapsIn(holdings: readonly Holding[], through: Position, now: string): TimelineEntry[] {
-  const holes = holdings.flatMap(({ shelf, known }) =>
-    missing(known, { after: BEGINNING, through }).map((span) => ({ span, budget: shelf.budget })),
+function gapsIn(contents: readonly Contents[], through: Position, now: string): TimelineEntry[] {
+  const holes = contents.flatMap(({ budget, known }) =>
+    missing(known, { after: BEGINNING, through }).map((span) => ({ span, budget })),
   );
   if (holes.length === 0) return [];
-  const marks = holdings
+  const marks = contents
     .flatMap(({ heads, waiting }) => [
       ...heads.flatMap(({ first, last, earliest, latest }) => [
         { key: first, time: earliest },

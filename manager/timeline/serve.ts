@@ -81,7 +81,7 @@ export async function serve({ archive, clock, position, follow }: Source, reader
   signal.addEventListener('abort', onAbort);
   try {
     if (!query.only_new) {
-      const reading = { holdings: await archive.holdings(), query, through, now: rfc3339(clock.now()), signal };
+      const reading = { contents: await archive.contents(), query, through, now: rfc3339(clock.now()), signal };
       for await (const batch of pastEntries(reading))
         for (const entries of chunksOf(batch.flatMap(shown))) await send({ entries });
     }

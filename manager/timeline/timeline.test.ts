@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { sizeOf } from '../../lib/history/sealed-db.js';
 import { limits } from '../../lib/limits.js';
 import { READER_LABEL, READER_VALUE } from '../../model/node/readers.js';
 import type { Note, TimelineEntry } from '../../model/timeline/types.js';
@@ -13,7 +14,6 @@ import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.j
 import type { TimelineResponse } from '../../proto/gen/swarm/v1/TimelineResponse.js';
 import { makeNode } from '../../proto/objects.js';
 import type { Caller } from '../../proto/rpc/caller.js';
-import { sizeOf } from '../sealed-db.js';
 import { writeNotes } from '../store/origin.js';
 import { until } from '../testing/managers.js';
 import { localCall, TimelineWorld, type Copy } from '../testing/timeline.js';

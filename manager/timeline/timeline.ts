@@ -7,26 +7,23 @@
  */
 import type { Cancel, Millis } from '../../lib/clock.js';
 import { swarmError, SwarmError } from '../../lib/errors.js';
-import type { Random } from '../../lib/random.js';
+import { CatchUp, type CatchUpOptions } from '../../lib/history/catch-up.js';
 import { resolvesWithin } from '../../lib/within.js';
 import type { Call, ClusterApi } from '../../model/cluster-api.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import { whileAllowed, whyRefused } from '../control/callers.js';
 import type { Commit, Store } from '../store/types.js';
 import { Archive, type ArchiveOptions } from './archive.js';
-import { CatchUp, type Peer } from './catch-up.js';
 import { entriesOf } from './derive/commit.js';
+import { gapFetcher, type TimelineCalls } from './gaps.js';
 import { BEGINNING, positionAfter, type Position } from './keys.js';
+import type { Run } from './partition.js';
 import { forReader, queryOf } from './query.js';
 import { serve, type Follower } from './serve.js';
-import type { Run } from './shelf.js';
 import type { Span } from './spans.js';
 
-export interface TimelineOptions extends Omit<ArchiveOptions, 'onLost'> {
+export interface TimelineOptions extends Omit<ArchiveOptions, 'onLost'>, CatchUpOptions<TimelineCalls> {
   store: Store;
-  /** Connects to the other managers. */
-  peers: () => Peer[];
-  random: Random;
 }
 
 /** How long a reader waits for the latest commits, and then for gaps that are being filled. */
@@ -35,7 +32,7 @@ const PATIENCE: Millis = 2_000;
 export class Timeline {
   readonly #options: TimelineOptions;
   readonly #archive: Archive;
-  readonly #catchUp: CatchUp;
+  readonly #catchUp: CatchUp<TimelineCalls>;
   readonly #followers = new Set<Follower>();
   readonly #unwatch: Cancel;
   #position: Position = BEGINNING;
@@ -43,8 +40,11 @@ export class Timeline {
   /** Create it before the store gets its first commit. */
   constructor(options: TimelineOptions) {
     this.#options = options;
-    this.#archive = new Archive({ ...options, onLost: () => this.#catchUp.wake() });
-    this.#catchUp = new CatchUp({ ...options, archive: this.#archive, position: () => this.#position });
+    this.#archive = new Archive({ ...options, onLost: () => void this.#catchUp.wake() });
+    this.#catchUp = new CatchUp(
+      options,
+      gapFetcher(this.#archive, () => this.#position),
+    );
     this.#unwatch = options.store.watch((commit) => this.#take(commit));
   }
 
@@ -63,16 +63,15 @@ export class Timeline {
     return async (request, call, sink) => {
       const query = queryOf(request);
       const hasMajority = await this.#isConfirmed(barrier());
-      if (!query.only_new) await resolvesWithin(clock, PATIENCE, this.#catchUp.attempt);
+      if (!query.only_new) await resolvesWithin(clock, PATIENCE, this.#catchUp.settled());
       const shown = this.#viewOf(call, query.events);
       await whileAllowed(store, call, (signal) => serve(source, { query, sink, signal, shown, hasMajority }));
     };
   }
 
-  /** Answers another manager: see Shelf.firstRun. Throws HISTORY_UNAVAILABLE. */
-  async firstRun(budget: string, span: Span): Promise<Run | undefined> {
-    await this.#archive.write();
-    return this.#archive.shelves.find((shelf) => shelf.budget === budget)?.firstRun(span);
+  /** Answers another manager. Throws HISTORY_UNAVAILABLE. */
+  firstRun(budget: string, span: Span): Promise<Run | undefined> {
+    return this.#archive.firstRun(budget, span);
   }
 
   async close(): Promise<void> {
@@ -89,14 +88,14 @@ export class Timeline {
       this.#failFollowers(
         swarmError('WATCH_RENEWED', { why: 'this manager was far behind and got the whole state again' }),
       );
-      return this.#catchUp.wake();
+      return void this.#catchUp.wake();
     }
     const entries = this.#derive(commit, span.through);
-    if (!entries) return this.#catchUp.wake();
+    if (!entries) return void this.#catchUp.wake();
     this.#archive.append({ span, entries });
     if (entries.length === 0) return;
     for (const follower of this.#followers) follower.take(entries);
-    if (entries.some(({ type }) => type === 'manager.reachable')) this.#catchUp.wake();
+    if (entries.some(({ type }) => type === 'manager.reachable')) void this.#catchUp.wake();
   }
 
   /** A mistake here would stop every manager at the same commit, at each start. It leaves a gap instead. */

@@ -6,12 +6,12 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Cipher } from '../../lib/cipher.js';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { readNodeCertificate } from '../../proto/rpc/certificate.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import { certificatesIn, voucherOf } from '../../proto/rpc/roots.js';
-import type { Cipher } from '../../raft/cipher.js';
 import { writeWithCopy } from '../state/copies.js';
 
 const FOLDER = 'certificates';

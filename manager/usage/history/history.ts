@@ -2,33 +2,34 @@
  * The resource history of one manager. It runs on every manager, not only on the leader.
  *
  * Owns: the archive, and the exchange with the other managers. Watches: the minutes that the leader finishes.
- * Writes: only to its own database. Never: needs a majority; stops the manager.
+ * Writes: only to its own database. Never: needs a majority; stops the manager; sends a minute again.
  */
 import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
+import { CatchUp, type CatchUpOptions } from '../../../lib/history/catch-up.js';
+import type { OpenDb } from '../../../lib/history/sealed-db.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { whyRefused } from '../../control/callers.js';
-import type { OpenDb } from '../../sealed-db.js';
 import type { StoreView } from '../../store/types.js';
 import type { Minute } from '../minute.js';
 import { answer } from './answer.js';
 import { Archive, ONE_MINUTE } from './archive.js';
 import { Block, roundDown, TIERS } from './block.js';
-import { Copies, type CopiesOptions, type Copy } from './copies.js';
+import { blockFetcher, type UsageCalls } from './copies.js';
 import { blockOf } from './minute-block.js';
 import { queryOf } from './query.js';
 
-export interface UsageHistoryOptions extends CopiesOptions {
+export interface UsageHistoryOptions extends CatchUpOptions<UsageCalls> {
   openDb: OpenDb;
   view: StoreView;
 }
 
-export class UsageHistory implements Copy {
+export class UsageHistory implements UsageCalls {
   readonly #options: UsageHistoryOptions;
   readonly #archive: Archive;
-  readonly #copies: Copies;
+  readonly #catchUp: CatchUp<UsageCalls>;
   /** The latest minute that has arrived since the start. */
   #latest: Millis = -Infinity;
 
@@ -36,12 +37,12 @@ export class UsageHistory implements Copy {
   constructor(options: UsageHistoryOptions) {
     this.#options = options;
     this.#archive = new Archive(options.openDb, () => void this.catchUp());
-    this.#copies = new Copies(this.#archive, options);
+    this.#catchUp = new CatchUp(options, blockFetcher(this.#archive));
   }
 
   /** Fetches what the other managers have, now and from time to time. Never rejects. */
   catchUp(): Promise<void> {
-    return this.#copies.catchUp();
+    return this.#catchUp.wake();
   }
 
   /** Stores a minute that this manager has summed up as the leader, and sends it to the others. Never rejects. */
@@ -49,7 +50,9 @@ export class UsageHistory implements Copy {
     const { view, log } = this.#options;
     try {
       const block = blockOf(minute, view);
-      await Promise.all([this.#copies.send(block.toMessage()), this.#add(block)]);
+      const message = block.toMessage();
+      const sent = this.#catchUp.withPeers((peer, signal) => peer.addMinute(message, signal));
+      await Promise.all([sent, this.#add(block)]);
     } catch (error) {
       if (!hasCode(error, 'HISTORY_UNAVAILABLE')) log.error({ err: error }, 'cannot add to the resource history');
     }
@@ -77,7 +80,7 @@ export class UsageHistory implements Copy {
   }
 
   async close(): Promise<void> {
-    await this.#copies.stop();
+    await this.#catchUp.stop();
     await this.#archive.close();
   }
 

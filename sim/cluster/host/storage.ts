@@ -1,8 +1,8 @@
 /** What a host stores, in memory. Each write is durable at once. */
 import type { Database, Databases, Operation } from '../../../agent/database.js';
 import type { TaskFiles } from '../../../agent/dependencies/folder.js';
+import type { HistoryDb } from '../../../lib/history/sealed-db.js';
 import type { ManagerDisk } from '../../../manager/disk.js';
-import type { HistoryDb } from '../../../manager/sealed-db.js';
 import { MemoryStorage } from '../../../raft/storage-memory.js';
 import type { Process } from './process.js';
 

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { Level } from 'level';
-import { SimClock } from '../lib/clock.js';
-import { limits } from '../lib/limits.js';
-import { silentLog } from '../lib/log.js';
-import { testCipher } from '../raft/testing/cipher.js';
+import { testCipher } from '../../raft/testing/cipher.js';
+import { SimClock } from '../clock.js';
+import { limits } from '../limits.js';
+import { silentLog } from '../log.js';
 import { SealedDb } from './sealed-db.js';
 
 const UNAVAILABLE = { code: 'HISTORY_UNAVAILABLE' };

@@ -3,8 +3,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level'; // `level` on Node.js; its own types also cover browsers
 import type { Level } from 'level';
-import { messageOf } from '../lib/errors.js';
-import { damagedTable } from '../lib/level-tables.js';
+import { messageOf } from './errors.js';
+import { damagedTable } from './level-tables.js';
 import { findDamage } from './level-wal.js';
 
 /**

@@ -1,5 +1,5 @@
-import type { Cancel } from '../lib/clock.js';
-import type { Pieces } from '../lib/pieces.js';
+import type { Cancel } from './clock.js';
+import type { Pieces } from './pieces.js';
 
 /**
  * Encrypts the stored log. Several keys can be in use at the same time: each sealed record names its key, so a change

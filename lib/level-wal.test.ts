@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { before } from 'node:test';
 import { Level } from 'level';
-import { must } from '../lib/assert.js';
+import { must } from './assert.js';
 import { findDamage } from './level-wal.js';
 
 /** LevelDB's log of three small writes, one over two blocks, and three more small ones. */
@@ -32,18 +32,18 @@ function flip(at: number): Buffer {
 }
 const valueOf = (key: number): number => log.indexOf(String(key).repeat(10));
 
-test('raft level-wal: an intact log has no damage', async () => {
+test('level-wal: an intact log has no damage', async () => {
   assert.equal(await findDamage(log), undefined);
   assert.equal(await findDamage(Buffer.alloc(0)), undefined);
 });
 
-test('raft level-wal: a log that is cut at any place counts as interrupted, not as damaged', async () => {
+test('level-wal: a log that is cut at any place counts as interrupted, not as damaged', async () => {
   for (let end = 0; end < log.length; end += end < 200 || end > log.length - 200 ? 1 : 997) {
     assert.equal(await findDamage(log.subarray(0, end)), undefined, `cut at ${end}`);
   }
 });
 
-test('raft level-wal: damage in any write except the last is found', async () => {
+test('level-wal: damage in any write except the last is found', async () => {
   for (const key of [0, 1, 2, 3, 4, 5]) {
     const damage = await findDamage(flip(valueOf(key)));
     assert.ok(damage !== undefined && damage < valueOf(key), `write ${key}`);
@@ -51,7 +51,7 @@ test('raft level-wal: damage in any write except the last is found', async () =>
   assert.equal(await findDamage(flip(valueOf(6))), undefined, 'the last may have been torn');
 });
 
-test('raft level-wal: damage to a header is found, although the position of the next write is lost with it', async () => {
+test('level-wal: damage to a header is found, although the position of the next write is lost with it', async () => {
   for (const key of [0, 1, 4, 5]) {
     const lost = Buffer.from(log);
     lost.fill(0xff, valueOf(key) - 27, valueOf(key) + 5);
@@ -63,17 +63,17 @@ test('raft level-wal: damage to a header is found, although the position of the 
   assert.equal(await findDamage(torn), undefined, 'the last may have been torn');
 });
 
-test('raft level-wal: damage in the second half of a write over two blocks is found', async () => {
+test('level-wal: damage in the second half of a write over two blocks is found', async () => {
   assert.equal(await findDamage(flip(40_000)), 32 * 1024);
 });
 
-test('raft level-wal: a last write with only its second block on the disk counts as interrupted', async () => {
+test('level-wal: a last write with only its second block on the disk counts as interrupted', async () => {
   const torn = Buffer.from(log.subarray(0, valueOf(4) - 60));
   torn.fill(0, valueOf(3) - 60, 32 * 1024);
   assert.equal(await findDamage(torn), undefined);
 });
 
-test('raft level-wal: a lost block between others is found', async () => {
+test('level-wal: a lost block between others is found', async () => {
   const lost = Buffer.from(log);
   lost.fill(0, 0, 32 * 1024);
   assert.equal(await findDamage(lost), 0);

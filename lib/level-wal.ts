@@ -6,8 +6,8 @@
  *
  * Format: blocks of 32 KiB with records of checksum (masked CRC-32C), length, type, data (LevelDB, doc/log_format.md).
  */
-import { nextTurn } from '../lib/clock.js';
-import { maskedCrc32c } from '../lib/level-tables.js';
+import { nextTurn } from './clock.js';
+import { maskedCrc32c } from './level-tables.js';
 
 const BLOCK_BYTES = 32 * 1024;
 /** Checking this much takes a few milliseconds. A log may contain a whole snapshot. */

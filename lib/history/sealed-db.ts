@@ -1,9 +1,9 @@
 /**
- * A LevelDB for history: data that a manager can do without. Values are sealed with the manager's keys. Keys are not,
+ * A LevelDB for history: data that its owner can do without. Values are sealed with the owner's cipher. Keys are not,
  * and must sort before "~".
  *
  * Owns: its folder, and one damaged predecessor beside it. Opens at the first use, and again after a failure.
- * Never: stops the manager, or lets a change of keys fail. It gives up its content instead, and tells its owner.
+ * Never: stops the process, or lets a change of keys fail. It gives up its content instead, and tells its owner.
  */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,18 +11,17 @@ import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
-import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { freeBytes, isDiskFull } from '../lib/disk.js';
-import { messageOf, swarmError } from '../lib/errors.js';
-import { limits } from '../lib/limits.js';
-import type { Log } from '../lib/log.js';
-import { trySystemCall } from '../lib/system-errors.js';
-import { Turns } from '../lib/turns.js';
-import { SealBroken, SealedElse, type Cipher } from '../raft/cipher.js';
-import { compactFiles, findFlaw, isCorruption } from '../raft/level-files.js';
+import { SealBroken, SealedElse, type Cipher } from '../cipher.js';
+import type { Cancel, Clock, Millis } from '../clock.js';
+import { freeBytes, isDiskFull } from '../disk.js';
+import { messageOf, swarmError } from '../errors.js';
+import { compactFiles, findFlaw, isCorruption } from '../level-files.js';
+import { limits } from '../limits.js';
+import type { Log } from '../log.js';
+import { trySystemCall } from '../system-errors.js';
+import { Turns } from '../turns.js';
 
 export interface SealedDbOptions {
-  /** Inside the manager's folder, so that it is removed together with the raft log. */
   dir: string;
   cipher: Cipher;
   clock: Clock;
@@ -79,7 +78,7 @@ export class SealedDb {
   #losses = 0;
   #failure: { until: Millis; detail: string } | undefined;
 
-  /** Create it before the manager's keys can change, and close it after that has ended. */
+  /** Create it before the cipher's keys can change, and close it after that has ended. */
   constructor(options: SealedDbOptions) {
     this.#options = options;
     this.#unregister = options.cipher.alsoSeals(() => this.#reseal());

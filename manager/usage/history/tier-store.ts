@@ -5,11 +5,12 @@
  * opens one page of it, and no name is in a key, which is not sealed.
  */
 import { MINUTE, type Millis } from '../../../lib/clock.js';
+import type { HistoryDb, Write } from '../../../lib/history/sealed-db.js';
+import { Segments } from '../../../lib/history/segments.js';
 import type { StoredUsageBlock } from '../../../proto/gen/swarm/v1/StoredUsageBlock.js';
 import type { UsageBlock } from '../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../proto/gen/swarm/v1/UsagePlace.js';
 import { codec } from '../../../proto/messages.js';
-import type { HistoryDb, Write } from '../../sealed-db.js';
 import { Block, codesOf, namesIn, type Names, type Tier } from './block.js';
 import { WIDTH } from './point.js';
 
@@ -21,38 +22,46 @@ const summaryCodec = codec<StoredUsageBlock, StoredUsageBlock>('StoredUsageBlock
 /** A time as a part of a key, which sorts as text. */
 export const timeKey = (at: Millis): string => String(at / MINUTE).padStart(10, '0');
 
-/** Its methods reject with HISTORY_UNAVAILABLE. After that, load it again. */
-export class Shelf {
+const startOf = ({ place }: StoredUsageBlock): Millis => place?.start ?? 0;
+const contentPrefix = ({ step }: Tier): string => `block/${step / MINUTE}/`;
+const contentKey = (tier: Tier, start: Millis, part: 'names' | number): string =>
+  `${contentPrefix(tier)}${timeKey(start)}/${part}`;
+
+export class TierStore {
   readonly tier: Tier;
   readonly #db: HistoryDb;
-  readonly #summaries = new Map<Millis, StoredUsageBlock>();
+  readonly #blocks: Segments<StoredUsageBlock>;
   /** Earlier blocks found no room. */
   #floor: Millis = 0;
 
-  private constructor(db: HistoryDb, tier: Tier) {
+  private constructor(db: HistoryDb, tier: Tier, blocks: Segments<StoredUsageBlock>) {
     this.#db = db;
     this.tier = tier;
+    this.#blocks = blocks;
   }
 
-  static async load(db: HistoryDb, tier: Tier): Promise<Shelf> {
-    const shelf = new Shelf(db, tier);
-    const prefix = shelf.#summaryKey();
-    for (const [, value] of await db.read({ gt: prefix, lt: `${prefix}~`, limit: Infinity })) {
-      const summary = summaryCodec.decode(value);
-      if (summary.place) shelf.#summaries.set(summary.place.start, summary);
-    }
-    return shelf;
+  static async load(db: HistoryDb, tier: Tier): Promise<TierStore> {
+    const blocks = await Segments.load<StoredUsageBlock>(db, {
+      headPrefix: `summary/${tier.step / MINUTE}/`,
+      contentPrefix: contentPrefix(tier),
+      codec: summaryCodec,
+      idOf: (summary) => timeKey(startOf(summary)),
+      bytesOf: ({ bytes }) => bytes,
+      contentKeysOf: (summary) =>
+        ['names' as const, ...Array(summary.pages).keys()].map((part) => contentKey(tier, startOf(summary), part)),
+    });
+    return new TierStore(db, tier, blocks);
   }
 
   /** Oldest first. */
   get places(): UsagePlace[] {
-    return [...this.#summaries.values()].flatMap(({ place }) => place ?? []).sort((a, b) => a.start - b.start);
+    return this.#blocks.heads.flatMap(({ place }) => place ?? []);
   }
   get bytes(): number {
-    return [...this.#summaries.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+    return this.#blocks.bytes;
   }
   placeAt(start: Millis): UsagePlace | undefined {
-    return this.#summaries.get(start)?.place ?? undefined;
+    return this.#blocks.heads.find(({ place }) => place?.start === start)?.place ?? undefined;
   }
   /** Whether a block would be kept. */
   hasRoomFor(start: Millis): boolean {
@@ -60,7 +69,7 @@ export class Shelf {
   }
 
   async names(start: Millis): Promise<Names> {
-    const value = this.#summaries.has(start) && (await this.#db.get(this.#contentKey(start, 'names')));
+    const value = this.placeAt(start) && (await this.#db.get(contentKey(this.tier, start, 'names')));
     return value ? namesIn(blockCodec.decode(value)) : { keys: [], stacks: [] };
   }
 
@@ -71,7 +80,7 @@ export class Shelf {
     const size = block.steps * WIDTH;
     for (let first = 0; first < keys.length; first += CHUNKS_A_PAGE) {
       const inPage = keys.slice(first, first + CHUNKS_A_PAGE);
-      const page = inPage.some(isWanted) && (await this.#db.get(this.#contentKey(start, first / CHUNKS_A_PAGE)));
+      const page = inPage.some(isWanted) && (await this.#db.get(contentKey(this.tier, start, first / CHUNKS_A_PAGE)));
       if (!page) continue;
       const all = codesOf(page);
       inPage.forEach((key, i) => {
@@ -89,39 +98,21 @@ export class Shelf {
     const names = blockCodec.encode({ keys, stacks });
     const pageBytes = CHUNKS_A_PAGE * block.steps * WIDTH * 2;
     const summary = { place, pages: Math.ceil(points.length / pageBytes), bytes: names.length + points.length };
-    await this.#db.write([
-      [this.#summaryKey(block.start), summaryCodec.encode(summary)],
-      [this.#contentKey(block.start, 'names'), names],
+    await this.#blocks.put(summary, [
+      [contentKey(this.tier, block.start, 'names'), names],
       ...Array.from({ length: summary.pages }, (_, page): Write => {
-        return [this.#contentKey(block.start, page), points.subarray(page * pageBytes, (page + 1) * pageBytes)];
+        return [contentKey(this.tier, block.start, page), points.subarray(page * pageBytes, (page + 1) * pageBytes)];
       }),
     ]);
-    this.#summaries.set(block.start, summary);
     return block;
   }
 
   /** Deletes the oldest blocks that are beyond the tier's number, or beyond `bytes`. The newest one stays. */
   async trim(bytes: number): Promise<void> {
-    const deletions: Write[] = [];
-    const starts = this.places.map(({ start }) => start);
-    for (const start of starts.slice(0, -1)) {
-      const isTooLarge = this.bytes > bytes;
-      if (!isTooLarge && this.#summaries.size <= this.tier.blocks) break;
-      if (isTooLarge) this.#floor = start + this.tier.span;
-      deletions.push([this.#summaryKey(start)], [this.#contentKey(start, 'names')]);
-      const pages = this.#summaries.get(start)?.pages ?? 0;
-      for (let page = 0; page < pages; page++) deletions.push([this.#contentKey(start, page)]);
-      this.#summaries.delete(start);
-    }
-    if (deletions.length === 0) return;
-    await this.#db.write(deletions);
-    await this.#db.compact(this.#contentKey(0, ''), this.#contentKey(this.places[0]?.start ?? 0, ''));
-  }
-
-  #summaryKey(start?: Millis): string {
-    return `summary/${this.tier.step / MINUTE}/${start === undefined ? '' : timeKey(start)}`;
-  }
-  #contentKey(start: Millis, part: string | number): string {
-    return `block/${this.tier.step / MINUTE}/${timeKey(start)}/${part}`;
+    const { heads } = this.#blocks;
+    const tooLarge = Math.min(this.#blocks.surplus(bytes), heads.length - 1);
+    const last = heads[tooLarge - 1];
+    if (last) this.#floor = startOf(last) + this.tier.span;
+    await this.#blocks.deleteOldest(Math.max(tooLarge, heads.length - this.tier.blocks));
   }
 }

@@ -1,0 +1,82 @@
+import { Backoff } from '../backoff.js';
+import type { Cancel, Clock, Millis } from '../clock.js';
+import { messageOf, SwarmError } from '../errors.js';
+import type { Log } from '../log.js';
+import type { Random } from '../random.js';
+import { SingleFlight } from '../single-flight.js';
+
+/** A connection to another holder of a history. Its calls reject with a SwarmError. */
+export type Peer<Calls> = Calls & { readonly addr: string; close(): void };
+
+export interface CatchUpOptions<Calls> {
+  /** Connects to the other holders. */
+  peers: () => Peer<Calls>[];
+  clock: Clock;
+  random: Random;
+  log: Log;
+}
+
+export interface Fetcher<Calls> {
+  /** The name of the history, for the log. */
+  history: string;
+  /** The bounds of the growing pause between two attempts. */
+  pause: { first: Millis; most: Millis };
+  /** One attempt. Returns whether the history is known to be complete. */
+  fetch: (catchUp: CatchUp<Calls>) => Promise<boolean>;
+}
+
+/** Fetches what a history lacks from its other holders, one attempt at a time, until it is complete. */
+export class CatchUp<Calls> {
+  readonly #options: CatchUpOptions<Calls> & Fetcher<Calls>;
+  readonly #backoff: Backoff;
+  readonly #attempts = new SingleFlight(() => this.#attempt());
+  readonly #stopping = new AbortController();
+  #cancel: Cancel = () => undefined;
+
+  constructor(options: CatchUpOptions<Calls>, fetcher: Fetcher<Calls>) {
+    this.#options = { ...options, ...fetcher };
+    this.#backoff = new Backoff({ ...fetcher.pause, random: options.random });
+  }
+
+  /** Reports that something may be missing, or that there is another peer. Resolves after the next attempt. */
+  wake(): Promise<void> {
+    this.#backoff.reset();
+    return this.#attempts.ask();
+  }
+  /** Resolves when the attempts that are due now are over. */
+  settled(): Promise<void> {
+    return this.#attempts.settled();
+  }
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.settled();
+    this.#cancel();
+  }
+
+  /** Runs `work` for all peers at once, so that a silent one delays no other. Failures are only logged. */
+  async withPeers(work: (peer: Calls, signal: AbortSignal) => Promise<void>): Promise<void> {
+    const { peers, history, log } = this.#options;
+    const visit = async (peer: Peer<Calls>): Promise<void> => {
+      try {
+        await work(peer, this.#stopping.signal);
+      } catch (error) {
+        const message = `cannot exchange ${history} with a peer now`;
+        if (error instanceof SwarmError) log.debug({ addr: peer.addr, reason: messageOf(error) }, message);
+        else log.error({ addr: peer.addr, err: error }, message);
+      } finally {
+        peer.close();
+      }
+    };
+    await Promise.all(peers().map(visit));
+  }
+
+  async #attempt(): Promise<void> {
+    const { fetch, history, clock, log } = this.#options;
+    this.#cancel();
+    if (this.#stopping.signal.aborted) return;
+    const isComplete = await fetch(this).catch((error: unknown) =>
+      log.error({ err: error }, `cannot complete ${history}`),
+    );
+    if (!isComplete) this.#cancel = clock.after(this.#backoff.next(), () => void this.#attempts.ask());
+  }
+}
