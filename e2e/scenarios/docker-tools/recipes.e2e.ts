@@ -28,7 +28,7 @@ function printed(page: string, heading: string): string {
 
 test('recipes: the members of an etcd service find each other, even after one was replaced', async (t) => {
   const cluster = await Cluster.up(t, 3);
-  const file = printed('stacks.md', '### Clustered programs');
+  const file = printed('stacks.md', '## Clustered programs');
   await loadImage(cluster.lab, await etcdImage(must(/image: (\S+)/.exec(file)?.[1], 'an image')));
   await cluster.swarm('stack', 'deploy', '-c', folder(t)('etcd.yml', file), 'kv');
   const etcdctl = (slot: number, ...args: string[]) => {
@@ -95,7 +95,7 @@ test('recipes: Prometheus runs on a worker that may read, not as root, and finds
   const cluster = await Cluster.up(t, 2);
   await loadImage(cluster.lab, await prometheusImage('prom/prometheus'), ['h2']);
   const [, , group = ''] = (await cluster.lab.must('h2', ['getent', 'group', 'docker'])).split(':');
-  const file = printed('monitoring.md', '## Let Prometheus find your tasks').replace('108', group);
+  const file = printed('../reference/monitoring.md', '### Let Prometheus find your tasks').replace('108', group);
   const web = {
     image: 'busybox',
     command: 'sleep 1000000',

@@ -1,7 +1,7 @@
 // Tier: main
 // Promise: Work from a laptop or a pipeline
 // Failure: the manager in use dies
-/** A team's first day, from a machine that is no node: by ssh, and then with the workflow files of docs/guides/ci.md. */
+/** A team's first day, from a machine that is no node: by ssh, and then with the workflow files of docs/guides/remote.md. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parse } from 'yaml';
@@ -35,7 +35,7 @@ const OVERRIDE = `services:
       placement: {constraints: [node.hostname != h1]}
       update_config: {parallelism: 0, monitor: 1ms}`;
 
-const printed = (mark: string, language?: string): string => printedIn('ci.md', mark, language);
+const printed = (mark: string, language?: string): string => printedIn('remote.md', mark, language);
 
 type Variables = Record<string, string>;
 interface Step {
@@ -68,7 +68,7 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
   const forgetBuilds = (): Promise<string> => type('docker image prune --all --force --filter label=swarm-ts.built');
 
   await type('mkdir web ci; cat >web/Dockerfile; echo 1 >web/version', DOCKERFILE);
-  await type('cat >compose.yaml', printed('## 3. Add the files', 'yaml'));
+  await type('cat >compose.yaml', printed('### 3. Add the files', 'yaml'));
   await type('cat >compose.override.yaml', OVERRIDE);
   await type('cat >ci/swarm-ts.tgz', await packageWith());
   await type('npm install -g ./ci/swarm-ts.tgz');
@@ -129,7 +129,7 @@ test('laptop: a cluster, a deploy with builds and a rollback from another machin
   };
 
   await chapter('the workflow for GitHub deploys a change, with the role deploy', async () => {
-    credentials = (await type(`${AT_SURVIVOR}; ${printed('## 2. Make the credentials')}`)).trim();
+    credentials = (await type(`${AT_SURVIVOR}; ${printed('### 2. Make the credentials')}`)).trim();
     await type('echo 3 >web/version');
     const { jobs } = parse(printed('### GitHub Actions', 'yaml')) as { jobs: { deploy: { steps: Step[] } } };
     const known = { 'secrets.SWARM_CREDENTIALS': credentials, 'github.actor': 'ana', 'github.sha': 'c0ffee' };
