@@ -1,4 +1,6 @@
-// Tier: rest
+// Tier: promises
+// Promise: Tasks stay with their data
+// Failure: the host of PostgreSQL loses power and is cut off, and its volume is pruned
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { loadImage } from '../../images/load.js';
@@ -9,7 +11,8 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 
-const LOOP = ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
+const SLEEP = 'trap "exit 0" TERM; sleep 100000 & wait';
+const LOOP = ['sh', '-c', SLEEP];
 /**
  * Prints the id of each order that the database has confirmed. It creates its table if that is missing, as applications
  * do, so an empty database would take orders too.
@@ -38,7 +41,7 @@ const STACK = JSON.stringify({
     // It leaves its data when the cluster has waited long enough, which shows that this time is over.
     cache: {
       image: 'busybox',
-      command: LOOP,
+      command: ['sh', '-c', `touch /cache/entry; ${SLEEP}`], // an empty copy would not count as split
       volumes: ['cache:/cache'],
       deploy: { placement: { constraints: ['node.role==worker'] } },
     },

@@ -1,4 +1,6 @@
-// Tier: rest
+// Tier: promises
+// Promise: You can lose a manager
+// Failure: kill -9 of the only manager while it takes changes
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Cluster } from '../cluster.js';

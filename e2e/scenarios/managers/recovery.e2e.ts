@@ -1,4 +1,6 @@
-// Tier: rest
+// Tier: promises
+// Promise: You can lose a manager
+// Failure: two of three managers are lost for good, and then the state of the third
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../../lab/run.js';

@@ -1,4 +1,6 @@
-// Tier: rest
+// Tier: promises
+// Promise: Security from the start
+// Failure: a host comes with wrong, old and foreign tokens
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asUser } from '../../lab/host.js';

@@ -1,4 +1,6 @@
-// Tier: rest
+// Tier: promises
+// Promise: Work from a laptop or a pipeline
+// Failure: a pipeline reaches for a host and for another stack, and its certificate is revoked
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

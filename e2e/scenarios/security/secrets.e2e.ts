@@ -1,6 +1,4 @@
 // Tier: promises
-// Promise: Security from the start
-// Failure: the daemon is killed, and the host loses power
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';

@@ -1,4 +1,6 @@
-// Tier: rest
+// Tier: promises
+// Promise: What Swarm's users asked for
+// Failure: the leader is killed before a job is due
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Cluster } from '../cluster.js';
