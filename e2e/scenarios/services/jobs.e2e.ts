@@ -1,17 +1,17 @@
 // Tier: promises
-// Promise: What Swarm's users asked for
-// Failure: tasks of jobs fail, and the daemon of their node is killed
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isTerminal } from '../../../model/task/state.js';
 import { Cluster } from '../cluster.js';
+import { stories } from '../stories.js';
+
+const story = stories(2);
 
 /** Returns the number of completed tasks of a job. */
 const completed = (cluster: Cluster, job: string): number =>
   cluster.tasks(job).filter((task) => task.status.state === 'complete').length;
 
-test('job: it completes its tasks with limited concurrency, and runs again when it is forced', async (t) => {
-  const cluster = await Cluster.up(t, 2);
+story('job: it completes its tasks with limited concurrency, and runs again when it is forced', async (cluster) => {
   let most = 0;
   cluster.onEvent(() => {
     if (!cluster.services.some(({ spec }) => spec.name === 'batch')) return;
@@ -36,41 +36,44 @@ test('job: it completes its tasks with limited concurrency, and runs again when 
   assert.match(await cluster.swarm('service', 'ls'), /0\/2 \(5\/5 completed\)/);
 });
 
-test('job: failed tasks are retried by the restart policy, and a job that cannot finish reports that', async (t) => {
-  const cluster = await Cluster.up(t, 1);
-  const volume = ['--mount', 'type=volume,source=tries,target=/tries', '--restart-delay', '100ms'];
-  const third = 'echo x >> /tries/log; test "$(wc -l < /tries/log)" -ge 3';
-  await cluster.swarm(
-    'service',
-    'create',
-    '--name',
-    'third',
-    '--mode',
-    'replicated-job',
-    ...volume,
-    'busybox',
-    'sh',
-    '-c',
-    third,
-  );
-  const states = cluster.tasks('third').map(({ status }) => status.state);
-  assert.deepEqual(states, ['failed', 'failed', 'complete']);
+story(
+  'job: failed tasks are retried by the restart policy, and a job that cannot finish reports that',
+  async (cluster) => {
+    const volume = ['--mount', 'type=volume,source=tries,target=/tries', '--restart-delay', '100ms'];
+    const third = 'echo x >> /tries/log; test "$(wc -l < /tries/log)" -ge 3';
+    await cluster.swarm(
+      'service',
+      'create',
+      '--name',
+      'third',
+      '--mode',
+      'replicated-job',
+      ...volume,
+      ...['--constraint', 'node.hostname==h1'],
+      'busybox',
+      'sh',
+      '-c',
+      third,
+    );
+    const states = cluster.tasks('third').map(({ status }) => status.state);
+    assert.deepEqual(states, ['failed', 'failed', 'complete']);
 
-  const once = ['--mode', 'replicated-job', '--restart-condition', 'none'];
-  const { code, stderr } = await cluster.trySwarm(
-    'service',
-    'create',
-    '--name',
-    'never',
-    ...once,
-    'busybox',
-    'sh',
-    '-c',
-    'exit 7',
-  );
-  assert.equal(code, 1);
-  assert.match(stderr, /non-zero exit \(7\)/);
-});
+    const once = ['--mode', 'replicated-job', '--restart-condition', 'none'];
+    const { code, stderr } = await cluster.trySwarm(
+      'service',
+      'create',
+      '--name',
+      'never',
+      ...once,
+      'busybox',
+      'sh',
+      '-c',
+      'exit 7',
+    );
+    assert.equal(code, 1);
+    assert.match(stderr, /non-zero exit \(7\)/);
+  },
+);
 
 test('job: a global one runs once on each node, including one that joins later', async (t) => {
   const cluster = await Cluster.up(t, 3, 2);
@@ -89,8 +92,7 @@ test('job: a global one runs once on each node, including one that joins later',
   assert.equal(completed(cluster, 'sweep'), 3);
 });
 
-test('job: one bound to a node continues while swarmd is down there, and its end counts', async (t) => {
-  const cluster = await Cluster.up(t, 2);
+story('job: one bound to a node continues while swarmd is down there, and its end counts', async (cluster) => {
   const { lab } = cluster;
   const script = 'echo start; until test -e /go; do sleep 0.1; done; echo end';
   const create = (name: string): Promise<string> => {

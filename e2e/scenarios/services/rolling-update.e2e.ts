@@ -68,7 +68,17 @@ test('service: an image that cannot be pulled stops no task, even if the port al
         .running(name)
         .some(({ id, spec }) => !old.includes(id) && spec.container_spec.image.startsWith('busybox')),
     );
-    await cluster.swarm('service', 'update', '--image', 'busybox', '--env-add', 'VERSION=2', name);
+    await cluster.swarm(
+      'service',
+      'update',
+      '--image',
+      'busybox',
+      '--env-add',
+      'VERSION=2',
+      '--update-monitor',
+      '1s',
+      name,
+    );
     assert.equal(cluster.running(name).length, 1);
   }
 });

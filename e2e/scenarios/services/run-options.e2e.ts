@@ -1,9 +1,10 @@
 // Tier: promises
 import assert from 'node:assert/strict';
-import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { Cluster } from '../cluster.js';
+import type { Cluster } from '../cluster.js';
+import { stories } from '../stories.js';
 
+const story = stories(1);
 const LOOP = ['busybox', 'sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
 
 /** Runs a shell command in the only running container of a service. */
@@ -13,8 +14,7 @@ async function inside(cluster: Cluster, service: string, command: string): Promi
   return (await cluster.lab.must('h1', ['docker', 'exec', id, 'sh', '-c', command])).trim();
 }
 
-test('options: a service supports the options of docker run', async (t) => {
-  const cluster = await Cluster.up(t, 1);
+story('options: a service supports the options of docker run', async (cluster) => {
   await cluster.lab.must('h1', ['mkdir', '-p', '/run/lab/shared']);
   const flags = [
     ['--entrypoint', 'sh', '--init', '--read-only', '--workdir', '/var', '--user', '1000:1000', '--group', '2000'],
@@ -80,6 +80,8 @@ test('options: a service supports the options of docker run', async (t) => {
   await cluster.swarm(
     'service',
     'update',
+    '--update-monitor',
+    '1s',
     '--env-rm',
     'A',
     '--cap-add',
@@ -96,25 +98,27 @@ test('options: a service supports the options of docker run', async (t) => {
   assert.equal(await inside(cluster, 'web', 'grep -c 10.1.2.3 /etc/hosts || true'), '0');
 });
 
-test("options: a privileged task, or one with devices, runs only if the node's administrator allows it", async (t) => {
-  const cluster = await Cluster.up(t, 1);
-  await cluster.swarm('service', 'create', '-d', '--name', 'root', '--privileged', ...LOOP);
-  await cluster.swarm('service', 'create', '-d', '--name', 'tun', '--device', '/dev/zero:/dev/nil:r', ...LOOP);
-  await cluster.until('both wait and say why', () =>
-    ['root', 'tun'].every((name) =>
-      cluster.tasks(name).some(({ status }) => status.state === 'pending' && /allow/.test(status.err)),
-    ),
-  );
-  await cluster.lab.kill('h1', 'swarmd', 'SIGTERM');
-  await cluster.lab.startSwarmd('h1', ['--allow', 'privileged,devices']);
-  await cluster.until('the one with a device runs', () => cluster.running('tun').length === 1);
-  assert.equal(await inside(cluster, 'tun', 'head -c 3 /dev/nil | wc -c'), '3');
-  // Checks only the request to the engine. This machine may be a container itself, and unable to start such a
-  // container.
-  await cluster.until('the engine was asked for the other', () =>
-    cluster.tasks('root').some(({ status }) => status.container_status !== null),
-  );
-  const [container] = await cluster.containers('h1', 'root');
-  const { HostConfig } = await cluster.engine('h1').getContainer(must(container, 'a container of root').id).inspect();
-  assert.equal(HostConfig.Privileged, true);
-});
+story(
+  "options: a privileged task, or one with devices, runs only if the node's administrator allows it",
+  async (cluster) => {
+    await cluster.swarm('service', 'create', '-d', '--name', 'root', '--privileged', ...LOOP);
+    await cluster.swarm('service', 'create', '-d', '--name', 'tun', '--device', '/dev/zero:/dev/nil:r', ...LOOP);
+    await cluster.until('both wait and say why', () =>
+      ['root', 'tun'].every((name) =>
+        cluster.tasks(name).some(({ status }) => status.state === 'pending' && /allow/.test(status.err)),
+      ),
+    );
+    await cluster.lab.kill('h1', 'swarmd', 'SIGTERM');
+    await cluster.lab.startSwarmd('h1', ['--allow', 'privileged,devices']);
+    await cluster.until('the one with a device runs', () => cluster.running('tun').length === 1);
+    assert.equal(await inside(cluster, 'tun', 'head -c 3 /dev/nil | wc -c'), '3');
+    // Checks only the request to the engine. This machine may be a container itself, and unable to start such a
+    // container.
+    await cluster.until('the engine was asked for the other', () =>
+      cluster.tasks('root').some(({ status }) => status.container_status !== null),
+    );
+    const [container] = await cluster.containers('h1', 'root');
+    const { HostConfig } = await cluster.engine('h1').getContainer(must(container, 'a container of root').id).inspect();
+    assert.equal(HostConfig.Privileged, true);
+  },
+);

@@ -1,12 +1,12 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
-import test from 'node:test';
 import { until } from '../../lab/run.js';
-import { Cluster } from '../cluster.js';
+import { stories } from '../stories.js';
 
-test('service: logs of all tasks are merged and followed, and each line names its task', async (t) => {
-  const cluster = await Cluster.up(t, 2);
+const story = stories(2);
+
+story('service: logs of all tasks are merged and followed, and each line names its task', async (cluster, t) => {
   const say = ['sh', '-c', 'trap "exit 0" TERM; echo hello; sleep 100000 & wait'];
   await cluster.swarm('service', 'create', '--name', 'web', '--replicas', '4', 'busybox', ...say);
   let lines: string[] = [];
@@ -33,8 +33,7 @@ test('service: logs of all tasks are merged and followed, and each line names it
   assert.deepEqual(seen, Array<string>(5).fill('hello'));
 });
 
-test('service: a port in host mode is reachable on each host with a task', async (t) => {
-  const cluster = await Cluster.up(t, 2);
+story('service: a port in host mode is reachable on each host with a task', async (cluster) => {
   const page = ['sh', '-c', 'hostname > /tmp/index.html; exec httpd -f -p 8000 -h /tmp'];
   const port = ['--publish', 'mode=host,target=8000,published=8080', '--stop-grace-period', '1s'];
   await cluster.swarm('service', 'create', '--name', 'web', '--mode', 'global', ...port, 'busybox', ...page);
@@ -47,30 +46,31 @@ test('service: a port in host mode is reachable on each host with a task', async
   assert.match(await cluster.swarm('service', 'ps', 'web'), /\*:8080->8000\/tcp/);
 });
 
-test('service: two tasks with the same host port never share a host, and a waiting one shows the reason', async (t) => {
-  const cluster = await Cluster.up(t, 1);
-  const port = ['--publish', 'mode=host,target=80,published=8080'];
-  await cluster.swarm(
-    'service',
-    'create',
-    '-d',
-    '--name',
-    'web',
-    '--replicas',
-    '2',
-    ...port,
-    'busybox',
-    'sleep',
-    '100000',
-  );
-  await cluster.until('one runs and one waits with a reason', () => {
-    const waiting = cluster.tasks('web').find((task) => task.status.state === 'pending');
-    return cluster.running('web').length === 1 && /port/.test(`${waiting?.status.err} ${waiting?.status.message}`);
-  });
-});
+story(
+  'service: two tasks with the same host port never share a host, and a waiting one shows the reason',
+  async (cluster) => {
+    const port = ['--publish', 'mode=host,target=80,published=8080', '--stop-grace-period', '1s'];
+    await cluster.swarm(
+      'service',
+      'create',
+      '-d',
+      '--name',
+      'web',
+      '--replicas',
+      '3',
+      ...port,
+      'busybox',
+      'sleep',
+      '100000',
+    );
+    await cluster.until('two run and one waits with a reason', () => {
+      const waiting = cluster.tasks('web').find((task) => task.status.state === 'pending');
+      return cluster.running('web').length === 2 && /port/.test(`${waiting?.status.err} ${waiting?.status.message}`);
+    });
+  },
+);
 
-test('service: `service ps` shows the error of a failed pull', async (t) => {
-  const cluster = await Cluster.up(t, 1);
+story('service: `service ps` shows the error of a failed pull', async (cluster) => {
   const once = ['--restart-condition', 'none'];
   const { code } = await cluster.trySwarm('service', 'create', '--name', 'web', ...once, '127.0.0.1:9/none:1', 'true');
   assert.equal(code, 1);
@@ -80,9 +80,8 @@ test('service: `service ps` shows the error of a failed pull', async (t) => {
   );
 });
 
-test('service: removing one stops its containers', async (t) => {
-  const cluster = await Cluster.up(t, 1);
-  const flags = ['--name', 'web', '--replicas', '2', '--stop-grace-period', '1s'];
+story('service: removing one stops its containers', async (cluster, t) => {
+  const flags = ['--name', 'web', '--replicas', '2', '--stop-grace-period', '1s', '--constraint', 'node.hostname==h1'];
   await cluster.swarm('service', 'create', ...flags, 'busybox', 'sleep', '100000');
   const events = cluster.lab.start('h1', ['docker', 'events', '--filter', 'event=die', '--format', '{{.Actor.ID}}']);
   t.after(() => events.kill('SIGKILL'));

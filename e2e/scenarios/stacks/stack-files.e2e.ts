@@ -1,13 +1,12 @@
 // Tier: main
 import assert from 'node:assert/strict';
-import test from 'node:test';
-import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { stories } from '../stories.js';
 
+const story = stories(2);
 const SLEEP = 'sh -c \'trap "exit 0" TERM; sleep 100000 & wait\'';
 
-test('stack: an invalid file is refused with file, line and column, and nothing is created', async (t) => {
-  const cluster = await Cluster.up(t, 1);
+story('stack: an invalid file is refused with file, line and column, and nothing is created', async (cluster, t) => {
   const write = folder(t);
   const good = ['services:', '  fine:', '    image: busybox'];
   const cases: [string, string, RegExp][] = [
@@ -32,8 +31,7 @@ test('stack: an invalid file is refused with file, line and column, and nothing 
   assert.equal(await cluster.swarm('service', 'ls', '-q'), '');
 });
 
-test('stack: deploy, deploy again, change, prune, remove', async (t) => {
-  const cluster = await Cluster.up(t, 2);
+story('stack: deploy, deploy again, change, prune, remove', async (cluster, t) => {
   const write = folder(t);
   const web = ['  web:', '    image: busybox', `    command: ${SLEEP}`, '    deploy: {replicas: 2}'];
   const job = ['  job:', '    image: busybox', `    command: ${SLEEP}`, '    environment: {PACE: "1"}'];

@@ -4,7 +4,9 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { stories } from '../stories.js';
 
+const story = stories(1);
 const SLEEP = 'sh -c \'trap "exit 0" TERM; sleep 100000 & wait\'';
 
 test('stack: with depends_on, tasks start only when their dependencies are healthy or complete', async (t) => {
@@ -80,8 +82,7 @@ test('stack: with depends_on, tasks start only when their dependencies are healt
   assert.equal(left, 0);
 });
 
-test('stack: a plan shows what would change, restart and not fit, and changes nothing', async (t) => {
-  const cluster = await Cluster.up(t, 1);
+story('stack: a plan shows what would change, restart and not fit, and changes nothing', async (cluster, t) => {
   const write = folder(t);
   const file = (...lines: string[]): string =>
     write('shop.yml', 'services:', '  web:', '    image: busybox', `    command: ${SLEEP}`, ...lines);
@@ -107,72 +108,77 @@ test('stack: a plan shows what would change, restart and not fit, and changes no
   assert.ok(running.every(({ spec }) => spec.container_spec.env.includes('COLOUR=green')));
 });
 
-test('stack: a changed config or secret is a new version, and the previous one stays for a rollback', async (t) => {
-  const cluster = await Cluster.up(t, 1);
-  const write = folder(t);
-  const path = write(
-    'shop.yml',
-    'services:',
-    '  web:',
-    '    image: busybox',
-    `    command: ${SLEEP}`,
-    '    configs: [page]',
-    '    secrets: [{source: key, target: api-key, mode: 0400}]',
-    'configs:',
-    '  page: {file: ./page.html}',
-    'secrets:',
-    '  key: {environment: API_KEY}',
-  );
-  const deploy = async (page: string, key: string): Promise<void> => {
-    write('page.html', page);
-    await cluster.lab.must('h1', ['env', `API_KEY=${key}`, 'swarm', 'stack', 'deploy', '-c', path, 'shop']);
-    await cluster.caughtUp();
-  };
-  const inside = async (command: string): Promise<string> => {
-    const [container] = (await cluster.containers('h1', 'shop_web')).filter(({ running }) => running);
-    return (
-      await cluster.lab.must('h1', ['docker', 'exec', must(container, 'a container').id, 'sh', '-c', command])
-    ).trim();
-  };
-  const names = async (kind: string): Promise<string[]> =>
-    (await cluster.swarm(kind, 'ls', '--format', '{{.Name}}')).trim().split('\n').sort();
-
-  await deploy('one', 'k1');
-  assert.equal(await inside('cat /page /run/secrets/api-key'), 'one\nk1');
-  const task = cluster.running('shop_web')[0]?.id;
-  await deploy('one', 'k1');
-  assert.equal(cluster.running('shop_web')[0]?.id, task, 'nothing has changed');
-
-  await deploy('two', 'k1');
-  assert.equal(await inside('cat /page /run/secrets/api-key'), 'two\nk1');
-  assert.equal((await names('config')).length, 2, 'the last version is kept');
-  assert.deepEqual(await names('secret'), ['shop_key']);
-  await cluster.swarm('service', 'rollback', 'shop_web');
-  assert.equal(await inside('cat /page'), 'one');
-
-  await deploy('three', 'k2');
-  assert.equal(await inside('cat /page /run/secrets/api-key'), 'three\nk2');
-  await deploy('four', 'k2');
-  assert.equal(await inside('cat /page'), 'four');
-  assert.equal((await names('config')).length, 4, 'kept revisions have them all');
-  await cluster.swarm('stack', 'rm', 'shop');
-  assert.deepEqual([await names('config'), await names('secret')], [[''], ['']]);
-});
-
-test('stack: a published port can move to another service, even while the first one may roll back', async (t) => {
-  const cluster = await Cluster.up(t, 1);
-  const write = folder(t);
-  const file = (web: string, ...more: string[]): string =>
-    write(
+story(
+  'stack: a changed config or secret is a new version, and the previous one stays for a rollback',
+  async (cluster, t) => {
+    const write = folder(t);
+    const path = write(
       'shop.yml',
       'services:',
-      `  app: {image: busybox, command: ${SLEEP}${web === '' ? ', environment: {A: "1"}' : ''}}`,
-      `  web: {image: busybox, command: ${SLEEP}${web}, deploy: {update_config: {failure_action: rollback, monitor: 1s}}}`,
-      ...more,
+      '  web:',
+      '    image: busybox',
+      `    command: ${SLEEP}`,
+      '    deploy: {update_config: {monitor: 1s}, rollback_config: {monitor: 1s}}',
+      '    configs: [page]',
+      '    secrets: [{source: key, target: api-key, mode: 0400}]',
+      'configs:',
+      '  page: {file: ./page.html}',
+      'secrets:',
+      '  key: {environment: API_KEY}',
     );
-  await cluster.swarm('stack', 'deploy', '-c', file(', ports: ["8100:80"]'), 'shop');
-  const proxy = `  a-proxy: {image: busybox, command: ${SLEEP}, ports: ["8100:80"]}`;
-  await cluster.swarm('stack', 'deploy', '-c', file('', proxy), 'shop');
-  const ports = (name: string) => cluster.service(name).endpoint?.ports.map((port) => port.published_port);
-  assert.deepEqual([ports('shop_web'), ports('shop_a-proxy')], [[], [8100]]);
-});
+    const deploy = async (page: string, key: string): Promise<void> => {
+      write('page.html', page);
+      await cluster.lab.must('h1', ['env', `API_KEY=${key}`, 'swarm', 'stack', 'deploy', '-c', path, 'shop']);
+      await cluster.caughtUp();
+    };
+    const inside = async (command: string): Promise<string> => {
+      const [container] = (await cluster.containers('h1', 'shop_web')).filter(({ running }) => running);
+      return (
+        await cluster.lab.must('h1', ['docker', 'exec', must(container, 'a container').id, 'sh', '-c', command])
+      ).trim();
+    };
+    const names = async (kind: string): Promise<string[]> =>
+      (await cluster.swarm(kind, 'ls', '--format', '{{.Name}}')).trim().split('\n').sort();
+
+    await deploy('one', 'k1');
+    assert.equal(await inside('cat /page /run/secrets/api-key'), 'one\nk1');
+    const task = cluster.running('shop_web')[0]?.id;
+    await deploy('one', 'k1');
+    assert.equal(cluster.running('shop_web')[0]?.id, task, 'nothing has changed');
+
+    await deploy('two', 'k1');
+    assert.equal(await inside('cat /page /run/secrets/api-key'), 'two\nk1');
+    assert.equal((await names('config')).length, 2, 'the last version is kept');
+    assert.deepEqual(await names('secret'), ['shop_key']);
+    await cluster.swarm('service', 'rollback', 'shop_web');
+    assert.equal(await inside('cat /page'), 'one');
+
+    await deploy('three', 'k2');
+    assert.equal(await inside('cat /page /run/secrets/api-key'), 'three\nk2');
+    await deploy('four', 'k2');
+    assert.equal(await inside('cat /page'), 'four');
+    assert.equal((await names('config')).length, 4, 'kept revisions have them all');
+    await cluster.swarm('stack', 'rm', 'shop');
+    assert.deepEqual([await names('config'), await names('secret')], [[''], ['']]);
+  },
+);
+
+story(
+  'stack: a published port can move to another service, even while the first one may roll back',
+  async (cluster, t) => {
+    const write = folder(t);
+    const file = (web: string, ...more: string[]): string =>
+      write(
+        'shop.yml',
+        'services:',
+        `  app: {image: busybox, deploy: {update_config: {monitor: 1s}}, command: ${SLEEP}${web === '' ? ', environment: {A: "1"}' : ''}}`,
+        `  web: {image: busybox, command: ${SLEEP}${web}, deploy: {update_config: {failure_action: rollback, monitor: 1s}}}`,
+        ...more,
+      );
+    await cluster.swarm('stack', 'deploy', '-c', file(', ports: ["8100:80"]'), 'shop');
+    const proxy = `  a-proxy: {image: busybox, command: ${SLEEP}, ports: ["8100:80"]}`;
+    await cluster.swarm('stack', 'deploy', '-c', file('', proxy), 'shop');
+    const ports = (name: string) => cluster.service(name).endpoint?.ports.map((port) => port.published_port);
+    assert.deepEqual([ports('shop_web'), ports('shop_a-proxy')], [[], [8100]]);
+  },
+);
