@@ -5,6 +5,7 @@
  * 1. Users work while all kinds of faults occur.
  * 2. The faults end. The stack must heal by itself, and services that cannot work are repaired.
  * 3. After some time without changes, everything must run as requested.
+ * 4. A service gets a route while its task is outdated, which none is at rest. The proxies must follow.
  */
 import { must } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
@@ -17,7 +18,7 @@ import { Cluster } from './cluster.js';
 import { Faults } from './faults.js';
 import { NodeCalls } from './host/node-calls.js';
 import { checkAddresses } from './rules/addresses.js';
-import { checkClaims } from './rules/routes.js';
+import { checkClaims, checkRoutes } from './rules/routes.js';
 import { checkAtRest } from './rules/at-rest.js';
 import { NodeRules } from './rules/nodes.js';
 import { ReleaseRules } from './rules/releases.js';
@@ -29,6 +30,7 @@ import { DataOwner } from './users/data-owner.js';
 import { Database } from './users/database.js';
 import { HostAdmin } from './users/host-admin.js';
 import { ReleaseTeam } from './users/release-team.js';
+import { createSite, routeSite } from './users/site-owner.js';
 import { Specs } from './users/specs.js';
 import { Workload } from './users/workload.js';
 
@@ -140,6 +142,7 @@ class World {
       team.shipGood(this.#leader());
     }
     await this.#until(QUIET, () => this.#checkAtRest(), team);
+    if (!team) await this.#addRoute(); // the stack publishes port 443, which rules out routes
     trace(`all is well after ${this.#cluster.view.index} entries`);
   }
 
@@ -155,6 +158,13 @@ class World {
     if (!this.#team || !this.around.dice.chance(800)) return;
     this.#team.shipGood(this.#leader());
     await this.#pass(12_000);
+  }
+  async #addRoute(): Promise<void> {
+    const cluster = this.#cluster;
+    createSite(this.#leader(), this.around);
+    await this.#until(0, () => this.#checkAtRest());
+    routeSite(this.#leader(), this.around);
+    await this.#until(0, () => cluster.members.forEach((host) => checkRoutes(host, cluster.view)));
   }
   #act(): void {
     const { dice } = this.around;

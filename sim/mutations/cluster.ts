@@ -131,6 +131,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
     seed: 2,
   },
   {
+    title: 'does not tell proxies of the tasks of a new route',
+    file: 'manager/sessions/networks/projection.ts',
+    find: 'mayReroute || (old && changesStandby(old, service))',
+    replace: 'old && changesStandby(old, service)',
+    rules: ['routes as stored'],
+    seed: 3,
+  },
+  {
     title: 'gives proxies tasks that do not serve',
     file: 'manager/sessions/networks/route-records.ts',
     find: 'isServing(task, view)',

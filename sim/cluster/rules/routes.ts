@@ -17,7 +17,7 @@ export function checkClaims({ events }: Commit, view: StoreView): void {
   }
 }
 
-/** At rest. */
+/** Holds once no task starts or stops any more. */
 export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void {
   const routed = [...view.services.values()].filter(({ spec }) => spec.routes.length > 0);
   const wanted = routed.flatMap(({ id, spec }) => [

@@ -28,13 +28,14 @@ export const IMAGES: Record<string, ImageBehaviour> = {
 };
 export const SOUND = ['good:1', 'good:2', 'good:3', 'slow:1', 'stubborn:1'];
 /** An image that no node has. */
-const MISSING = 'missing:1';
+export const MISSING = 'missing:1';
 const SECOND = 1e9;
 /** For how long a task may take to stop. */
 export const GRACE: Millis = 2_000;
 const OFTEN = '* * * * *';
 /** Does not run again before the end of the simulation. */
 export const SELDOM = '@yearly';
+export const SITE = 'site';
 /** Services share these, so that jobs and later services meet the data of others. */
 export const PER_SLOT = 'part-{{.Task.Slot}}';
 const VOLUMES = [

@@ -10,9 +10,9 @@ import { codec } from '../../../proto/messages.js';
 import type { Service } from '../../../proto/types.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask } from './ask.js';
-import { DATABASE, hasHostPort, inShort, nodesIn, SELDOM, SOUND, type Specs } from './specs.js';
+import { DATABASE, hasHostPort, inShort, nodesIn, SELDOM, SITE, SOUND, type Specs } from './specs.js';
 
-const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
+export const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 
 export class Workload {
   readonly #around: Surroundings;
@@ -74,6 +74,8 @@ export class Workload {
   }
 }
 
-/** Those of the stack belong to release-team.ts, and the database to database.ts. */
+/** Those of the stack belong to release-team.ts, the database to database.ts, and the site to site-owner.ts. */
 const singleServices = ({ probe }: Manager): Service[] =>
-  [...probe.store.view.services.values()].filter(({ spec }) => !(STACK_LABEL in spec.labels) && spec.name !== DATABASE);
+  [...probe.store.view.services.values()].filter(
+    ({ spec }) => !(STACK_LABEL in spec.labels) && ![DATABASE, SITE].includes(spec.name),
+  );
