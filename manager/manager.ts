@@ -18,6 +18,7 @@ import { StoredSignIns } from './access/stored-sign-ins.js';
 import { serveAgents, type AgentSide } from './agent-side.js';
 import { Contact } from './alerts/contact.js';
 import { Sightings } from './alerts/sightings.js';
+import { guardingPasswords } from './backups/password-guard.js';
 import { Autolock } from './autolock.js';
 import { rootsOf } from './ca/cluster.js';
 import { nodeCaHandlers, renewOwnCertificate } from './ca/node-ca.js';
@@ -115,7 +116,7 @@ export class Manager {
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
-    const callNode = options.callNode ?? nodeCalls({ dial, view, clock });
+    const callNode = guardingPasswords(store, options.callNode ?? nodeCalls({ dial, view, clock }));
     const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
     const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();

@@ -17,7 +17,15 @@ export const backupRuns = {
   ),
   BACKUP_OVERTIME: row('the {work} has not ended within {limit}', 'DEADLINE_EXCEEDED'),
   TARGET_NO_NODE: row(
-    'no node can reach the backup target: none is ready and runs this version of swarm-ts',
+    'no manager can reach the backup target: none is ready and runs this version of swarm-ts',
     'UNAVAILABLE',
+  ),
+  TARGET_RESERVED: row(
+    '{why}, so the worker {node} does not get its password. Use a manager, or give the managers and the volumes targets with different passwords',
+    'FAILED_PRECONDITION',
+  ),
+  TARGET_SHARED: row(
+    "the managers' backups in {name} would have a password that workers have got, or need for volumes. Give the managers a target of their own, with a new password",
+    'FAILED_PRECONDITION',
   ),
 };

@@ -102,7 +102,10 @@ test('backup: only the first run creates the repository, until the user allows i
   const world = await BackupWorld.withDatabase();
   await world.backUp();
   world.nodes.repositories.clear();
-  assert.equal(await world.backUp(), 'failed: repository c/data not found');
+  assert.equal(
+    await world.backUp(),
+    'failed: there is no repository at c/data. Check the address, and that its disk is mounted',
+  );
   await world.answer(world.targets.check({ ref: 'vault', node: '', init: true }, NEVER));
   assert.match(await world.backUp(), /^succeeded/);
   assert.equal(world.cluster.volume().backup_status.failure, '');

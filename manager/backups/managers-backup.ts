@@ -3,16 +3,19 @@
  *
  * - Owns: `managers_status` of a target.
  * - Watches: targets.
- * - Writes: that field.
+ * - Writes: that field; `password_known_to`, where an older version has not recorded it.
  * - Never: sends the state to another node than the leader's own, since it has all secrets.
  */
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Pieces } from '../../lib/pieces.js';
+import { PASSWORDS_LEVEL } from '../../model/features/table.js';
 import type { Repository } from '../../model/volume/calls/backup.js';
 import { MANAGERS } from '../../model/volume/repository.js';
+import { passwordKnownTo } from '../../model/volume/target-passwords.js';
 import type { BackupStatus, BackupTarget } from '../../proto/types.js';
+import { clusterLevel } from '../features/levels.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreEvent } from '../store/types.js';
 import { shownNode } from '../volumes/find.js';
@@ -117,10 +120,12 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
   }
 
   #note(id: string, change: (status: BackupStatus) => BackupStatus): Promise<void> {
-    return this.options.store.update(({ backupTargets }) => {
-      const target = backupTargets.get(id);
+    return this.options.store.update((view) => {
+      const target = view.backupTargets.get(id);
       if (!target) return [];
-      const object = { ...target, managers_status: change(target.managers_status) };
+      // The volumes that tell who knows the password of an older target may go, and others may come.
+      const password_known_to = clusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : passwordKnownTo(view, target);
+      const object = { ...target, managers_status: change(target.managers_status), password_known_to };
       return [{ action: 'update', kind: 'backup_target', object }];
     });
   }

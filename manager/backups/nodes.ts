@@ -5,6 +5,7 @@ import { VOLUMES_LEVEL } from '../../model/features/table.js';
 import { isWanted } from '../../model/task/state.js';
 import { bindingsOf } from '../../model/volume/binding.js';
 import { copyOn } from '../../model/volume/copies.js';
+import { hasStore, reservedFor } from '../../model/volume/target-passwords.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { fitsPlacement } from '../../model/service/placement.js';
@@ -26,7 +27,10 @@ const runsRestic = (node: Node): boolean => node.status.state === 'ready' && nod
 /** Returns a node to read a target: the preferred one, or else a manager, which has the credentials anyway. */
 export function nodeForTarget(view: StoreView, preferred = ''): Node {
   const rank = (node: Node): number[] => [Number(node.id !== preferred), Number(!node.manager_status)];
-  const node = first([...view.nodes.values()].filter(runsRestic), rank);
+  const node = first(
+    [...view.nodes.values()].filter((each) => runsRestic(each) && (each.id === preferred || hasStore(each))),
+    rank,
+  );
   if (!node) throw swarmError('TARGET_NO_NODE', {});
   return node;
 }
@@ -97,7 +101,9 @@ export function nodeForRestore(view: StoreView, volume: Volume): Node {
     (node.id === settled ? [volume] : group).map((each) => whyUnfit(view, each, node)).find((why) => why !== undefined);
   const candidates = [...view.nodes.values()].filter(({ id }) => settled === undefined || id === settled);
   const tasks = group.flatMap((each) => claimsOn(view, each).map(({ task }) => task));
+  const isForManagers = group.some((each) => needsReservedPassword(view, each));
   const rank = ({ id }: Node): number[] => [
+    Number(isForManagers && !hasStore(view.nodes.get(id))),
     tasks.filter((task) => !fitsOn(view, task, id)).length,
     group.filter((each) => copyOn(each, id)).length,
     [...view.tasks.byNode(id)].filter(isWanted).length,
@@ -107,6 +113,11 @@ export function nodeForRestore(view: StoreView, volume: Volume): Node {
   if (node) return node;
   const reasons = someOf(candidates.flatMap((each) => whyNot(each) ?? []).sort());
   throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: `no node can take it (${reasons})` });
+}
+
+function needsReservedPassword(view: StoreView, { policy, backup_status: status }: Volume): boolean {
+  const target = view.backupTargets.byName(status.restored?.target ?? policy.backup?.target ?? '');
+  return target !== undefined && reservedFor(view, target) !== undefined;
 }
 
 /** Returns the node on which the true copy is after the operation that runs. */

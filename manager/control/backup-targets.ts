@@ -1,4 +1,4 @@
-import { swarmError } from '../../lib/errors.js';
+import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { plural } from '../../lib/format.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -9,10 +9,13 @@ import type { CheckBackupTargetRequest } from '../../proto/gen/swarm/v1/CheckBac
 import type { CreateBackupTargetRequest } from '../../proto/gen/swarm/v1/CreateBackupTargetRequest.js';
 import type { UpdateBackupTargetRequest } from '../../proto/gen/swarm/v1/UpdateBackupTargetRequest.js';
 import { knownFeatures } from '../../model/features/features.js';
+import { MANAGERS } from '../../model/volume/repository.js';
+import { hasStore, holdsManagers } from '../../model/volume/target-passwords.js';
 import { makeBackupTarget, sameMessage } from '../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../proto/types.js';
 import { withStatus } from '../backups/backup.js';
 import { nodeForTarget } from '../backups/nodes.js';
+import { addressOf, ownRepository } from '../backups/repository.js';
 import { checkAvailable } from '../features/levels.js';
 import { nodeName, resolveBackupTarget, resolveNode } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
@@ -21,9 +24,10 @@ import { updated } from '../volumes/operation.js';
 import { shownTarget } from './redact.js';
 import { checkBackupTarget } from './validate/backup-target.js';
 import { checkCount, invalid } from './validate/problem.js';
+import { withPasswordChecked } from './validate/target-password.js';
 import { assertVersion } from './versions.js';
 
-type Tested = Omit<BackupTargetResponse, 'target'>;
+type Tested = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
 
 /** Serves the users' requests about backup targets. Credentials are stored only after a node has used them. */
 export class BackupTargetApi {
@@ -53,8 +57,11 @@ export class BackupTargetApi {
     checkBackupTarget(object.spec);
     checkCount('backup targets', [...view.backupTargets.values(), object], limits.backup_targets_max);
     if (view.backupTargets.byName(name)) throw swarmError('NAME_CONFLICT', { kind: 'backup target', name });
-    const tested = await this.#test(object.spec, { node, create: true }, signal);
-    await this.#store.update(() => [{ action: 'create', kind: 'backup_target', object }]);
+    withPasswordChecked(view, object);
+    const { onWorker, ...tested } = await this.#test(object.spec, { node, create: true }, signal);
+    await this.#store.update((view) => [
+      { action: 'create', kind: 'backup_target', object: withPasswordChecked(view, object, onWorker) },
+    ]);
     return { ...tested, target: this.get(object.id) };
   }
 
@@ -64,22 +71,46 @@ export class BackupTargetApi {
     const spec = withCredentials(makeBackupTarget({ spec: request.spec }).spec, old.spec);
     if (spec.name !== old.spec.name) throw invalid('name of a backup target', spec.name, 'it cannot be changed');
     checkBackupTarget(spec);
-    const tested = sameMessage(accessOf(spec), accessOf(old.spec))
-      ? { warnings: [], node: '' }
+    withPasswordChecked(this.#store.view, { ...old, spec });
+    const { onWorker, ...tested } = sameMessage(accessOf(spec), accessOf(old.spec))
+      ? { warnings: [], node: '', onWorker: false }
       : await this.#test(spec, { node: request.node, create: spec.address !== old.spec.address }, signal);
     await this.#store.update((view) => {
       const stored = resolveBackupTarget(view, old.id);
       if (!sameMessage(stored.spec, old.spec)) assertVersion(stored, request.version, 'backup_target');
-      return [changed({ ...stored, spec })];
+      return [changed(withPasswordChecked(view, { ...stored, spec }, onWorker))];
     });
     return { ...tested, target: this.get(old.id) };
   }
 
   async check({ ref, node, init }: CheckBackupTargetRequest, signal: AbortSignal): Promise<BackupTargetResponse> {
-    const { id, spec } = resolveBackupTarget(this.#store.view, ref);
+    const target = resolveBackupTarget(this.#store.view, ref);
+    const { id, spec } = target;
     const tested = await this.#test(spec, { node, create: init }, signal);
+    const left = !tested.onWorker && spec.managers_schedule === '' && holdsManagers(target);
+    const warnings = [...tested.warnings, ...(left ? await this.#forgetManagers(target, signal) : [])];
     if (init) await this.#forgetRepositories(id);
-    return { ...tested, target: this.get(id) };
+    return { warnings, node: tested.node, target: this.get(id) };
+  }
+  /** Frees the password for volumes, if the user has deleted the managers' backups. Returns warnings. */
+  async #forgetManagers(target: BackupTarget, signal: AbortSignal): Promise<string[]> {
+    const { view } = this.#store;
+    const repository = ownRepository(view, target, MANAGERS);
+    try {
+      await this.#callNode(nodeForTarget(view).id, 'backup-list', { repository }, { signal });
+      return [`old backups of the managers are still in ${addressOf(repository)}`];
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!hasCode(error, 'REPOSITORY_MISSING'))
+        return [`cannot look for backups of the managers: ${messageOf(error)}`];
+    }
+    await this.#store.update((view) => {
+      const stored = resolveBackupTarget(view, target.id);
+      return sameMessage(stored.spec, target.spec)
+        ? [changed(makeBackupTarget({ ...stored, managers_status: {} }))]
+        : [];
+    });
+    return [];
   }
   /** Lets the next backup of each volume count as its first, which may create the repository. */
   async #forgetRepositories(id: string): Promise<void> {
@@ -116,7 +147,7 @@ export class BackupTargetApi {
     const { view } = this.#store;
     const node = ref === '' ? nodeForTarget(view) : resolveNode(view, ref);
     const { warnings } = await this.#callNode(node.id, 'target-check', { target, create }, { signal });
-    return { warnings, node: nodeName(node) };
+    return { warnings, node: nodeName(node), onWorker: !hasStore(node) };
   }
 }
 

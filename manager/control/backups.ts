@@ -5,6 +5,7 @@ import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
 import type { Repository } from '../../model/volume/calls/backup.js';
 import { MANAGERS, type RepositoryName } from '../../model/volume/repository.js';
+import { reservedFor } from '../../model/volume/target-passwords.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
 import type { ListBackupsRequest } from '../../proto/gen/swarm/v1/ListBackupsRequest.js';
@@ -91,7 +92,9 @@ export class BackupApi {
     const volume = request.ref === '' ? undefined : findVolume(view, request.ref);
     const volumeId = volume?.id ?? request.ref;
     const target = targetFor(view, volume, request.target);
-    const { id: nodeId } = nodeForTarget(view, volume?.node_id);
+    // Everybody may list, so a worker gets only keys that it needs anyway. Perhaps no manager reaches its target.
+    const isItsOwn = volume?.in_use && volume.policy.backup?.target === target.spec.name && !reservedFor(view, target);
+    const { id: nodeId } = nodeForTarget(view, isItsOwn ? volume.node_id : '');
     const cluster = request.cluster_id || (volume && request.target === '' ? clusterIdOf(view) : '');
     const own = { target: target.spec, clusterId: cluster, volumeId };
     const isKnown = volume !== undefined && cluster !== '' && !isNew(volume.backup_status, own);
@@ -104,13 +107,13 @@ export class BackupApi {
     const repositories: BackupRepository[] = [];
     const readSome = async (): Promise<void> => {
       for (let name = waiting.shift(); name; name = waiting.shift())
-        repositories.push(await this.#read({ ...name, target: target.spec }, nodeId, signal));
+        repositories.push(...(await this.#read({ ...name, target: target.spec }, nodeId, signal)));
     };
     await Promise.all(Array.from({ length: limits.backup_lists_max }, readSome));
     return { repositories };
   }
   /** One repository that cannot be read must not hide the others. */
-  async #read(repository: Repository, nodeId: string, signal: AbortSignal): Promise<BackupRepository> {
+  async #read(repository: Repository, nodeId: string, signal: AbortSignal): Promise<BackupRepository[]> {
     const place = { cluster_id: repository.clusterId, volume_id: repository.volumeId, address: addressOf(repository) };
     try {
       const found = await this.#options.callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
@@ -122,10 +125,13 @@ export class BackupApi {
         node,
         suspect,
       }));
-      return { ...place, backups, err: '' };
+      return [{ ...place, backups, err: '' }];
     } catch (error) {
       signal.throwIfAborted();
-      return { ...place, backups: [], err: messageOf(error) };
+      // The index still has the managers' backups after a user has deleted them, to free the target for volumes.
+      const isEnded = repository.volumeId === MANAGERS && repository.target.managers_schedule === '';
+      if (isEnded && hasCode(error, 'REPOSITORY_MISSING')) return [];
+      return [{ ...place, backups: [], err: messageOf(error) }];
     }
   }
 

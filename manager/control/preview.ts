@@ -23,7 +23,7 @@ import { checkPorts } from './validate/ports.js';
 import { ofService, problem } from './validate/problem.js';
 import { checkSites } from './validate/routes.js';
 import { validateSelf } from './validate/service-spec.js';
-import { checkTargetsExist } from './validate/volumes.js';
+import { checkTargets } from './validate/volumes.js';
 
 /**
  * Predicts the effect of the specifications. It refuses them as applying them would. But secrets, configs and networks
@@ -49,7 +49,7 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
     const checked = named(asked, () => {
       const spec = withAllRoutes(asked);
       validateSelf(spec);
-      checkTargetsExist(view, spec);
+      checkTargets(view, spec);
       const withIds = withStoredIds(view, spec);
       checkAttachable(view, withIds);
       return withIds;

@@ -49,6 +49,7 @@ export const FEATURES: readonly Feature[] = [
     marks: ['VolumeOperation.accept', 'BackupVolumeRequest.accept'],
   },
   { name: 'the record of outages', level: 9, marks: ['Cluster.last_outage'] },
+  { name: 'the record of who knows the password of a target', level: 9, marks: ['BackupTarget.password_known_to'] },
   { name: 'the timeout of a route', level: 9, marks: ['Route.idle_timeout'] },
   { name: '--rollback-within', level: 9, marks: ['DeployStackRequest.rollback_within'] },
   {
@@ -86,3 +87,5 @@ export const OUTAGES_LEVEL = 9;
 export const FAULTS_LEVEL = 9;
 /** From this level on, a task says whether the role `deploy` has caused it, and its node checks such a task. */
 export const CONFINEMENT_LEVEL = 9;
+/** From this level on, the store records whether workers have got the password of a backup target. */
+export const PASSWORDS_LEVEL = 9;

@@ -47,6 +47,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   backup_suspect: 'the last backup of a volume is empty, or much smaller than the last good one',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
+  backup_password_shared: "the managers' backups have a password that workers get, or need for volumes",
   network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,
 };
 

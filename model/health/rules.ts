@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../lib/group-by.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
-import type { Node, Volume } from '../../proto/types.js';
+import type { BackupTarget, Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
@@ -25,6 +25,7 @@ import {
   type StackState,
 } from './releases.js';
 import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
+import { sharedPassword } from './shared-password.js';
 import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
@@ -81,6 +82,10 @@ const BACKUP_RULES = [
   { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
 ] as const satisfies readonly Rule<BackupState>[];
 
+const TARGET_RULES = [
+  { code: 'backup_password_shared', topic: 'password', severity: 'warning', waits: 20, find: sharedPassword },
+] as const satisfies readonly Rule<BackupTarget>[];
+
 const NETWORK_RULES = [
   { code: 'network_full', topic: 'addresses', severity: 'warning', waits: 20, find: networkFull },
 ] as const satisfies readonly Rule<NetworkUse>[];
@@ -90,7 +95,7 @@ export const RULES = {
   services: SERVICE_RULES,
   stacks: STACK_RULES,
   volumes: VOLUME_RULES,
-  backups: BACKUP_RULES,
+  backups: [...BACKUP_RULES, ...TARGET_RULES],
   networks: NETWORK_RULES,
 };
 
@@ -101,6 +106,8 @@ export interface Survey {
   services: ReadonlyMap<string, ServiceState>;
   stacks: ReadonlyMap<string, StackState>;
 }
+
+const subjectOfTarget = ({ id, spec }: BackupTarget): Subject => ({ kind: 'backup_target', id, name: spec.name });
 
 /** Finds what is wrong. Each subject is judged as it is at its step. */
 export function* survey(facts: Facts): Steps<Survey> {
@@ -127,7 +134,7 @@ export function* survey(facts: Facts): Steps<Survey> {
     changedAt: volume.updated_at,
   }));
   const targets = [...view.backupTargets.values()].map((target) => ({
-    subject: { kind: 'backup_target', id: target.id, name: target.spec.name } as const,
+    subject: subjectOfTarget(target),
     of: `the managers to ${target.spec.name}`,
     problems: managersBackupProblems(target, now),
     changedAt: target.updated_at,
@@ -154,6 +161,7 @@ export function* survey(facts: Facts): Steps<Survey> {
   yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
   yield* apply(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
   yield* apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject);
+  yield* apply(TARGET_RULES, [...view.backupTargets.values()], subjectOfTarget);
   const networks = yield* networkUses(view);
   yield* apply(NETWORK_RULES, networks, ({ network: { id, spec } }) => ({ kind: 'network', id, name: spec.name }));
   return {

@@ -116,6 +116,9 @@ export const repositoryFolder = ({ clusterId, volumeId }: RepositoryName): strin
 export const repositoryAddress = (address: string, name: RepositoryName): string =>
   `${parseAddress(address).text}/${repositoryFolder(name)}`;
 
+/** Returns the address of the target, from that of one of its repositories. */
+export const targetAddressOf = (repository: string): string => repository.split('/').slice(0, -2).join('/');
+
 export const indexAddress = (address: string): string => `${parseAddress(address).text}/${INDEX_FOLDER}`;
 
 /**

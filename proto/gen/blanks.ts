@@ -125,7 +125,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "VolumeProgress": () => ({ step: "", bytes: 0, total_bytes: 0, expected_pause: 0 }),
   "BackupStatus": () => ({ last_turn: "", last_good_at: "", last_snapshot: "", last_bytes: 0, failure: "", checked_at: "", damage: "", tested_at: "", repository: "", restored: null, restore_failure: "", suspect: null, empty_accepted: false }),
   "SuspectBackup": () => ({ snapshot: "", began_at: "", bytes: 0 }),
-  "BackupTarget": () => ({ id: "", version: null, created_at: "", updated_at: "", spec: null, managers_status: null }),
+  "BackupTarget": () => ({ id: "", version: null, created_at: "", updated_at: "", spec: null, managers_status: null, password_known_to: "unrecorded" }),
   "BackupTargetSpec": () => ({ name: "", address: "", credentials: null, known_hosts: "", ca_certificate: "", region: "", image: "", managers_schedule: "", managers_keep: null }),
   "BackupCredentials": () => ({ password: "", access_key_id: "", secret_access_key: "", ssh_key: "" }),
   "ListServiceRevisionsResponse": () => ({ revisions: [] }),

@@ -3797,6 +3797,19 @@ export const schema: object = {
         "managers_status": {
          "type": "BackupStatus",
          "id": 6
+        },
+        "password_known_to": {
+         "type": "KnownTo",
+         "id": 7
+        }
+       },
+       "nested": {
+        "KnownTo": {
+         "values": {
+          "unrecorded": 0,
+          "managers": 1,
+          "workers": 2
+         }
         }
        }
       },

@@ -40,7 +40,7 @@ export const addTargetOptions = (command: Command): Command =>
     .option('--image <string>', 'Another image of restic, version 0.18 or later')
     .option(
       '--managers-schedule <string>',
-      'When to back up the managers\' own state, such as "@daily". "": never. Use a target without volumes: workers get the password of theirs',
+      'When to back up the managers\' own state, such as "@daily". "": never. Use a target without volumes, with its own password: no worker gets that',
     )
     .option('--managers-keep <list>', 'Which of these backups stay, such as "daily=7,weekly=4"');
 

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { loadImage } from '../../images/load.js';
-import { resticImage } from '../../images/restic.js';
+import { resticImage, resticProgram } from '../../images/restic.js';
 import { releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
@@ -26,7 +26,8 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
   await Promise.all([cluster.waitLongForNodes(), loadImage(lab, restic)]);
   const password = folder(t)('password', 'a long password');
   const managers = join(dirname(folder(t)('empty')), 'managers');
-  await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
+  const create = ['volume', 'target', 'create', '--managers-schedule', '@yearly', '--password-file'];
+  await cluster.swarm(...create, password, 'vault', dirname(password));
   const settings = { 'x-backup': { to: 'vault', method: 'live' } };
   const db = await Ledger.start(t, cluster, 'shop', { on: 'h1', settings });
   await cluster.swarm('volume', 'move', db.name, 'h2');
@@ -51,6 +52,51 @@ test('data upgrade: volumes of 0.8.2 get marks while their tasks run, and its ba
     assert.deepEqual(await cluster.containers('h2', db.name), before);
     await cluster.swarm('service', 'update', '--force', db.name);
     await db.hasAllOn('h2');
+  });
+
+  await chapter("status leads the managers' backups out of the target whose password the worker has", async () => {
+    const status = async (): Promise<string> => (await cluster.trySwarm('status')).stdout.replace(/\s+/g, ' ');
+    const id = (await cluster.swarm('info', '--format', '{{.ClusterID}}')).trim();
+    const program = await resticProgram();
+    /** Reads the managers' last backup by restic alone. `of`: the password file in the folder of the target. */
+    const fetch = (of: string, passwordFile: string) => {
+      const repository = ['--repo', join(dirname(of), id, '_managers'), '--password-file', passwordFile];
+      const dump = [program, '--no-cache', ...repository, 'dump', '--host', 'confirmed', 'latest', '/managers.backup'];
+      return lab.exec('h1', ['bash', '-c', 'set -o pipefail; "$@" | sed -n 2p', 'bash', ...dump]);
+    };
+    const hasBackup = (target: string): Promise<unknown> =>
+      until(`${target} has a backup of the managers`, async () =>
+        new RegExp(`^_managers +${target} .* ok$`, 'm').test(await cluster.swarm('volume', 'backups')),
+      );
+    await hasBackup('vault');
+    assert.ok((await fetch(password, password)).stdout.includes(id));
+    assert.match(
+      await status(),
+      /in vault are open to workers.*"swarm volume target create --managers-schedule @yearly/,
+    );
+
+    const own = folder(t)('password', 'another long password');
+    await cluster.swarm(...create, own, 'managers', dirname(own));
+    await hasBackup('managers');
+    assert.match(await status(), /"swarm volume target update --managers-schedule '' vault"/);
+    await cluster.swarm('volume', 'target', 'update', '--managers-schedule', '', 'vault');
+    const [, left = ''] = /Delete the old backups in (\S+)\. Then run/.exec(await status()) ?? [];
+    assert.equal(left, join(dirname(password), id, '_managers'));
+    await lab.must('h1', ['rm', '-r', left]);
+    await db.follow(await status(), 'volume target check');
+    assert.doesNotMatch(await status(), /managers' backups/);
+    assert.match(await cluster.swarm('volume', 'backups', '--target', 'vault'), /shop_db/);
+
+    const since = (await lab.must('h2', ['date', '+%s.%N'])).trim();
+    await cluster.trySwarm('volume', 'backups', '--target', 'managers', db.name);
+    const onWorker = await cluster.trySwarm('volume', 'target', 'check', '--node', 'h2', 'managers');
+    const events = 'docker events --since "$1" --until "$(date +%s.%N)" --filter label=com.docker.swarm.backup';
+    assert.equal(await lab.must('h2', ['sh', '-c', events, 'sh', since]), '');
+    assert.match(onWorker.stderr, /the worker h2 does not get its password/);
+    const again = await cluster.trySwarm('volume', 'target', 'update', '--managers-schedule', '@daily', 'vault');
+    assert.match(again.stderr, /a password that workers have got/);
+    assert.match((await fetch(own, password)).stderr, /wrong password/);
+    assert.ok((await fetch(own, own)).stdout.includes(id));
   });
 
   await chapter('the upgraded worker marks the volume, and no task stops', async () => {

@@ -1,5 +1,5 @@
 import type { Millis } from '../../../lib/clock.js';
-import { MARKS_LEVEL } from '../../../model/features/table.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isWanted } from '../../../model/task/state.js';
 import { bindingsOf } from '../../../model/volume/binding.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
@@ -16,12 +16,13 @@ import { VolumeStore } from '../../testing/volumes.js';
 import { volumeLoops } from '../../volumes/loops.js';
 import { VolumeTracker } from '../../volumes/tracker.js';
 import { isUp } from '../nodes.js';
+import { guardingPasswords } from '../password-guard.js';
 import { FakeNodes } from './fake-nodes.js';
 
 export const NEVER = new AbortController().signal;
 export const VAULT = { name: 'vault', address: '/backups', credentials: { password: 'hunter2' } };
 
-/** For tests: the leader's loops for volumes, with three nodes, the target "vault", and the users' requests. */
+/** For tests: the loops for volumes, with the workers h1 and h2, the manager h3, the target "vault", and requests. */
 export class BackupWorld {
   readonly cluster: VolumeStore;
   readonly nodes: FakeNodes;
@@ -34,7 +35,7 @@ export class BackupWorld {
   private constructor(cluster: VolumeStore) {
     this.cluster = cluster;
     this.nodes = new FakeNodes(cluster.clock);
-    const options = { ...cluster.options, callNode: this.nodes.call };
+    const options = { ...cluster.options, callNode: guardingPasswords(cluster.store, this.nodes.call) };
     this.backups = new BackupApi(options);
     this.targets = new BackupTargetApi(options);
     const own = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
@@ -48,10 +49,11 @@ export class BackupWorld {
     for (const loop of this.#loops) loop.start();
   }
 
-  static async open(): Promise<BackupWorld> {
-    const cluster = await VolumeStore.open(MARKS_LEVEL);
+  static async open(level = FEATURE_LEVEL): Promise<BackupWorld> {
+    const cluster = await VolumeStore.open(level);
     for (const node of [...cluster.view.nodes.values()]) {
-      const object = makeNode({ ...node, description: { ...node.description, feature_level: MARKS_LEVEL } });
+      const description = { ...node.description, feature_level: level };
+      const object = makeNode({ ...node, description, manager_status: node.id === 'h3' ? { addr: 'h3:2377' } : null });
       await cluster.write({ action: 'update', kind: 'node', object });
     }
     await cluster.write({

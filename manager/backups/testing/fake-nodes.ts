@@ -13,6 +13,8 @@ export class FakeNodes {
   readonly data = new Map<string, string>();
   /** By "CLUSTER/VOLUME". */
   readonly repositories = new Map<string, Snapshot[]>();
+  /** Those that a user has deleted. The index still has them. */
+  readonly deleted = new Set<string>();
   readonly calls: { name: CallName; node: string; request: object }[] = [];
   /** Runs at the beginning of each call. It may throw, or return the time that the call takes. */
   before: (name: CallName, request: object) => number | undefined = () => undefined;
@@ -59,7 +61,7 @@ export class FakeNodes {
     const key = `${clusterId}/${volumeId}`;
     if (create && !this.repositories.has(key)) this.repositories.set(key, []);
     const snapshots = this.repositories.get(key);
-    if (!snapshots) throw swarmError('NOT_FOUND', { kind: 'repository', ref: key });
+    if (!snapshots) throw swarmError('REPOSITORY_MISSING', { address: key });
     return snapshots;
   }
 
@@ -71,7 +73,7 @@ export class FakeNodes {
     }),
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({
-      repositories: [...this.repositories.keys()].map((key) => {
+      repositories: [...this.repositories.keys(), ...this.deleted].map((key) => {
         const [clusterId = '', volumeId = ''] = key.split('/');
         return { clusterId, volumeId };
       }),

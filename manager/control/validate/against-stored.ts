@@ -6,7 +6,7 @@ import { checkDependencyCycle } from './dependencies.js';
 import { checkPorts } from './ports.js';
 import { checkReferencesExist } from './references.js';
 import { withCertificateIds } from './routes.js';
-import { checkTargetsExist } from './volumes.js';
+import { checkTargets } from './volumes.js';
 
 /** Adds the ids of the stored objects that users may name without one. */
 export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =>
@@ -17,7 +17,7 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   const { spec } = service;
   checkReferencesExist(view, service);
   checkNetworksExist(view, spec);
-  checkTargetsExist(view, spec);
+  checkTargets(view, spec);
   checkPorts(view, service);
   const conflict = routeConflict(service, view.services.get(service.id), view.services);
   if (conflict) throw conflict;

@@ -3,9 +3,10 @@ import { nameSuggestion } from '../../../lib/suggestion.js';
 import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
 import { METHODS, namedVolumes, runsCommands, whyUntracked } from '../../../model/volume/policy.js';
-import type { BackupPolicy, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
+import type { BackupPolicy, BackupTarget, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { atLeastZero, isServiceName, knownWord, problem } from './problem.js';
+import { checkForVolumes } from './target-password.js';
 
 /** Throws for a policy that could not be carried out. One that only has no effect gets a warning instead. */
 export function checkVolumePolicies(spec: ServiceSpec): void {
@@ -18,14 +19,17 @@ export function checkVolumePolicies(spec: ServiceSpec): void {
   }
 }
 
-export function checkTargetsExist({ backupTargets: targets }: StoreView, { volumes }: ServiceSpec): void {
-  for (const { source, backup } of volumes) {
-    if (!backup || targets.byName(backup.target)) continue;
-    const names = [...targets.values()].map(({ spec }) => spec.name);
-    const remedy =
-      nameSuggestion(backup.target, names) || `. Create it with "swarm volume target create ${backup.target} ADDRESS"`;
-    throw problem(`volume ${source}: there is no backup target ${backup.target}${remedy}`);
-  }
+export function checkTargets(view: StoreView, { volumes }: ServiceSpec): void {
+  for (const { source, backup } of volumes)
+    if (backup) checkForVolumes(view, targetOf(view, source, backup.target), source);
+}
+
+function targetOf({ backupTargets: targets }: StoreView, source: string, name: string): BackupTarget {
+  const target = targets.byName(name);
+  if (target) return target;
+  const names = [...targets.values()].map(({ spec }) => spec.name);
+  const remedy = nameSuggestion(name, names) || `. Create it with "swarm volume target create ${name} ADDRESS"`;
+  throw problem(`volume ${source}: there is no backup target ${name}${remedy}`);
 }
 
 function faultOf(spec: ServiceSpec, { source, on_loss, backup }: VolumePolicy): string | undefined {

@@ -49,6 +49,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',
   backup_overdue: 'Backup overdue',
+  backup_password_shared: 'Password shared',
   network_full: 'Nearly full',
 };
 
