@@ -1,6 +1,10 @@
 import type { Millis } from './clock.js';
 import type { Random } from './random.js';
 
+/** Returns the delay after a number of failures in a row, which is at least 1. */
+export const delayAfter = (failures: number, first: Millis, most: Millis, factor = 2): Millis =>
+  Math.min(most, first * factor ** (failures - 1));
+
 /** Growing delays between attempts. They are random, so that many clients do not return at the same time. */
 export class Backoff {
   readonly #first: Millis;
@@ -18,7 +22,7 @@ export class Backoff {
    * it.
    */
   next(): Millis {
-    const full = Math.min(this.#most, this.#first * 2 ** this.#tries++);
+    const full = delayAfter(++this.#tries, this.#first, this.#most);
     const half = Math.max(1, Math.floor(full / 2));
     return half + this.#random.int(half + 1);
   }

@@ -46,6 +46,8 @@ export function formatDuration(duration: number): string {
   return minutes > 0 ? `${sign}${minutes}m${seconds}s` : `${sign}${seconds}s`;
 }
 
+export const formatMillis = (ms: number): string => formatDuration(ms * 1e6);
+
 const sizeUnits = ['b', 'k', 'm', 'g', 't', 'p'];
 
 /**

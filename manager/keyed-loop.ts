@@ -5,6 +5,7 @@ import { SwarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import { eachInSteps, Slicer, type Steps } from '../lib/slices.js';
+import { SideJobs } from './side-jobs.js';
 import { signed } from './store/origin.js';
 import type { LeaderLoop, Store, StoreEvent } from './store/types.js';
 
@@ -36,6 +37,8 @@ export interface LoopOptions {
 export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> implements LeaderLoop {
   abstract readonly name: string;
   protected readonly options: Options;
+  /** For slow work. Each start makes a new one, and `stop` aborts it. */
+  protected jobs: SideJobs;
   /**
    * While nothing runs, the first mark waits this long for others. Default: only until the caller has received its
    * answer.
@@ -61,6 +64,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
 
   constructor(options: Options) {
     this.options = { ...options, store: signed(options.store, () => ({ loop: this.name })) };
+    this.jobs = new SideJobs(options);
   }
   /** Brings the key's object to its wanted state. Decides by what is stored, not by what happened. */
   protected abstract reconcile(key: string): Promise<void>;
@@ -95,6 +99,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   start(): void {
     assert(!this.#started, `the loop ${this.name} is started once`);
     const { store, clock, startDelay } = this.options;
+    this.jobs = new SideJobs(this.options);
     this.#notBefore = clock.monotonic() + (startDelay?.() ?? 0);
     this.#unwatch = store.watch((commit) => {
       if (commit.reset) this.markAll();
@@ -113,7 +118,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#walks = [];
     this.#backoffs.clear();
     this.#endRest();
-    await this.#running;
+    await Promise.all([this.jobs.stop(), this.#running]);
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
   }

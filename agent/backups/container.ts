@@ -12,7 +12,7 @@ import { pack } from 'tar-stream';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { randomBase36 } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
-import { resolvesWithin } from '../../lib/within.js';
+import { resolvesWithin, unlessAborted } from '../../lib/within.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../model/volume/repository.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 import { engineError } from '../engine/docker-errors.js';
@@ -22,7 +22,6 @@ import { BACKUP_LABEL, type BackupDeps } from './deps.js';
 import { executeToEnd, type Source } from '../exec/exec.js';
 import { runName } from './locks.js';
 import { isRecentEnough } from './output.js';
-import { unlessAborted } from '../exec/waiting.js';
 
 /** The volume with restic's cache. It spares downloads, is encrypted, and can be removed at any time. */
 export const CACHE_VOLUME = 'swarm-restic-cache';

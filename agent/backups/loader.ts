@@ -5,6 +5,8 @@ import { cut } from '../../lib/cut.js';
 import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
+import { formatMillis } from '../../lib/units.js';
+import { inTime, unlessAborted } from '../../lib/within.js';
 import { graceOf } from '../../model/service/defaults.js';
 import type { Loader } from '../../model/volume/calls/backup.js';
 import type { Task } from '../../proto/types.js';
@@ -17,7 +19,6 @@ import type { BackupDeps } from './deps.js';
 import { executeToEnd, KILLED, type Source } from '../exec/exec.js';
 import { healthCommand, isolatedTask, loaderConfig } from './loader-config.js';
 import { exitFailure } from './task-commands.js';
-import { inTime, shownTime, unlessAborted } from '../exec/waiting.js';
 
 export interface Loading {
   loader: Loader;
@@ -94,7 +95,7 @@ async function untilReady(deps: BackupDeps, containerId: string, ready: string[]
   let failure = '';
   const ms = limits.loader_ready_ms;
   const late = (): SwarmError =>
-    notLoaded(`its container is not ready after ${shownTime(ms)}${failure && `: ${failure}`}`);
+    notLoaded(`its container is not ready after ${formatMillis(ms)}${failure && `: ${failure}`}`);
   await inTime(clock, { ms, late, signal: callers }, async (signal) => {
     for (let good = 0; good < limits.loader_ready_checks;) {
       await sleep(clock, limits.loader_ready_poll_ms, signal);
@@ -118,7 +119,7 @@ async function stop(deps: BackupDeps, containerId: string, task: Task, signal: A
   await unlessAborted(deps.engine.stopContainer(containerId, grace), signal);
   if ((await deps.engine.inspectContainer(containerId)).exitCode !== KILLED) return;
   const advice = 'Give the service a longer stop_grace_period, or a stop_signal that it obeys';
-  throw notLoaded(`its container was killed, since it did not stop within ${shownTime(grace)}. ${advice}`);
+  throw notLoaded(`its container was killed, since it did not stop within ${formatMillis(grace)}. ${advice}`);
 }
 
 async function checkRuns({ engine }: BackupDeps, containerId: string, signal: AbortSignal): Promise<void> {

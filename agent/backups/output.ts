@@ -3,9 +3,9 @@ import type { Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { formatMillis } from '../../lib/units.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
 import { KILLED } from '../exec/exec.js';
-import { shownTime } from '../exec/waiting.js';
 
 /** A line of `--json`. Zero values may be missing, and other kinds of line may come. */
 export interface ResticLine {
@@ -131,7 +131,7 @@ export class Complaints {
   stalled(ms: Millis): SwarmError {
     const [request, last] = [...this.#failing].at(-1) ?? [];
     if (request !== undefined && last) return this.#ofRequest(request, last.reason);
-    return this.#ofCause('silent', `restic has made no progress for ${shownTime(ms)}`);
+    return this.#ofCause('silent', `restic has made no progress for ${formatMillis(ms)}`);
   }
 
   /** Returns the error for an exit code other than 0. */

@@ -1,10 +1,11 @@
 /** The commands of users that run in the containers of their tasks: `before`, `after` and `dump`. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { formatMillis } from '../../lib/units.js';
+import { inTime } from '../../lib/within.js';
 import type { ContainerCommand } from '../../model/volume/calls/backup.js';
 import type { BackupDeps } from './deps.js';
 import { execute, executeToEnd, signalCommand, type Exec, type Source } from '../exec/exec.js';
-import { inTime, shownTime } from '../exec/waiting.js';
 
 type Role = 'before' | 'after' | 'dump' | 'load' | 'ready';
 
@@ -27,7 +28,7 @@ export async function runHook(
   signal?: AbortSignal,
 ): Promise<void> {
   const ms = limits.backup_hook_ms;
-  const late = (): SwarmError => failed(role, `has not ended within ${shownTime(ms)}`);
+  const late = (): SwarmError => failed(role, `has not ended within ${formatMillis(ms)}`);
   await inTime(deps.clock, { ms, late, signal }, (signal) => executeToEnd(deps, inTask(deps, role, hook), signal));
 }
 

@@ -6,9 +6,9 @@ import type { EngineClient } from '../../engine/client.js';
 import { sleep, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { unlessAborted } from '../../lib/within.js';
 import { engineError } from '../engine/docker-errors.js';
 import { ExecOutput } from './exec-output.js';
-import { unlessAborted } from './waiting.js';
 
 /** Begins when it is read. Ends with the signal's reason when that is aborted. */
 export type Source = (signal: AbortSignal) => AsyncIterable<Buffer>;

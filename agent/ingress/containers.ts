@@ -7,8 +7,7 @@
 import { sleep, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { resolvesWithin } from '../../lib/within.js';
-import { unlessAborted } from '../exec/waiting.js';
+import { resolvesWithin, unlessAborted } from '../../lib/within.js';
 import { Images } from '../task/images.js';
 import { readFailure } from './answers.js';
 import { proxyConfig } from './container-config.js';

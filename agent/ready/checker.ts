@@ -4,10 +4,10 @@
  * Owns: the verdict (readiness.ts). Never: reports or stops anything. The task's runner does, by task/step.ts.
  */
 import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
+import { inTime } from '../../lib/within.js';
 import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
-import { inTime } from '../exec/waiting.js';
 import { pause } from '../pause.js';
 import { answered, readinessOf, READY, type Answer, type Readiness, type Verdict } from './readiness.js';
 

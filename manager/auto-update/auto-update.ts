@@ -9,8 +9,8 @@
  */
 import { cut } from '../../lib/cut.js';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { unlessAborted } from '../../lib/within.js';
 import { makePlacement } from '../../proto/blank.js';
 import type { AutoUpdateStatus } from '../../proto/gen/swarm/v1/AutoUpdateStatus.js';
 import { digestOf, HUB, registryOf, withoutDigest } from '../../model/image/reference.js';
@@ -49,16 +49,6 @@ type Newer = Extract<TagCheck, { kind: 'new' }>;
 export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   readonly name = 'auto-updater';
   readonly #checks = new TagChecks(this.options);
-  #stopping = new AbortController();
-
-  override start(): void {
-    this.#stopping = new AbortController();
-    super.start();
-  }
-  override stop(): Promise<void> {
-    this.#stopping.abort();
-    return super.stop();
-  }
 
   protected markAll(): void {
     this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
@@ -101,8 +91,7 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     const present = digestOf(task.container_spec.image);
     const known = [present, digestOf(service.auto_update_status?.image ?? '')];
     // A registry may take a minute. A manager that stops does not wait for it.
-    const { signal } = this.#stopping;
-    const found = await unlessStopped(this.#checks.check(tag, since, known, signal), signal);
+    const found = await this.jobs.run((signal) => unlessAborted(this.#checks.check(tag, since, known, signal), signal));
     switch (found.kind) {
       case 'known':
         return this.#write(service, found.digest === present ? {} : { problem: rolledBack(tag.image, name) }, due);
@@ -153,15 +142,6 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
       return withRevision(moment, stored, object, { cause: 'auto_updated' });
     });
   }
-}
-
-async function unlessStopped<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  const settled = new AbortController();
-  const stopped = new Promise<never>((_, reject) => {
-    const options = { once: true, signal: settled.signal };
-    signal.addEventListener('abort', () => reject(swarmError('CANCELLED', { why: 'the manager stops' })), options);
-  });
-  return Promise.race([work, stopped]).finally(() => settled.abort());
 }
 
 function tagOf({ spec }: Service): Tag {

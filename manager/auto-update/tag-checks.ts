@@ -8,6 +8,7 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { isRateLimited, wantsLogin } from '../../lib/registry-refusal.js';
+import { inTime } from '../../lib/within.js';
 import { digestOf, registryOf, withDigest } from '../../model/image/reference.js';
 import type { Platform } from '../../proto/types.js';
 import type { Registry } from '../options.js';
@@ -83,9 +84,7 @@ export class TagChecks {
 
   #peek(tag: Tag, signal: AbortSignal): Promise<string | undefined> {
     const { clock, peekDigest } = this.#options;
-    const late = new AbortController();
-    const cancel = clock.after(limits.hub_answer_ms, () => late.abort());
-    return peekDigest(tag, AbortSignal.any([signal, late.signal])).finally(cancel);
+    return inTime(clock, { ms: limits.hub_answer_ms, signal }, (limited) => peekDigest(tag, limited));
   }
 
   async #resolve(tag: Tag): Promise<NonNullable<Answer['resolved']>> {

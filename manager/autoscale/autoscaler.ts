@@ -51,14 +51,12 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   readonly name = 'autoscaler';
   readonly #recent = new Map<string, Recent>();
   #lookedAt = -Infinity;
-  #looking = new AbortController();
   /** How many measurements in a row have covered no task of a service, although some ran. */
   readonly #silent = new Map<string, number>();
   /** The load from the last measurement, until the service has been scaled by it. */
   readonly #loads = new Map<string, Load>();
 
   override async stop(): Promise<void> {
-    this.#looking.abort();
     await super.stop();
     this.#recent.clear();
     this.#silent.clear();
@@ -106,7 +104,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   }
 
   async #look(): Promise<void> {
-    const { store, clock } = this.options;
+    const { store, clock, cpuUse } = this.options;
     const now = clock.monotonic();
     const rest = this.#lookedAt + LOOK_EVERY - now;
     if (rest > 0) return this.markAfter(LOOK, rest);
@@ -119,7 +117,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     const measured = services.map(({ id }) =>
       [...store.view.tasks.byService(id)].filter((task) => isMeasured(task, store.view, clock.now())),
     );
-    const processors = await this.#measure(measured.flat());
+    const processors = await this.jobs.inTime(ANSWER_WITHIN, (signal) => cpuUse(measured.flat(), signal));
     for (const [i, { id }] of services.entries()) {
       const tasks = measured[i] ?? [];
       const load = loadOf(tasks, processors);
@@ -127,16 +125,6 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
       else if (tasks.length > 0) this.#silent.set(id, (this.#silent.get(id) ?? 0) + 1);
       this.#loads.set(id, load);
       this.mark(id);
-    }
-  }
-
-  async #measure(tasks: readonly Task[]): Promise<Processors> {
-    this.#looking = new AbortController();
-    const cancel = this.options.clock.after(ANSWER_WITHIN, () => this.#looking.abort());
-    try {
-      return await this.options.cpuUse(tasks, this.#looking.signal);
-    } finally {
-      cancel();
     }
   }
 

@@ -5,7 +5,6 @@
  * - Watches: the routes of services, and the cluster's settings for ACME.
  * - Never: contacts an authority for which no route asks; sends a request whose step is not stored.
  */
-import { setMaxListeners } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import { Turns } from '../../lib/turns.js';
@@ -43,17 +42,9 @@ export class CertificateLoop extends KeyedLoop<Options> {
   /** By directory. */
   readonly #turns = new Map<string, Turns>();
   #authority: { digest: string; client: Promise<Authority> } | undefined;
-  #stop = new AbortController();
 
-  override start(): void {
-    this.#stop = new AbortController();
-    setMaxListeners(0, this.#stop.signal);
-    super.start();
-  }
   override async stop(): Promise<void> {
-    const stopped = super.stop();
-    this.#stop.abort();
-    await stopped;
+    await super.stop();
     this.#authority = undefined;
   }
 
@@ -91,7 +82,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
   }
 
   #decide(host: string): Step {
-    this.#stop.signal.throwIfAborted();
+    this.jobs.signal.throwIfAborted();
     const { store, clock } = this.options;
     const record = store.view.certificates.byHost(host) ?? makeSiteCertificate({ host });
     const wish = wishFor(host, store.view);
@@ -116,14 +107,14 @@ export class CertificateLoop extends KeyedLoop<Options> {
   /** Returns a pause if the next step must not follow at once. */
   async #carryOut(step: Work): Promise<Millis | undefined> {
     const { pause, ...writes } = await this.#outcomeOf(step);
-    this.#stop.signal.throwIfAborted();
+    this.jobs.signal.throwIfAborted();
     await write(this.options, writes);
     return pause;
   }
 
   async #outcomeOf(step: Work): Promise<Outcome> {
     const { store, clock, random } = this.options;
-    const { signal } = this.#stop;
+    const { signal } = this.jobs;
     switch (step.do) {
       case 'store':
         return { record: step.record };
@@ -199,7 +190,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
 
   #authorityOf(wish: Wish): Promise<Authority> {
     if (this.#authority?.digest !== wish.digest)
-      this.#authority = { digest: wish.digest, client: this.options.connect(wish, this.#stop.signal) };
+      this.#authority = { digest: wish.digest, client: this.options.connect(wish, this.jobs.signal) };
     return this.#authority.client;
   }
 }

@@ -1,4 +1,5 @@
 /** How long the leader waits: after failures, and to stay within the limits of Let's Encrypt. */
+import { delayAfter } from '../../lib/backoff.js';
 import { DAY, HOUR, MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../lib/clock.js';
 import { lifetimeOf, validityOf } from '../../model/route/certificate-times.js';
 import type { Expense } from '../../proto/gen/swarm/v1/Expense.js';
@@ -73,8 +74,8 @@ export function withExpense(expenses: readonly Expense[], issuerId: string, now:
 export const pauseAfter = (waited: Millis): Millis => Math.min(Math.max(waited / 10, SECOND), MINUTE);
 
 /** Both take the number of failures in a row. */
-export const pauseOfName = (count: number): Millis => Math.min(MINUTE * 4 ** (count - 1), 4 * HOUR);
-export const pauseOfIssuer = (count: number): Millis => Math.min(10 * SECOND * 2 ** (count - 1), 10 * MINUTE);
+export const pauseOfName = (count: number): Millis => delayAfter(count, MINUTE, 4 * HOUR, 4);
+export const pauseOfIssuer = (count: number): Millis => delayAfter(count, 10 * SECOND, 10 * MINUTE);
 
 export interface Failure {
   problem: string;

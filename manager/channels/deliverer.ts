@@ -22,12 +22,10 @@ interface Options extends LoopOptions {
 }
 
 /** What this leader knows of one channel beyond the store. Times are monotonic. */
-interface Lane {
+interface ChannelState {
   pace: Pace;
-  stop: AbortController;
   notBefore: Millis;
   regularAt: Millis;
-  sending?: Promise<void> | undefined;
   /** The last attempt, until it is stored. `notice` is missing for pings and repeats. */
   unrecorded?: { outcome: Outcome; notice: Notice | undefined; now: Millis } | undefined;
 }
@@ -37,16 +35,16 @@ const SWEEP = 'sweep';
 
 export class Deliverer extends KeyedLoop<Options> {
   readonly name = 'deliverer';
-  readonly #lanes = new Map<string, Lane>();
+  readonly #states = new Map<string, ChannelState>();
 
   override async stop(): Promise<void> {
     await super.stop();
-    await Promise.all([...this.#lanes.keys()].map((id) => this.#close(id)));
+    this.#states.clear();
   }
 
   protected markAll(): void {
     this.mark(SWEEP);
-    for (const id of this.#lanes.keys()) this.mark(id);
+    for (const id of this.#states.keys()) this.mark(id);
     for (const { id } of this.options.store.view.alertChannels.values()) this.mark(id);
   }
 
@@ -59,17 +57,20 @@ export class Deliverer extends KeyedLoop<Options> {
     const { store, clock } = this.options;
     await this.#record(key);
     const channel = store.view.alertChannels.get(key);
-    if (!channel) return this.#close(key);
-    const lane = this.#laneOf(channel);
-    if (lane.sending || lane.unrecorded || channel.status.stopped) return;
-    if (lane.notBefore > clock.monotonic()) return this.markAfter(key, lane.notBefore - clock.monotonic());
+    if (!channel) {
+      this.#states.delete(key);
+      return this.jobs.cancel(key);
+    }
+    const state = this.#stateOf(channel);
+    if (this.jobs.has(key) || state.unrecorded || channel.status.stopped) return;
+    if (state.notBefore > clock.monotonic()) return this.markAfter(key, state.notBefore - clock.monotonic());
     const notice = takesMessages(channel) ? nextNotice(store.view, channel) : undefined;
-    if (notice) return this.#send(channel, lane, [messageOfNotice(store.view, notice)], notice);
+    if (notice) return this.#send(channel, state, [messageOfNotice(store.view, notice)], notice);
     const regular = this.#regularMessages(channel);
     if (regular.length === 0) return;
-    if (lane.regularAt > clock.monotonic()) return this.markAfter(key, lane.regularAt - clock.monotonic());
+    if (state.regularAt > clock.monotonic()) return this.markAfter(key, state.regularAt - clock.monotonic());
     await this.options.confirmLead();
-    this.#send(channel, lane, regular);
+    this.#send(channel, state, regular);
   }
 
   async #sweep(): Promise<void> {
@@ -84,55 +85,45 @@ export class Deliverer extends KeyedLoop<Options> {
     return status.firing.map((notice) => messageOfNotice(store.view, notice as Notice));
   }
 
-  #send({ id, spec }: AlertChannel, lane: Lane, messages: readonly Message[], notice?: Notice): void {
-    const { clock, send, onFatal } = this.options;
+  #send({ id, spec }: AlertChannel, state: ChannelState, messages: readonly Message[], notice?: Notice): void {
+    const { clock, send } = this.options;
     const began = clock.monotonic();
-    const sendAll = async (): Promise<void> => {
+    const sendAll = async (signal: AbortSignal): Promise<void> => {
       let outcome: Outcome = { result: 'sent' };
       for (const message of messages) {
-        outcome = await send(spec, message, lane.stop.signal);
+        outcome = await send(spec, message, signal);
         if (outcome.result === 'failed') break;
       }
-      if (lane.stop.signal.aborted) return;
-      if (!notice && outcome.result !== 'failed') lane.regularAt = began + REGULAR_MS;
-      lane.notBefore = clock.monotonic() + lane.pace.after(outcome);
-      lane.unrecorded = { outcome, notice, now: clock.now() };
-      lane.sending = undefined;
-      this.mark(id);
+      if (signal.aborted) return;
+      if (!notice && outcome.result !== 'failed') state.regularAt = began + REGULAR_MS;
+      state.notBefore = clock.monotonic() + state.pace.after(outcome);
+      state.unrecorded = { outcome, notice, now: clock.now() };
     };
-    lane.sending = sendAll().catch(onFatal);
+    this.jobs.start(id, sendAll, () => this.mark(id));
   }
 
   async #record(id: string): Promise<void> {
     const { store, log } = this.options;
-    const [lane, channel] = [this.#lanes.get(id), store.view.alertChannels.get(id)];
-    const attempt = lane?.unrecorded;
+    const [state, channel] = [this.#states.get(id), store.view.alertChannels.get(id)];
+    const attempt = state?.unrecorded;
     if (!attempt || !channel) return;
     const { outcome, notice } = attempt;
     const notes = notice && outcome.result === 'sent' ? [sentNote(channel, notice)] : [];
     await store.update((view) => afterAttempt(view, id, attempt), { loop: this.name, notes });
-    lane.unrecorded = undefined;
+    state.unrecorded = undefined;
     if (outcome.result !== 'sent' && outcome.why !== channel.status.failure)
       log.warn({ channel: channel.spec.name, reason: outcome.why }, 'an alert channel fails');
   }
 
-  #laneOf({ id, spec }: AlertChannel): Lane {
+  #stateOf({ id, spec }: AlertChannel): ChannelState {
     const { random } = this.options;
-    const lane = this.#lanes.get(id) ?? {
+    const state = this.#states.get(id) ?? {
       pace: new Pace(spec, random),
-      stop: new AbortController(),
       notBefore: 0,
       regularAt: 0,
     };
-    this.#lanes.set(id, lane);
-    return lane;
-  }
-
-  async #close(id: string): Promise<void> {
-    const lane = this.#lanes.get(id);
-    this.#lanes.delete(id);
-    lane?.stop.abort();
-    await lane?.sending;
+    this.#states.set(id, state);
+    return state;
   }
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { createLog, silentLog } from '../../lib/log.js';
+import { SeededRandom } from '../../lib/random.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import { storeWith } from '../testing/store.js';
 import { TakenOver, type Answer } from './taken-over.js';
@@ -35,7 +36,7 @@ test('taken over: a node that is down is explained if its host answers as a mana
     return Promise.resolve(answers[addr]);
   };
   const onFatal = (error: unknown): void => assert.fail(String(error));
-  const loop = new TakenOver({ store, clock, log: silentLog, onFatal, ask, port: 2377 });
+  const loop = new TakenOver({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal, ask, port: 2377 });
   loop.start();
   t.after(() => loop.stop());
   const message = (id: string): string => store.view.nodes.get(id)?.status.message ?? '';
@@ -69,7 +70,7 @@ test('taken over: no reason is logged for a node that has returned before its ho
   const logged: string[] = [];
   const log = createLog('warn', { write: (line) => void logged.push((JSON.parse(line) as { node: string }).node) });
   const onFatal = (error: unknown): void => assert.fail(String(error));
-  const loop = new TakenOver({ store, clock, log, onFatal, ask, port: 2377 });
+  const loop = new TakenOver({ store, clock, random: new SeededRandom(1), log, onFatal, ask, port: 2377 });
   loop.start();
   t.after(() => loop.stop());
   await clock.advance(30_000);
@@ -86,7 +87,7 @@ test('taken over: many nodes that are down are asked a few at a time, and a mana
   const silent: ((answer: undefined) => void)[] = [];
   const ask = (): Promise<Answer | undefined> => new Promise((resolve) => silent.push(resolve));
   const onFatal = (error: unknown): void => assert.fail(String(error));
-  const loop = new TakenOver({ store, clock, log: silentLog, onFatal, ask, port: 2377 });
+  const loop = new TakenOver({ store, clock, random: new SeededRandom(1), log: silentLog, onFatal, ask, port: 2377 });
   loop.start();
   await clock.advance(30_000);
   assert.equal(silent.length, 50);

@@ -5,15 +5,17 @@
  * Owns: periodic connections to the hosts of nodes that are down, and the reasons stored in these nodes' messages.
  * Never: changes a node's state; learns anything about a host without a manager, since workers have no open port.
  */
-import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { sleep, type Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
-import type { Log } from '../../lib/log.js';
+import { unlessAborted } from '../../lib/within.js';
 import { nodeReason } from '../../model/reasons.js';
 import { makeNode } from '../../proto/objects.js';
 import { formatAddr } from '../../proto/rpc/address.js';
 import type { NodeCertificateFacts } from '../../proto/rpc/certificate.js';
 import type { Node } from '../../proto/types.js';
-import type { LeaderLoop, Store, StoreView } from '../store/types.js';
+import type { LoopOptions } from '../keyed-loop.js';
+import { SideJobs } from '../side-jobs.js';
+import type { LeaderLoop, StoreView } from '../store/types.js';
 
 const LOOK_EVERY: Millis = 30_000;
 /**
@@ -25,11 +27,7 @@ const HOSTS_AT_ONCE = 50;
 /** The identity in a manager's certificate. */
 export type Answer = Pick<NodeCertificateFacts, 'nodeId' | 'clusterId'>;
 
-interface Options {
-  store: Store;
-  clock: Clock;
-  log: Log;
-  onFatal: (error: unknown) => void;
+interface Options extends LoopOptions {
   /** Returns the identity of the manager that answers at host:port, or undefined. */
   ask: (addr: string) => Promise<Answer | undefined>;
   /** The port that most managers of this cluster use. */
@@ -39,24 +37,23 @@ interface Options {
 export class TakenOver implements LeaderLoop {
   readonly name = 'taken-over';
   readonly #options: Options;
-  #stopping = new AbortController();
-  #running = Promise.resolve();
+  #jobs: SideJobs | undefined;
 
   constructor(options: Options) {
     this.#options = options;
   }
   start(): void {
-    this.#stopping = new AbortController();
-    this.#running = this.#run(this.#stopping.signal).catch(this.#options.onFatal);
+    this.#jobs = new SideJobs(this.#options);
+    this.#jobs.start(this.name, (stopping) => this.#run(stopping));
   }
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
+    await this.#jobs?.stop();
   }
 
   async #run(stopping: AbortSignal): Promise<void> {
     const { store, clock } = this.#options;
-    while (await slept(clock, stopping)) {
+    for (;;) {
+      await sleep(clock, LOOK_EVERY, stopping);
       const down = [...store.view.nodes.values()].filter(isUnexplained);
       while (down.length > 0 && !stopping.aborted) await this.#look(down.splice(0, HOSTS_AT_ONCE), stopping);
     }
@@ -67,8 +64,9 @@ export class TakenOver implements LeaderLoop {
     const asked = nodes.map(({ manager_status: manager, status }) =>
       ask(manager?.addr || formatAddr({ host: status.addr, port })),
     );
-    const answers = await unlessStopped(Promise.all(asked), stopping);
-    await Promise.all(nodes.map((node, i) => this.#explain(node, answers?.[i])));
+    // A host that is off does not answer for seconds, and this manager's next term cannot begin before this loop ends.
+    const answers = await unlessAborted(Promise.all(asked), stopping);
+    await Promise.all(nodes.map((node, i) => this.#explain(node, answers[i])));
   }
 
   async #explain(node: Node, answer: Answer | undefined): Promise<void> {
@@ -103,27 +101,4 @@ export function whyDown(node: Node, { nodeId, clusterId }: Answer, view: StoreVi
   // If the node is a manager of this swarm, perhaps only its agent is late.
   if (nodeId !== node.id || node.manager_status) return undefined;
   return `in another swarm: it is still a manager of this swarm as it was before a restore or "--force-new-cluster". Stop swarmd there, run "rm -r /var/lib/swarm/raft", and start it again`;
-}
-
-/**
- * Resolves to undefined when stopped. A host that is off does not answer for seconds, and this manager's next term
- * cannot begin before this loop ends.
- */
-function unlessStopped<T>(work: Promise<T>, stopping: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const stop = (): void => resolve(undefined);
-    stopping.addEventListener('abort', stop, { once: true });
-    void work.then(resolve, reject).finally(() => stopping.removeEventListener('abort', stop));
-  });
-}
-
-/** Returns false when stopped. */
-async function slept(clock: Clock, stopping: AbortSignal): Promise<boolean> {
-  try {
-    await sleep(clock, LOOK_EVERY, stopping);
-    return true;
-  } catch (error) {
-    if (stopping.aborted) return false;
-    throw error;
-  }
 }

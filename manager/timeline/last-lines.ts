@@ -22,12 +22,6 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
   readonly name = 'last-lines';
   /** When the lines of each service were last asked for, in monotonic time. */
   readonly #askedAt = new Map<string, Millis>();
-  #reading = new AbortController();
-
-  override stop(): Promise<void> {
-    this.#reading.abort();
-    return super.stop();
-  }
 
   /** Nobody knows whether an earlier leader has read the tasks that had failed by now. */
   protected markAll(): void {
@@ -51,7 +45,9 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     const task = store.view.tasks.get(id);
     if (!task) return;
     try {
-      const log_lines = lastPart(await this.#read(task));
+      const log_lines = lastPart(
+        await this.jobs.inTime(limits.last_lines_within_ms, (signal) => this.#read(task, signal)),
+      );
       if (log_lines.length === 0) return;
       await writeNotes(store, { type: 'task.last_lines', ...aboutTask(store.view, task), log_lines });
     } catch (error) {
@@ -65,21 +61,14 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     return keepsOrigins(view) && owners.every((owner) => owner && !areLastLinesOff(owner.spec.labels));
   }
 
-  async #read(task: Task): Promise<string[]> {
-    const { clock, lines } = this.options;
-    const reading = (this.#reading = new AbortController());
-    const cancel = clock.after(limits.last_lines_within_ms, () => reading.abort());
+  async #read(task: Task, signal: AbortSignal): Promise<string[]> {
     let texts: string[] = [];
-    try {
-      for await (const part of lines.read(task, QUERY, reading.signal)) {
-        const more = part.map(({ data }) => cut(data.toString(), limits.last_lines_bytes_max / 4));
-        texts = [...texts, ...more].slice(-limits.last_lines_max);
-      }
-      reading.signal.throwIfAborted(); // the lines so far are not the last ones
-      return texts;
-    } finally {
-      cancel();
+    for await (const part of this.options.lines.read(task, QUERY, signal)) {
+      const more = part.map(({ data }) => cut(data.toString(), limits.last_lines_bytes_max / 4));
+      texts = [...texts, ...more].slice(-limits.last_lines_max);
     }
+    signal.throwIfAborted(); // the lines so far are not the last ones
+    return texts;
   }
 }
 

@@ -3,6 +3,7 @@ import { isShared, type EngineVolume } from '../../engine/archives/volume-folder
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { inTime } from '../../lib/within.js';
 import type { TaskContainers } from '../../model/cluster-api.js';
 import type { RequestOf } from '../../model/volume/calls/calls.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
@@ -48,19 +49,12 @@ export function askNode(options: Options & { dial: TaskContainers['dial'] }): As
     }
     return { nodeId, found };
   };
-  return async (nodeId, question, callers) => {
-    const late = new AbortController();
-    const signal = AbortSignal.any([callers, late.signal]);
-    const cancel = clock.after(limits.volume_survey_ms, () =>
-      late.abort(swarmError('CANCELLED', { why: 'no answer in time' })),
+  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  return (nodeId, question, callers) =>
+    inTime(clock, { ms: limits.volume_survey_ms, late, signal: callers }, (signal) =>
+      surveyNode(options, nodeId, question, signal).catch((error: unknown) => {
+        if (hasCode(error, 'NODE_TOO_OLD')) return askEngine(nodeId, question, signal);
+        throw error;
+      }),
     );
-    try {
-      return await surveyNode(options, nodeId, question, signal);
-    } catch (error) {
-      if (hasCode(error, 'NODE_TOO_OLD')) return await askEngine(nodeId, question, signal);
-      throw error;
-    } finally {
-      cancel();
-    }
-  };
 }

@@ -8,7 +8,7 @@
  * - Never: makes another copy the true one; changes the files of a volume.
  */
 import { rfc3339, type Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import { isTerminal } from '../../model/task/state.js';
@@ -35,13 +35,10 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
   protected override readonly width = 8;
   /** When each node last read the files of its stale copies, by the monotonic clock. Without an entry, it must. */
   readonly #readAt = new Map<string, Millis>();
-  #stopping = new AbortController();
 
   override async stop(): Promise<void> {
-    this.#stopping.abort(swarmError('CANCELLED', { why: 'this manager no longer leads' }));
     await super.stop();
     this.#readAt.clear();
-    this.#stopping = new AbortController();
   }
 
   /** Asks the node soon, also about the files of its stale copies. */
@@ -60,7 +57,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
       if (!(await this.#compare(nodeId, reads))) this.#askAgain(nodeId);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
-      if (this.#stopping.signal.aborted) return;
+      if (this.jobs.signal.aborted) return;
       log.debug({ loop: this.name, node: nodeId, reason: messageOf(error) }, 'a node has not told its volumes');
       this.#askAgain(nodeId);
     }
@@ -78,7 +75,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     const { store, clock, ask } = this.options;
     const asked = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
     const question = questionFor([...asked.values()], nodeId, { reads });
-    const answer = await this.#withMarks(await ask(nodeId, question, this.#stopping.signal), [...asked.values()]);
+    const answer = await this.#withMarks(await ask(nodeId, question, this.jobs.signal), [...asked.values()]);
     const outdated = new Set<string>();
     for (const name of new Set([...[...asked.values()].map((volume) => volume.name), ...answer.found.keys()])) {
       const take = (view: StoreView) => takeAnswer(view, name, { answer, asked, now: rfc3339(clock.now()) });
@@ -107,7 +104,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
   async #mark(nodeId: string, marking: Marking): Promise<{ mark?: string }> {
     const { callNode, log } = this.options;
     try {
-      return await callNode(nodeId, 'volume-mark', marking, { signal: this.#stopping.signal });
+      return await callNode(nodeId, 'volume-mark', marking, { signal: this.jobs.signal });
     } catch (error) {
       // What the node has said about its other volumes counts also if its disk is full.
       if (!hasCode(error, 'FILE_UNWRITABLE')) throw error;

@@ -6,10 +6,9 @@
  * - Writes: these fields, and what a procedure commits with them.
  * - Never: lets a hold outlast its limit; stops or starts a task, which the orchestrator does for a hold.
  */
-import { Backoff } from '../../lib/backoff.js';
-import { sleep } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { unlessAborted } from '../../lib/within.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreEvent } from '../store/types.js';
@@ -21,25 +20,19 @@ export type Procedures = Partial<Record<VolumeOperation['kind'], Procedure>>;
 export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Procedures }> {
   readonly name = 'volume-operations';
   /** By the volume's id. */
-  readonly #runs = new Map<string, { run: Run; done: Promise<void> }>();
+  readonly #runs = new Map<string, Run>();
   readonly #queued = new Set<string>();
-  #stopping = new AbortController();
 
   override async stop(): Promise<void> {
     await super.stop();
-    const reason = swarmError('CANCELLED', { why: 'this manager no longer leads' });
-    this.#stopping.abort(reason);
-    for (const { run } of this.#runs.values()) run.abort(reason);
-    await Promise.all([...this.#runs.values()].map(({ done }) => done));
     this.#queued.clear();
-    this.#stopping = new AbortController();
   }
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
     const stored = store.view.volumes.get(id);
     const operation = stored?.operation;
-    const present = this.#runs.get(id)?.run;
+    const present = this.#runs.get(id);
     if (present) {
       if (present.operation.id !== operation?.id)
         present.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
@@ -53,7 +46,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
       sharingOperation(view, stored).map((volume) => updated(this.#begun(volume, procedure))),
     );
     const volume = store.view.volumes.get(id);
-    if (volume?.operation?.id === operation.id) this.#start(new Run(volume, this.options), procedure);
+    if (volume?.operation?.id === operation.id) this.#start(volume, procedure);
   }
   protected markAll(): void {
     for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.mark(id);
@@ -67,7 +60,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
    * tasks.
    */
   #hasRoomFor(operation: VolumeOperation): boolean {
-    const alike = [...this.#runs.values()].filter(({ run }) => isScheduled(run.operation) === isScheduled(operation));
+    const alike = [...this.#runs.values()].filter((run) => isScheduled(run.operation) === isScheduled(operation));
     return operation.attempts > 0 || alike.length < limits.volume_operations_max;
   }
 
@@ -79,16 +72,19 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
     };
   }
 
-  #start(run: Run, procedure: Procedure): void {
-    const { id } = run.volume;
-    const done = this.#carryOut(run, procedure, this.#stopping.signal)
-      .catch(this.options.onFatal)
-      .finally(() => {
-        this.#runs.delete(id);
-        for (const next of [id, ...this.#queued]) this.mark(next);
-        this.#queued.clear();
-      });
-    this.#runs.set(id, { run, done });
+  #start(volume: Volume, procedure: Procedure): void {
+    const { id } = volume;
+    const work = (stopping: AbortSignal): Promise<void> => {
+      const run = new Run(volume, this.options);
+      this.#runs.set(id, run);
+      stopping.addEventListener('abort', () => run.abort(stopping.reason as Error));
+      return this.#carryOut(run, procedure, stopping);
+    };
+    this.jobs.start(id, work, () => {
+      this.#runs.delete(id);
+      for (const next of [id, ...this.#queued]) this.mark(next);
+      this.#queued.clear();
+    });
   }
 
   async #carryOut(run: Run, procedure: Procedure, stopping: AbortSignal): Promise<void> {
@@ -98,7 +94,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
       if (run.operation.attempts > limits.volume_attempts_max)
         throw swarmError('CANCELLED', { why: `the leader has changed ${limits.volume_attempts_max} times meanwhile` });
       // A procedure that is slow to notice the abort must not keep the tasks stopped.
-      const outcome = await Promise.race([procedure.run(run), rejectionOf(run.signal)]);
+      const outcome = await unlessAborted(procedure.run(run), run.signal);
       await run.succeed(outcome);
       log.info({ ...facts, result: outcome.message }, 'an operation on a volume has succeeded');
     } catch (error) {
@@ -106,7 +102,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
       if (stopping.aborted) return; // the next leader begins it again
       const cause = error instanceof SwarmError ? { reason: error.message } : { err: error };
       log.warn({ ...facts, ...cause }, 'an operation on a volume has failed');
-      await this.#insist(() => run.fail(messageOf(error), procedure), stopping);
+      await this.jobs.retry(() => run.fail(messageOf(error), procedure)); // tasks may wait for this write
     }
     run.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
     await procedure
@@ -115,23 +111,6 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
         log.warn({ ...facts, reason: messageOf(error) }, 'cannot remove what an operation has left'),
       );
   }
-
-  /** Repeats a write until it succeeds or this manager ceases to lead, since tasks may wait for it. */
-  async #insist(write: () => Promise<void>, stopping: AbortSignal): Promise<void> {
-    const backoff = new Backoff({ first: 100, most: 5000, random: this.options.random });
-    while (!stopping.aborted) {
-      try {
-        return await write();
-      } catch (error) {
-        if (!(error instanceof SwarmError)) throw error;
-        await Promise.allSettled([sleep(this.options.clock, backoff.next(), stopping)]);
-      }
-    }
-  }
 }
 
 const isScheduled = ({ kind, automatic }: VolumeOperation): boolean => kind === 'backup' && automatic;
-
-function rejectionOf(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
-}

@@ -9,7 +9,7 @@
  * - Never: changes a node's volumes; lets a task wait for a node without saying so in the record.
  */
 import { rfc3339, type Millis } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { messageOf } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import { sameMessage } from '../../proto/objects.js';
@@ -34,12 +34,10 @@ export interface SurveyorOptions extends LoopOptions {
 
 export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   readonly name = 'volume-surveyor';
-  #asking: AbortController | undefined;
   /** When this leader first found a recovery, by the monotonic clock. */
   #recoveredAt: Millis | undefined;
 
   override stop(): Promise<void> {
-    this.#asking?.abort(swarmError('CANCELLED', { why: 'this manager no longer leads' }));
     this.#recoveredAt = undefined;
     return super.stop();
   }
@@ -49,7 +47,7 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
     const volumes = [...store.view.volumes.values()].filter((volume) => keyOf(volume) === key);
     if (volumes.length === 0) return;
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
-    const answersFor = await this.#ask(volumes);
+    const answersFor = await this.jobs.run((signal) => this.#ask(volumes, signal));
     // Each has its own transaction, because what one record takes is no candidate for the next.
     for (const asked of volumes) {
       const answers = answersFor(asked);
@@ -90,11 +88,10 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   }
 
   /** Returns a function that gives the answers of the nodes which were asked for a volume. */
-  async #ask(volumes: readonly Volume[]): Promise<(volume: Volume) => Answer[]> {
+  async #ask(volumes: readonly Volume[], signal: AbortSignal): Promise<(volume: Volume) => Answer[]> {
     const { store, log, ask } = this.options;
     const nodes = new Map(volumes.map((volume) => [volume, nodesToAsk(store.view, volume)]));
     const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
-    const { signal } = (this.#asking = new AbortController());
     const answers = new Map<string, Answer>();
     await Promise.all(
       [...groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, own]) =>
