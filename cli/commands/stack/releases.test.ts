@@ -16,8 +16,8 @@ test('a deploy says that it watches the routes, and fails or warns if they answe
   await deploy(file('1'));
   await world.pass(120_000);
   const strict = await deploy(file('500'), '--rollback-on-failure');
-  assert.match(strict.err, /Watching how the routes answer[^]*has failed: service shop_web answers worse than before/);
   assert.deepEqual([strict.code, world.serving], [1, ['web:1']]);
+  assert.match(strict.err, /Watching how the routes answer[^]*has failed: service shop_web answers worse than before/);
   const { out } = await run('swarm status');
   assert.match(out, /was rolled back/);
   assert.doesNotMatch(out, /critical|requests to shop_web fail/);
@@ -39,8 +39,8 @@ test('a second rollback says that it brings the release back, and asks on a term
   assert.doesNotMatch((await run('swarm stack rollback shop', TERMINAL)).err, /Warning/);
   const warning = /Warning: revision 3 was rolled back by revision 4, .* "swarm stack rollback shop 1"/;
   const declined = await run('swarm stack rollback shop', TERMINAL);
-  assert.match(declined.err, warning);
   assert.deepEqual([declined.code, world.serving], [1, ['web:2']]);
+  assert.match(declined.err, warning);
   assert.match((await run('swarm stack rollback --dry-run shop')).out, warning);
   await run('swarm stack rollback shop', { ...TERMINAL, readLine: () => Promise.resolve('y') });
   assert.deepEqual(world.serving, ['web:3']);
@@ -49,12 +49,16 @@ test('a second rollback says that it brings the release back, and asks on a term
   assert.deepEqual([scripted.code, world.serving], [0, ['web:2']]);
 });
 
-test('a bare rollback skips a release that crashed, and refuses if only failed ones are left', async (t) => {
-  const { world, run, deploy } = await liveSwarm(t);
+test('a bare rollback refuses if only failed releases are left', async (t) => {
+  const { run, deploy } = await liveSwarm(t);
   for (const user of ['ana', 'bob']) await deploy(`services: { web: { image: "web:bad", user: ${user} } }`);
   const refused = await run('swarm stack rollback shop');
   assert.match(refused.err, /no good revision to return to: revision 1 has failed/);
   assert.match((await run('swarm stack rollback --dry-run shop 1')).out, /Warning: revision 1 has failed before: /);
+});
+
+test('a bare rollback skips a release that crashed after its deploy', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
   for (const tag of ['1', 'late']) await deploy(file(tag));
   await world.pass(120_000);
   await deploy(file('2'));
