@@ -51,6 +51,15 @@ test('health: a good deploy and a drain are under way, and no problem at any mom
   assert.deepEqual([counts?.nodes_up, counts?.services, counts?.tasks_up], [3, 1, 1]);
 });
 
+test('health: jobs are counted apart, so that the counts add up to the list of services', async () => {
+  const world = await AlertWorld.start();
+  const mode = { replicated_job: { max_concurrent: 1, total_completions: 1 } };
+  const job = (name: string) => ({ ...shop(name, 'app:1'), mode });
+  await world.deploy([shop('app', 'app:1'), job('migrate'), job('report')]);
+  const { counts } = await healthOf(world);
+  assert.deepEqual([counts?.services, counts?.tasks, counts?.jobs], [1, 1, 2]);
+});
+
 test('health: a failure shows at once, and only status quotes the output of a task', async () => {
   const world = await AlertWorld.start();
   await world.deploy([shop('app', 'app:1')]);

@@ -19,6 +19,11 @@ test('status: says that all is well, also to scripts', async (t) => {
   assert.match((await fake.swarm(['status', '--format', 'json'])).out, /"Troubles":\[\].*"IsWell":true/);
 });
 
+test('status: counts jobs beside the services', async (t) => {
+  const fake = await answering(t, { counts: { ...counts, jobs: 2 } });
+  assert.match((await fake.swarm(['status'])).out, /, 2 services with 4 tasks, 2 jobs\.$/m);
+});
+
 test('status: says what is wrong, since when, and what to do', async (t) => {
   const problems = [{ text: 'web runs 0 of 3 tasks', detail: 'one\ntwo' }, { text: 'the update of web is paused' }];
   const trouble = { title: 'web is down', since: rfc3339(NOW - 300_000), problems, before: 'A change', advice: 'Look' };
