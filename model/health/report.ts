@@ -6,12 +6,13 @@ import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Trouble as Reported } from '../../proto/gen/swarm/v1/Trouble.js';
 import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/table.js';
+import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
 import { loneTrouble } from './lone-trouble.js';
 import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
 import { recentOutage } from './outage.js';
-import type { Facts } from './problem.js';
+import type { Facts, Subject } from './problem.js';
 import { survey, type Survey } from './rules.js';
 import { beginningOf, endOf, labelsOf, storyOf } from './story.js';
 import { trafficOf, trialOf } from './traffic.js';
@@ -58,7 +59,7 @@ function reported({ incident, problems }: Trouble, silences: readonly Silence[],
     until: until === undefined ? '' : rfc3339(until),
     problems: [lead, ...others].map(({ rule, subject, text, detail = '' }) => ({
       rule: rule.code,
-      labels: labelsOf(subject, facts),
+      labels: { ...labelsOf(subject, facts), ...stackBehind(subject, facts) },
       text,
       detail: text.includes(detail) ? '' : detail,
     })),
@@ -69,6 +70,14 @@ function reported({ incident, problems }: Trouble, silences: readonly Silence[],
     way_back:
       before === '' && !others.some(({ rule }) => rule.code === 'deploy_faulty') ? null : wayBackFrom(lead, facts),
   };
+}
+
+/** An incident lacks this label, so that the silence of a stack does not hide the loss of its data. */
+function stackBehind({ kind, id }: Subject, { view }: Facts): { stack?: string } {
+  const users = kind === 'volume' ? (view.volumes.get(id)?.services ?? []) : [];
+  const owners = kind === 'network' ? [view.networks.get(id)] : users.map((name) => view.services.byName(name));
+  const [stack] = owners.flatMap((owner) => owner?.spec.labels[STACK_LABEL] ?? []);
+  return stack === undefined ? {} : { stack };
 }
 
 function ofChannel({ spec: { name }, status }: AlertChannel): Reported | undefined {

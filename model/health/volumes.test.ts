@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { AlertWorld } from '../../manager/testing/alerts.js';
+import { shop } from '../../manager/testing/deploys.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeVolume } from '../../proto/objects.js';
 import type { Call } from '../cluster-api.js';
@@ -53,4 +54,17 @@ test('volume health: volumes that await the same nodes are one trouble, and a lo
   await world.lose('n1');
   const rules = (await troublesIn(world)).map(({ problems }) => problems.map(({ rule }) => rule).join());
   assert.deepEqual(rules.sort(), ['node_down', 'volume_split', 'volume_unanswered,volume_unanswered']);
+});
+
+test('volume health: a problem names the stack that uses the volume, whose silence does not hide it', async () => {
+  const world = await withVolumes({ db: SPLIT, other: SPLIT });
+  await world.deploy([shop('db', 'db:1')]);
+  await world.api().setSilence({ target: 'stack/shop', duration: 3_600e9, comment: '' }, call);
+  assert.deepEqual(
+    (await troublesIn(world)).map(({ problems, is_muted }) => [problems[0]?.labels, is_muted]),
+    [
+      [{ volume: 'db', stack: 'shop' }, false],
+      [{ volume: 'other' }, false],
+    ],
+  );
 });

@@ -6,7 +6,7 @@ import { byUrgency, isJob, standingOfService, toneOfTrouble } from '../ui/standi
 import type { Standing } from '../ui/tone.js';
 import { countText } from '../ui/words.js';
 
-/** Returns those of the stack itself and of its services, the worst first. */
+/** Returns those of the stack itself and of its services, volumes and networks, the worst first. */
 export function troublesOfStack(name: string, members: readonly ServiceSummary[]): Trouble[] {
   const all = new Set([...troublesOf('stack', name), ...members.flatMap((one) => troublesOf('service', one.name))]);
   return [...all].sort((a, b) => byUrgency({ tone: toneOfTrouble(a) }, { tone: toneOfTrouble(b) }));
