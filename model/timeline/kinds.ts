@@ -1,6 +1,6 @@
 /** The four kinds of entries, which users filter by. */
 import { ENTRY_TYPES } from './sentences.js';
-import type { EntryType } from './types.js';
+import { budgetOf, type EntryType } from './types.js';
 
 export const KINDS = ['changes', 'nodes', 'tasks', 'alerts'] as const;
 export type Kind = (typeof KINDS)[number];
@@ -24,3 +24,10 @@ export const kindOf = (type: string): Kind => OTHERS.get(type) ?? OTHERS.get(typ
 /** A gap may hide entries of any kind, so it belongs to all. */
 export const typesOf = (kind: Kind): EntryType[] =>
   ENTRY_TYPES.filter((type) => type === 'gap' || kindOf(type) === kind);
+
+/** Backups come by a schedule, and have these types in common with moves and restores. */
+const ROUTINE = /^(managers_backup\.|volume\.(?!relocated))/;
+
+/** The changes without what comes again and again by itself, such as backups, certificates and autoscaling. */
+export const editTypes = (): EntryType[] =>
+  typesOf('changes').filter((type) => budgetOf(type) === 'changes' && !ROUTINE.test(type));

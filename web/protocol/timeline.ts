@@ -39,7 +39,8 @@ export interface Happening {
 export interface StoryRequest {
   /** "": the whole cluster. */
   subject: string;
-  kind: Kind | '';
+  /** "": all. `edits`: the changes, without routine work such as backups. */
+  kind: Kind | 'edits' | '';
   /** "": the last day, and the changes before it. */
   since: string;
   /** "": it goes on with what happens. */

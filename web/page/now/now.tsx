@@ -44,7 +44,7 @@ export function Now() {
       <Trials />
       <div class="columns">
         <Services />
-        <RecentCard title="Last changes" kind="changes" most={8} />
+        <RecentCard title="Last changes" kind="edits" most={8} />
       </div>
       {known?.notes.map((note) => (
         <p key={note} class="soft small">

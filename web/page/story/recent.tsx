@@ -1,5 +1,5 @@
 import { History } from 'lucide-preact';
-import type { Kind } from '../../protocol/timeline.js';
+import type { StoryRequest } from '../../protocol/timeline.js';
 import { to } from '../address.js';
 import { Card } from '../ui/layout.js';
 import { Answered, Empty } from '../ui/states.js';
@@ -10,7 +10,7 @@ import { useStory } from './use-story.js';
 interface RecentProps {
   title: string;
   subject?: string;
-  kind?: Kind | '';
+  kind?: StoryRequest['kind'];
   most?: number;
 }
 

@@ -19,7 +19,7 @@ const CHARTS_PACE = { least: 15_000, most: 15_000 };
 export const timelineRows: Rows<TimelineCalls> = {
   'timeline.story': {
     role: 'view',
-    request: v.object({ subject: text, kind: v.picklist([...KINDS, '']), ...range, most }),
+    request: v.object({ subject: text, kind: v.picklist([...KINDS, 'edits', '']), ...range, most }),
     serve: tellStory,
   },
   'timeline.before': query('view', v.object({ id: text, time, service: text, stack: text, node: text }), suspectsOf),

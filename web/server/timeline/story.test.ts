@@ -102,6 +102,29 @@ test('story: a crash loop does not push out the change before it', async (t) => 
   assert.notEqual(tab.changes[0]?.cutAt, null);
 });
 
+test('story: routine work neither shows among the edits, nor pushes them out', async (t) => {
+  const { open, note, clock } = await setUp(t);
+  const data = { subject: { kind: 'volume', name: 'shop_data' } };
+  const routine: Note[] = [
+    { ...data, type: 'volume.started', facts: { operation: 'backup' } },
+    { ...data, type: 'volume.succeeded', facts: { operation: 'backup' } },
+    { subject: { kind: 'backup_target', name: 'vault' }, type: 'managers_backup.succeeded' },
+    { subject: { kind: 'certificate', name: 'shop.test' }, type: 'certificate.renewed' },
+    { subject: { kind: 'alert_channel', name: 'ops' }, type: 'alert.sent' },
+    { ...web, type: 'job.started' },
+    { ...task, type: 'job.completed' },
+  ];
+  await note(update, { ...data, type: 'volume.relocated', facts: { from: 'h1', to: 'h2' } });
+  for (let hour = 0; hour < 100; hour++) {
+    clock.adjust(3_600_000);
+    await note(...routine);
+  }
+  assert.deepEqual(texts(await open({ subject: '', kind: 'edits', since: '', most: 2 }).next()), [
+    'service shop_web was updated',
+    'the true copy of volume shop_data changed from h1 to h2',
+  ]);
+});
+
 test('story: without a range, it has old changes, and the failures of one day', async (t) => {
   const { open, note, clock } = await setUp(t);
   await note(update, crash('old'));

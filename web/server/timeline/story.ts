@@ -2,7 +2,7 @@
 import { DAY, parseTime, rfc3339, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { typesOf } from '../../../model/timeline/kinds.js';
+import { editTypes, typesOf } from '../../../model/timeline/kinds.js';
 import { ENTRY_TYPES } from '../../../model/timeline/sentences.js';
 import { Story, type Item } from '../../../model/timeline/story.js';
 import { budgetOf, type TimelineEntry } from '../../../model/timeline/types.js';
@@ -30,7 +30,7 @@ async function tellUntilFull(
   const { clock, call } = context;
   const query = {
     subjects: request.subject === '' ? [] : [request.subject],
-    types: request.kind === '' ? [] : typesOf(request.kind),
+    types: request.kind === '' ? [] : request.kind === 'edits' ? editTypes() : typesOf(request.kind),
     since: timeOf('since', request.since, clock),
     until: timeOf('until', request.until, clock),
   };
@@ -122,7 +122,8 @@ class Copy {
 const entriesOf = (item: Item): TimelineEntry[] => [item, ...item.parts].map(({ entry }) => entry);
 
 function commandOf({ subject, kind, since, until }: StoryRequest): string {
-  const flags = Object.entries({ kind, since, until }).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []));
+  const options = { kind: kind === 'edits' ? 'changes' : kind, since, until };
+  const flags = Object.entries(options).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []));
   const name = subject === '' ? [] : subject.startsWith('-') ? ['--', subject] : [subject];
   return ['swarm', 'timeline', ...flags, ...name].map(shellQuote).join(' ');
 }
