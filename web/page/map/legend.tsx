@@ -21,8 +21,6 @@ export const Legend = () => (
     <li class="push">
       <Meter label="A bar" share={0.6} />
       Used
-    </li>
-    <li>
       <Meter label="A mark on the bar" share={0} mark={0.5} />
       Reserved
     </li>

@@ -7,7 +7,7 @@ import { to } from '../address.js';
 import { serviceNamed, traffic, type Answers } from '../link/cluster.js';
 import { Status, Tag } from '../ui/status.js';
 import { Table, type Column } from '../ui/table.js';
-import { Ago, Sentence } from '../ui/text.js';
+import { Address, Ago, Sentence } from '../ui/text.js';
 import { rounded } from '../ui/words.js';
 import { standingOfCertificate, standingOfRoute } from './standing.js';
 
@@ -19,13 +19,19 @@ function Name({ route }: { route: RouteSummary }) {
     <>
       {url ? (
         <a class="name" href={url} target="_blank" rel="noreferrer">
-          {name}
+          <Address text={name} />
           <ExternalLink />
         </a>
       ) : (
-        <span class="name">{name}</span>
+        <span class="name">
+          <Address text={name} />
+        </span>
       )}
-      {'redirect' in target && <div class="soft small">redirects to {target.redirect}</div>}
+      {'redirect' in target && (
+        <div class="soft small">
+          redirects to <Address text={target.redirect} />
+        </div>
+      )}
       <Figures route={route} />
     </>
   );

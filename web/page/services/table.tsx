@@ -58,7 +58,7 @@ function Addresses({ service: { hosts, ports } }: Of) {
   return (
     <div class="services-name code soft" title={all.join(', ')}>
       <span class="clip">{shown.join(', ')}</span>
-      {all.length > shown.length && <span>+{all.length - shown.length}</span>}
+      {all.length > shown.length && <span class="services-rest">{`+${all.length - shown.length}`}</span>}
     </div>
   );
 }

@@ -1,6 +1,7 @@
 /** Sentences of the server, commands, times and differences. All of them stay text. */
 import './text.css';
 import { ArrowRight, Check, Copy } from 'lucide-preact';
+import { Fragment } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import type { Difference } from '../../../model/words/differences.js';
@@ -19,13 +20,40 @@ export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) 
           part
         ) : (
           <code key={index} class="inline">
-            {part}
+            <Flags text={part} />
           </code>
         ),
       )}
     </>
   );
 }
+
+/** A browser would end a line after the dashes of a flag. */
+const Flags = ({ text }: { text: string }) => (
+  <>
+    {text.split(/((?<= )--?[a-z][a-z-]{0,24})/).map((part, index) =>
+      index % 2 === 0 ? (
+        part
+      ) : (
+        <span key={index} class="flag">
+          {part}
+        </span>
+      ),
+    )}
+  </>
+);
+
+/** A host name or a URL, whose lines end at its dots and slashes. */
+export const Address = ({ text }: { text: string }) => (
+  <>
+    {text.split(/(?<=[^./][./])(?=[^./])/).map((part, index) => (
+      <Fragment key={index}>
+        {index > 0 && <wbr />}
+        {part}
+      </Fragment>
+    ))}
+  </>
+);
 
 export function Command({ text }: { text: string }) {
   const code = useRef<HTMLElement>(null);
@@ -39,7 +67,9 @@ export function Command({ text }: { text: string }) {
   const copy = (): void => (isSecureContext ? void navigator.clipboard.writeText(text).then(done, select) : select());
   return (
     <div class="command">
-      <code ref={code}>{text}</code>
+      <code ref={code}>
+        <Flags text={text} />
+      </code>
       <Button
         look="quiet"
         icon={isCopied ? Check : Copy}

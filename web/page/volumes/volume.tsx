@@ -46,7 +46,13 @@ export function VolumeView({ name }: { name: string }) {
             </div>
             {volume.history.length > 0 && (
               <Card title="Last operations" isFlush>
-                <Table label="Last operations" columns={HISTORY} rows={volume.history} keyOf={({ id }) => id} />
+                <Table
+                  label="Last operations"
+                  columns={HISTORY}
+                  rows={volume.history}
+                  keyOf={({ id }) => id}
+                  noteOf={outcomeOf}
+                />
               </Card>
             )}
           </>
@@ -140,19 +146,21 @@ const RESULTS: Record<Operation['state'], Standing> = {
   cancelled: { tone: 'idle', word: 'Cancelled' },
 };
 
+const outcomeOf = ({ text }: Operation) =>
+  text && (
+    <span class="soft">
+      <Sentence text={text} />
+    </span>
+  );
+
 const HISTORY: Column<Operation>[] = [
   {
     header: 'Operation',
-    cell: ({ kind, automatic, text }) => (
-      <>
-        <div class="row">
-          <span class="name">{OPERATIONS[kind].noun}</span>
-          {automatic && <Tag>automatic</Tag>}
-        </div>
-        <p class="soft small">
-          <Sentence text={text} />
-        </p>
-      </>
+    cell: ({ kind, automatic }) => (
+      <div class="row">
+        <span class="name">{OPERATIONS[kind].noun}</span>
+        {automatic && <Tag>automatic</Tag>}
+      </div>
     ),
   },
   { header: 'Result', cell: ({ state }) => <Status {...RESULTS[state]} /> },
