@@ -1,6 +1,7 @@
 /** Every view once, and one action. CI takes only this tour, on one host, so it must stay short. */
 import assert from 'node:assert/strict';
 import { confirm, propose } from '../action-dialog.js';
+import { layoutFaults } from '../layout.js';
 import { SHOP } from '../shop.js';
 import type { Tour } from '../stage.js';
 import type { Tab } from '../tab.js';
@@ -34,6 +35,30 @@ export const tour: Tour = async (stage) => {
     await tab.open('/no/such/view');
     await tab.sees('There is no view at this address');
   });
+
+  await stage.step(
+    'Now counts a job, whose runs are no changes, and the lists have room for what matters',
+    async () => {
+      const job = stage.name('migrate-orders');
+      await cluster.swarm(
+        'service',
+        'create',
+        '--name',
+        job,
+        '--mode',
+        'replicated-job',
+        '--no-resolve-image',
+        'busybox',
+        'true',
+      );
+      await tab.open('/');
+      await tab.page.getByRole('link', { name: /^\d+ jobs?$/ }).waitFor();
+      const changes = tab.page.getByRole('region', { name: 'Last changes' });
+      await tab.sees(`created service ${job}`, changes);
+      assert.deepEqual(await changes.getByText(new RegExp(`job ${job}|${job}\\S* completed`)).allTextContents(), []);
+      assert.deepEqual(await layoutFaults(tab), []);
+    },
+  );
 
   await stage.step('every view opens for the role view, or says that it needs more', async () => {
     const viewer = await stage.open('/', 'view');

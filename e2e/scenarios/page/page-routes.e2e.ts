@@ -8,6 +8,7 @@ import { loadImage } from '../../images/load.js';
 import { until } from '../../lab/run.js';
 import { confirm } from '../../page/action-dialog.js';
 import { browserProblem } from '../../page/browser.js';
+import { brokenWords } from '../../page/layout.js';
 import { deploy } from '../../page/shop.js';
 import { Stage, type Tour } from '../../page/stage.js';
 import { STEP_PATIENCE } from '../../page/tab.js';
@@ -53,6 +54,8 @@ const tour: Tour = async (stage) => {
     await tab.sees(`redirects to https://${HOST}`, routes);
     await tab.sees('Served by 1 of 2 nodes');
     await tab.sees(PROXY_LABEL, page.getByRole('table', { name: 'Proxies' }));
+    await tab.setLook({ width: 'narrow', colours: 'light' });
+    assert.deepEqual(await brokenWords(tab), []);
     await tab.check();
   });
 
