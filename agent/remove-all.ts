@@ -1,6 +1,6 @@
+import { isOfTask } from '../engine/own-containers.js';
 import { hasCode, messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import { isNamedAsLabelled } from './engine/container-config.js';
 import { NODE_LABEL } from '../engine/labels.js';
 import type { Engine } from './engine/engine.js';
 import { Networks, type NetworksOptions } from './network/networks.js';
@@ -11,7 +11,7 @@ import { removeContainer } from './worker.js';
  * to remove one, it stays: as with Docker, this does not keep the node from leaving its cluster.
  */
 export async function removeAllContainers(engine: Engine, nodeId: string, log: Log): Promise<void> {
-  const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isNamedAsLabelled);
+  const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isOfTask);
   const removals = await Promise.allSettled(containers.map(({ id }) => removeContainer(engine, id)));
   for (const [i, removal] of removals.entries()) {
     if (removal.status === 'fulfilled') continue;

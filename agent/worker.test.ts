@@ -174,7 +174,7 @@ test('worker: a record without the last statuses is completed from the engine', 
 test('worker: removes containers that belong to no task, but only after a full set and only with this node’s label', async () => {
   const { clock, engine, begin } = node();
   const labels = { 'com.docker.swarm.node.id': 'n1', 'com.docker.swarm.task.id': 'old' };
-  const { id: stray } = await engine.createContainer({ name: 'stray', Image: 'app', Labels: labels });
+  const { id: stray } = await engine.createContainer({ name: 'web.1.old', Image: 'app', Labels: labels });
   await engine.startContainer(stray);
   const { id: other } = await engine.createContainer({ name: 'other', Image: 'app', Labels: {} });
   const { worker } = await begin();

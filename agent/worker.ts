@@ -6,6 +6,7 @@
  * containers with this node's label that belong to no task of a full assignment set. Never: removes anything before a
  * manager has sent a full set since this process started, or touches containers without the label.
  */
+import { isOfTask } from '../engine/own-containers.js';
 import { Backoff } from '../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { hasCode, messageOf } from '../lib/errors.js';
@@ -18,7 +19,6 @@ import { containerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { Task, TaskStatus } from '../proto/types.js';
-import { isNamedAsLabelled } from './engine/container-config.js';
 import { TASK_LABEL } from '../engine/labels.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
 import { NO_ERROR } from '../model/reasons.js';
@@ -127,7 +127,7 @@ export class Worker {
 
   /** Called when the engine becomes reachable, with all containers of this node. */
   engineUp(containers: readonly ContainerSummary[]): void {
-    const own = containers.filter((one) => isNamedAsLabelled(one) || this.hasContainer(one.id));
+    const own = containers.filter((one) => isOfTask(one) || this.hasContainer(one.id));
     this.#listed = new Map(own.map(({ id, labels }) => [labels[TASK_LABEL] ?? id, id]));
     for (const entry of this.#entries.values()) {
       if (entry.runner) entry.runner.resync();
@@ -139,7 +139,7 @@ export class Worker {
     this.#removeStrays();
   }
   engineEvent(event: EngineEvent): void {
-    if (!isNamedAsLabelled(event) && !this.hasContainer(event.containerId)) return;
+    if (!isOfTask(event) && !this.hasContainer(event.containerId)) return;
     const taskId = event.labels[TASK_LABEL] ?? '';
     const runner = this.#entries.get(taskId)?.runner ?? this.#leaving.get(taskId);
     if (runner) return runner.heard(event);

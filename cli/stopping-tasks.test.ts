@@ -24,7 +24,7 @@ async function leave(t: TestContext, leavesAt: number) {
     if (clock.monotonic() >= leavesAt) answer();
     const running = CONTAINERS.filter(({ endsAt }) => endsAt > clock.monotonic());
     const one = running.find(({ name }) => url.startsWith(`/containers/${name}/`));
-    const Config = { Labels: { 'com.docker.swarm.task.name': one?.task }, StopTimeout: one?.grace };
+    const Config = { Labels: { 'com.docker.swarm.task.id': one?.task.split('.').at(-1) }, StopTimeout: one?.grace };
     const listed = decodeURIComponent(url).includes('node.id=n1') ? running.map(({ name }) => ({ Id: name })) : [];
     response.end(JSON.stringify(one ? { Name: `/${one.name}`, Config } : listed));
   });

@@ -1,5 +1,6 @@
 /** Says for which tasks `swarm leave` waits. */
 import { json } from 'node:stream/consumers';
+import { isOfTask } from '../engine/own-containers.js';
 import { millisToNanos, sleep, type Millis } from '../lib/clock.js';
 import type { Query } from '../engine/client.js';
 import { swarmError } from '../lib/errors.js';
@@ -11,7 +12,6 @@ import { someOf } from '../lib/some-of.js';
 
 const LOOK_MS: Millis = 5_000;
 const NODE_LABEL = 'com.docker.swarm.node.id';
-const NAME_LABEL = 'com.docker.swarm.task.name';
 
 interface StoppingTask {
   /** Also the name of its container. */
@@ -58,8 +58,7 @@ async function runningTasks({ endpoint, local }: App, signal: AbortSignal): Prom
   for (const { Id } of containers) {
     const { Name, Config } = await get<Inspected>(`/containers/${Id}/json`);
     const name = Name.slice(1);
-    // `docker commit` copies the labels of a task to containers that are no tasks.
-    if (name === Config.Labels[NAME_LABEL]) tasks.push({ name, grace: (Config.StopTimeout ?? 0) * 1000 });
+    if (isOfTask({ name, labels: Config.Labels })) tasks.push({ name, grace: (Config.StopTimeout ?? 0) * 1000 });
   }
   return tasks;
 }

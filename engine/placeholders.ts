@@ -3,6 +3,8 @@ import { swarmError } from '../lib/errors.js';
 import type { CallOptions, EngineClient } from './client.js';
 
 export interface Placeholder {
+  /** See own-containers.ts. */
+  name: string;
   Image: string;
   HostConfig?: object;
   Labels: Record<string, string>;
@@ -14,11 +16,11 @@ export interface Placeholder {
  */
 export async function createPlaceholder(
   engine: Pick<EngineClient, 'ask'>,
-  config: Placeholder,
+  { name, ...config }: Placeholder,
   options: Pick<CallOptions, 'signal'> = {},
 ): Promise<string | undefined> {
   const body = { ...config, Cmd: ['none'] };
-  const { status, bytes } = await engine.ask('POST', '/containers/create', { ...options, body });
+  const { status, bytes } = await engine.ask('POST', `/containers/create?name=${name}`, { ...options, body });
   if (status < 300) return (JSON.parse(bytes.toString()) as { Id: string }).Id;
   if (status === 404) return undefined;
   throw swarmError('ENGINE_REFUSED', { action: `making a container of ${config.Image}`, detail: bytes.toString() });

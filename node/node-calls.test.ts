@@ -14,6 +14,7 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog as log } from '../lib/log.js';
+import { SystemRandom } from '../lib/random.js';
 import { localStore } from '../manager/testing/store.js';
 import { nodeCalls } from '../manager/volumes/node-calls.js';
 
@@ -21,7 +22,14 @@ async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Par
   const [clock, nodeClock, fake] = [new SimClock(), new SimClock(), new FakeEngine(t)];
   const engine = new EngineProxy(fake.addr, nodeClock);
   const calls = new CallServer(handlersOf(fake), { clock: nodeClock, log });
-  const server = new NodeServer({ engine, volumes: fake.copies, calls, isTasks: () => false, log });
+  const server = new NodeServer({
+    random: new SystemRandom(),
+    engine,
+    volumes: fake.copies,
+    calls,
+    isTasks: () => false,
+    log,
+  });
   const listener = createServer((socket) => server.serve(socket)).listen(0, '127.0.0.1');
   await once(listener, 'listening');
   t.after(() => [listener, server, engine].forEach((each) => each.close()));

@@ -50,7 +50,13 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
   const clock = new SystemClock();
   const engineProxy = new EngineProxy(`tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`, clock);
   const volumes = new Volumes(engineProxy.client, { clock, random: new SystemRandom(), log: silentLog });
-  const nodeServer = new NodeServer({ engine: engineProxy, volumes, isTasks: (id) => id === OWN, log: silentLog });
+  const nodeServer = new NodeServer({
+    random: new SystemRandom(),
+    engine: engineProxy,
+    volumes,
+    isTasks: (id) => id === OWN,
+    log: silentLog,
+  });
   t.after(() => {
     tunnels.close();
     nodeServer.close();

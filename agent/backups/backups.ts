@@ -1,13 +1,13 @@
 /**
  * The entry to this folder. It loads the rest at the first call, since many nodes never get one.
  *
- * Owns: the containers with BACKUP_LABEL. Never: removes one that a call uses.
+ * Owns: the containers of restic and of loaders. Never: removes one that a call uses.
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { BackupCalls } from '../../model/volume/calls/backup.js';
 import type { CallHandlers } from '../server/calls.js';
-import { BACKUP_LABEL, type BackupDeps, type BackupOptions } from './deps.js';
+import { BACKUP_LABEL, isOfBackup, type BackupDeps, type BackupOptions } from './deps.js';
 
 type Handlers = CallHandlers<keyof BackupCalls>;
 
@@ -35,7 +35,7 @@ export class Backups {
   async removeLeft(): Promise<void> {
     const { engine, nodeId, used } = this.#deps;
     const found = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
-    for (const { id, name } of found) if (!used.has(name)) void this.#remove(id);
+    for (const { id, name } of found.filter(isOfBackup)) if (!used.has(name)) void this.#remove(id);
   }
 
   async #remove(id: string): Promise<void> {

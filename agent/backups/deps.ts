@@ -1,5 +1,6 @@
 /** What backups need from the rest of the agent. */
 import type { EngineClient } from '../../engine/client.js';
+import { ownKindOf, type AnyContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -36,3 +37,6 @@ export interface BackupDeps extends BackupOptions {
   /** Names of the containers that calls use. */
   used: Set<string>;
 }
+
+export const isOfBackup = (container: AnyContainer): boolean =>
+  ['restic', 'loader'].includes(ownKindOf(container) ?? '');

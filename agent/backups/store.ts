@@ -10,7 +10,7 @@ import type { CallContext } from '../server/calls.js';
 import { inUse } from '../volumes/engine.js';
 import { readMark } from '../volumes/marks.js';
 import { ResticContainer } from './container.js';
-import { BACKUP_LABEL, type BackupDeps } from './deps.js';
+import { isOfBackup, type BackupDeps } from './deps.js';
 import type { Source } from '../exec/exec.js';
 import type { ResticLine } from './output.js';
 import { Restic, type RunOptions } from './restic.js';
@@ -112,7 +112,7 @@ async function checkVolume({ work }: BackupDeps, source: BackupSource): Promise<
   if (!volume || volume.Labels?.[UNWANTED_LABEL] !== undefined) throw swarmError('BACKUP_VOLUME_MISSING', { name });
   if (!isSameCopy(readMark(volume), mark)) throw swarmError('VOLUME_MISSING', { name });
   if (!atRest) return;
-  const users = (await work.engine.containers({ volume: name })).filter(({ Labels: labels }) => !labels[BACKUP_LABEL]);
+  const users = (await work.engine.containers({ volume: name })).filter((user) => !isOfBackup(user));
   if (users.length > 0) throw inUse(name, users);
 }
 

@@ -13,7 +13,7 @@ import { mounts, withDockerApi, type FileMount } from './config/mounts.js';
 import { DEFAULT_NETWORKING, networkingConfig, networkMode, type TaskNetworking } from './config/networking.js';
 import { resourceEnv, resourceLimits, swapLimits } from './config/resources.js';
 import { placeSysctls } from './config/sysctls.js';
-import type { ContainerConfig, ContainerSummary } from './engine.js';
+import type { ContainerConfig } from './engine.js';
 import { NODE_LABEL, SERVICE_NAME_LABEL, TASK_LABEL } from '../../engine/labels.js';
 
 const NAME_LABEL = 'com.docker.swarm.task.name';
@@ -87,13 +87,6 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
     ...networkingConfig(networking, apiVersion),
   };
 }
-
-/**
- * Whether a container's name fits its labels. `docker commit` copies a task's labels to an image, and so to every
- * container that runs it, but not the name.
- */
-export const isNamedAsLabelled = ({ name, labels }: Pick<ContainerSummary, 'name' | 'labels'>): boolean =>
-  name === '' || name === (labels[NAME_LABEL] ?? name);
 
 const portKey = (port: PortConfig): string => `${port.target_port}/${port.protocol}`;
 

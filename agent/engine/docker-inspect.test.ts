@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ImageInfo } from 'dockerode';
 import test from 'node:test';
-import { ownName, readComplaint, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
+import { readComplaint, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
 
 test('ports of a container: one bound at every address is listed once, one at single addresses once for each', () => {
   const ports = readPorts({
@@ -34,11 +34,6 @@ test('docker inspect: if an engine remaps users, the name of its folder gives th
   const remapped = rootOf('/var/lib/docker/231072.100000', 'name=seccomp,profile=builtin', 'name=userns');
   assert.deepEqual(remapped, { uid: 231_072, gid: 100_000 });
   assert.deepEqual(rootOf('/mnt/docker/20.10', 'name=seccomp,profile=builtin'), { uid: 0, gid: 0 });
-});
-
-test('docker inspect: finds a container’s own name among the aliases that others have for it', () => {
-  assert.equal(ownName(['/web/db', '/db']), 'db');
-  assert.equal(ownName(null), '');
 });
 
 test('docker inspect: finds a pulled image without a tag in the listings of all kinds of engines', () => {

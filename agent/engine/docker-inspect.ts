@@ -1,9 +1,9 @@
 /** Converts the engine's answers to the types of engine.ts. All functions are pure. */
 import { imagesFolder, type EngineStorage } from '../../engine/images/folder.js';
 import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
+import { isOfTask, ownName } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
-import { TASK_LABEL } from '../../engine/labels.js';
 import type {
   Container,
   ContainerPort,
@@ -166,10 +166,6 @@ const EVERY_ADDRESS = new Set(['', '0.0.0.0', '::']);
 const readAddresses = (networks: ContainerInspectInfo['NetworkSettings']['Networks'] | null): string[] =>
   Object.values(networks ?? {}).flatMap(({ IPAddress }) => IPAddress || []);
 
-/** Returns the container's own name. A name such as "/web/db" is the alias that another container has for it. */
-export const ownName = (names: readonly string[] | null): string =>
-  names?.find((name) => name.lastIndexOf('/') === 0)?.slice(1) ?? '';
-
 export const EVENTS = ['create', 'start', 'kill', 'die', 'health_status', 'update', 'destroy'] as const;
 
 export function readNetworkEnd({ Containers }: NetworkInspectInfo, containerId: string): NetworkEnd | undefined {
@@ -228,7 +224,7 @@ export function readNetworkContainers({
 /** Returns undefined for other kinds of events. */
 export function readNetworkEvent({ Type, Action, Actor }: EventAnswer): NetworkEvent | undefined {
   if (Type === 'container') {
-    return Action === 'start' && !(TASK_LABEL in Actor.Attributes)
+    return Action === 'start' && !isOfTask({ name: Actor.Attributes['name'] ?? '', labels: Actor.Attributes })
       ? { kind: 'connect', networkId: '', containerId: '' }
       : undefined;
   }

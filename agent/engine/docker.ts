@@ -1,6 +1,7 @@
 /** Implements the Engine interface with a Docker Engine, or with Podman's socket, which has the same API. */
 import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
 import type { IncomingMessage } from 'node:http';
+import { ownName } from '../../engine/own-containers.js';
 import { parseTime, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { EngineClient, type CallOptions } from '../../engine/client.js';
@@ -19,7 +20,6 @@ import {
 } from './docker-errors.js';
 import { endpointConfig } from './config/networking.js';
 import {
-  ownName,
   readContainer,
   readDistribution,
   EVENTS,

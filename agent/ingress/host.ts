@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ownKindOf } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -33,12 +34,13 @@ export interface ProxyContainer {
 
 export const containerName = (nodeId: string, number: number): string => `swarm-proxy.${number}.${nodeId}`;
 
-/** Returns the newest first. A container with the label but another name is a user's, from `docker commit`. */
+/** Returns the newest first. */
 export async function proxyContainers({
   engine,
   nodeId,
 }: Pick<ProxyHost, 'engine' | 'nodeId'>): Promise<ProxyContainer[]> {
   return (await engine.listContainers({ [OWNER_LABEL]: nodeId }))
+    .filter((container) => ownKindOf(container) === 'proxy')
     .flatMap(({ id, name, labels }) => {
       const number = Number(name.split('.')[1]);
       return name === containerName(nodeId, number) ? [{ id, number, image: labels[IMAGE_LABEL] ?? '' }] : [];

@@ -8,13 +8,12 @@
  * This class watches nothing. Callers start each check.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { isOfTask } from '../../engine/own-containers.js';
 import { must } from '../../lib/assert.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { AttachedContainer } from '../../proto/types.js';
-import { isNamedAsLabelled } from '../engine/container-config.js';
-import { TASK_LABEL } from '../../engine/labels.js';
 import type { Engine, EngineNetwork, NetworkContainer, NetworkEnd } from '../engine/engine.js';
 import { containsAddress } from '../../lib/ip.js';
 import { engineNetworkOf } from './devices.js';
@@ -128,10 +127,7 @@ export class Attached {
     const networkOf = ({ networkId }: NetworkContainer): NodeNetwork =>
       must(known.get(networkId), 'one that was asked for');
     const isByHand = (one: NetworkContainer): boolean => isInRange(one, networkOf(one));
-    const found = await engine.networkContainers(
-      [...known.keys()],
-      (one) => isByHand(one) || !(TASK_LABEL in one.labels && isNamedAsLabelled(one)),
-    );
+    const found = await engine.networkContainers([...known.keys()], (one) => isByHand(one) || !isOfTask(one));
     for (const one of found.filter((each) => !isByHand(each))) {
       const { id, name, networkId, addresses } = one;
       const network = networkOf(one);

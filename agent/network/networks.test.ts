@@ -116,7 +116,7 @@ test('networks: a container with another hardware address than in the records is
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   await networks.settled();
-  await run('t1', 'net-a', '10.0.1.11', OF_TASK);
+  await run('t1.1.t1', 'net-a', '10.0.1.11', OF_TASK);
   assert.deepEqual(await networks.facts(), expected(WEB), 'the usual one');
   const [one] = await engine.listContainers(OF_TASK);
   const endpoint = { addresses: ['10.0.1.11'], mac: '3e:00:00:00:00:01', options: {} };
@@ -386,7 +386,7 @@ test('networks: waits for an engine that is away; a network with a container in 
   await clock.advance(2_000);
   assert.deepEqual(await networks.settled(), { err: '' });
 
-  const id = await run('c', 'net-a', '10.0.1.11', OF_TASK);
+  const id = await run('c.1.t1', 'net-a', '10.0.1.11', OF_TASK);
   networks.update(changesOf({ remove_networks: ['a'] }), 'increment');
   assert.match((await networks.settled()).err, /has active endpoints/);
   engine.exit(id, 0);
@@ -404,7 +404,7 @@ test('networks: reports containers that users run by hand, and their end', async
     'full',
   );
   await networks.settled();
-  await run('of-a-task', 'net-a', '10.0.1.11', OF_TASK);
+  await run('of-a-task.1.t1', 'net-a', '10.0.1.11', OF_TASK);
   const tool = await run('tool', 'net-a', '10.0.1.241');
   await clock.advance(10);
   assert.deepEqual(
@@ -436,11 +436,11 @@ test('networks: containers with addresses outside the range are disconnected; a 
   const attachable = { attachable: true, range: '10.0.1.240/29' };
   networks.update(changesOf({ update_networks: [networkRecord('a', 1, attachable), networkRecord('b', 2)] }), 'full');
   await networks.settled();
-  await run('task', 'net-b', '10.0.2.11', OF_TASK);
+  await run('task.1.t1', 'net-b', '10.0.2.11', OF_TASK);
   await run('thief', 'net-a', '10.0.1.11');
   await run('of-committed-image', 'net-a', '10.0.1.12', { ...OF_TASK, 'com.docker.swarm.task.name': 'web.1.t1' });
   await run('intruder', 'net-b', '10.0.2.250');
-  await run('connected', 'net-a', '10.0.1.242', OF_TASK);
+  await run('connected.1.t1', 'net-a', '10.0.1.242', OF_TASK);
   await clock.advance(300);
   await networks.settled();
   const there = await engine.networkContainers(
@@ -461,7 +461,7 @@ test('networks: a bridge that somebody deletes is created again, without its con
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   await networks.settled();
-  const id = await run('c', 'net-a', '10.0.1.11', OF_TASK);
+  const id = await run('c.1.t1', 'net-a', '10.0.1.11', OF_TASK);
   host.lose('sw-1001');
   await clock.advance(limits.network_check_period_ms + 1);
   assert.deepEqual(await networks.settled(), { err: '' });
@@ -488,7 +488,7 @@ test('networks: a node that leaves removes everything, and reports what it could
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   await networks.settled();
-  await run('c', 'net-a', '10.0.1.11', OF_TASK);
+  await run('c.1.t1', 'net-a', '10.0.1.11', OF_TASK);
   await networks.close();
   engine.failNext(
     'remove-network',

@@ -8,13 +8,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Duplex } from 'node:stream';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
 import type { EngineProxy } from '../../engine/proxy/proxy.js';
 import { errorAnswer, ok, responseOn, send } from '../../engine/http/answer.js';
 import { Overlays } from '../../engine/overlays.js';
 import { connectToPort } from './port.js';
 import { filters, flag, filtersText } from '../../engine/http/query.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
-import { withPinnedImages } from './pinned-images.js';
+import { ImagePins } from './pinned-images.js';
 import { targetOf, type Target } from '../../engine/http/target.js';
 import { onUpgrade } from '../../engine/http/upgrades.js';
 import type { Volumes } from '../volumes/volumes.js';
@@ -29,6 +30,7 @@ export interface NodeServerOptions {
   calls?: CallServer;
   /** Whether the container is one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
+  random: Random;
   log: Log;
 }
 
@@ -81,10 +83,12 @@ export class NodeServer {
   readonly #server: Server;
   readonly #streams = new Set<Duplex>();
   readonly #overlays: Overlays;
+  readonly #pins: ImagePins;
 
   constructor(options: NodeServerOptions) {
     this.#options = options;
     this.#overlays = new Overlays(options.engine.client);
+    this.#pins = new ImagePins(options.engine.client, options.random);
     this.#server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }); // streams may be silent for days
     this.#server.on('request', (request, response) => {
       response.on('error', () => undefined); // the client has disconnected
@@ -115,7 +119,7 @@ export class NodeServer {
     const forward = async () => engine.forward(request, response, await engine.pathOf(url, asked));
     const [, volume] = VOLUME.exec(path) ?? [];
     if (volume !== undefined) return this.#copyVolume(volume, query, request, response);
-    if (path === '/images/prune') return withPinnedImages(engine.client, query.getAll('keep'), forward);
+    if (path === '/images/prune') return this.#pins.keep(query.getAll('keep'), forward);
     if (!look) return forward();
     const gone = new AbortController();
     response.on('close', () => gone.abort(swarmError('CANCELLED', { why: 'the manager has gone' })));

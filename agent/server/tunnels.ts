@@ -55,7 +55,7 @@ export class NodeTunnels {
   constructor(options: NodeTunnelsOptions) {
     this.#options = options;
     this.#engine = new EngineProxy(options.engine, options.clock, directWay(options.engine, options.guard));
-    const { isTasks, log } = options;
+    const { isTasks, random, log } = options;
     this.#volumes = new Volumes(this.#engine.client, options);
     const { work } = this.#volumes;
     this.driverOptions = new DriverOptions(work.engine, options.random);
@@ -72,7 +72,7 @@ export class NodeTunnels {
       ...this.#backups.calls,
     };
     const calls = new CallServer(handlers, options);
-    this.#server = new NodeServer({ engine: this.#engine, volumes: this.#volumes, calls, isTasks, log });
+    this.#server = new NodeServer({ engine: this.#engine, volumes: this.#volumes, calls, isTasks, random, log });
   }
 
   open({ id, manager_addr: manager }: TunnelRequest): void {

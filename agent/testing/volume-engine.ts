@@ -9,6 +9,7 @@ import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { SystemClock, type Clock } from '../../lib/clock.js';
 import { EngineFailure, type CallOptions } from '../../engine/client.js';
+import { TASK_LABEL } from '../../engine/labels.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { silentLog, type Log } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
@@ -37,6 +38,8 @@ export class FakeEngine {
   /** The volume of each container that has one. */
   readonly mounts = new Map<string, string>();
   readonly names = new Map<string, string>();
+  /** Containers that have all their labels from their image. */
+  readonly inheriting = new Set<string>();
   /** Containers that have run. */
   readonly ended = new Set<string>();
   /** Labels of the volumes that have some. */
@@ -95,6 +98,7 @@ export class FakeEngine {
   leave(id: string, labels: Record<string, string>): void {
     mkdirSync(join(this.root, 'containers', id), { recursive: true });
     this.containers.set(id, labels);
+    if (TASK_LABEL in labels) this.names.set(id, `web.1.${labels[TASK_LABEL]}`);
   }
 
   /** Throws if the engine has gone. Returns whether it ends in the middle of this request. */
@@ -144,6 +148,7 @@ export class FakeEngine {
 
   #answer(what: string, { id, query, body, isTorn }: Answered): unknown {
     if (what === 'GET info') return { DockerRootDir: this.root, SecurityOptions: this.options };
+    if (what === 'GET json') return { Config: { Labels: this.containers.get(id.replace('of-', '')) ?? null } };
     if (what === 'POST images') return { status: 'i1' };
     if (what === 'GET volumes') return id === '' ? { Volumes: this.#labelled(query) } : this.#volume(id);
     if (what === 'POST volumes') {
@@ -162,7 +167,7 @@ export class FakeEngine {
         recursive: true,
       });
     }
-    if (what === 'POST containers') return this.#create(body);
+    if (what === 'POST containers') return this.#create(body, query.replace('name=', ''));
     if (what === 'POST rename') {
       const name = query.replace('name=', '');
       if (this.names.get(id) === name) throw new EngineFailure(400, 'this is its name already');
@@ -179,7 +184,8 @@ export class FakeEngine {
     const [, volume] = /"volume":\{"(.*?)"/.exec(query) ?? [];
     const listed = [...this.containers].map(([Id, Labels]) => {
       const State = this.ended.has(Id) ? 'exited' : 'created';
-      return { Id, ImageID: 'i1', Names: [`/${this.names.get(Id) ?? Id}`], State, Labels };
+      const ImageID = this.inheriting.has(Id) ? `of-${Id}` : 'i1';
+      return { Id, ImageID, Names: [`/${this.names.get(Id) ?? Id}`], State, Labels };
     });
     if (volume === undefined) return listed.filter(({ Labels }) => labelIn(query) in Labels);
     const running = (this.running.get(volume) ?? []).map((Id) => ({
@@ -205,7 +211,7 @@ export class FakeEngine {
       Labels,
     };
   }
-  #create({ Labels: labels = {}, HostConfig: config }: Body): { Id: string } {
+  #create({ Labels: labels = {}, HostConfig: config }: Body, name: string): { Id: string } {
     const id = `holder${++this.#made}`;
     const [mount] = config?.Mounts ?? [];
     if (mount) {
@@ -213,6 +219,7 @@ export class FakeEngine {
       this.mounts.set(id, mount.Source);
     }
     this.leave(id, labels);
+    this.names.set(id, name);
     return { Id: id };
   }
 

@@ -12,7 +12,7 @@ import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { flush, isPlain, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { opened } from '../../engine/archives/volume-root.js';
-import { TASK_LABEL } from '../../engine/labels.js';
+import { isOfTask } from '../../engine/own-containers.js';
 import { rfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { inUse, PLACE, type VolumeEngine } from './engine.js';
@@ -116,7 +116,7 @@ export class Adoption {
   async #removeIdleUsers(name: string): Promise<void> {
     await refuseUsed(this.#engine, name);
     const users = await this.#engine.containers({ volume: name }, true);
-    const others = users.filter(({ Labels: labels }) => labels[TASK_LABEL] === undefined);
+    const others = users.filter((user) => !isOfTask(user));
     if (others.length > 0) throw inUse(name, others, '. Remove them first');
     for (const { Id: id } of users) await this.#engine.removePlaceholder(id);
   }

@@ -12,6 +12,7 @@ import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
+import { isOfTask } from '../../engine/own-containers.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import { makeMount } from '../../proto/blank.js';
@@ -73,7 +74,8 @@ export class DriverOptions {
     const wanted = settingsOf(mount);
     if (!wanted) return;
     const blocked = await this.#inTurn(mount.source, () => this.#renew(mount, wanted));
-    if (blocked?.users.some(({ Labels }) => Labels[TASK_LABEL] === taskId)) throw inUseError(mount, wanted, blocked);
+    if (blocked?.users.some((user) => isOfTask(user) && user.Labels[TASK_LABEL] === taskId))
+      throw inUseError(mount, wanted, blocked);
   }
 
   /** Whether the volume exists with a driver or options. An engine that refuses to say has a plugin that fails. */
@@ -96,7 +98,7 @@ export class DriverOptions {
     if (satisfies(present, wanted)) return this.#removeStandIns(name);
     if (!isDevice(present)) throw hasDataError(mount, wanted, present);
     const all = await this.#engine.containers({ volume: name }, true);
-    const users = all.filter(({ State, Labels }) => !ENDED.has(State) || !Labels[TASK_LABEL]);
+    const users = all.filter((user) => !ENDED.has(user.State) || !isOfTask(user));
     if (users.length > 0) return { present, users };
     try {
       for (const { Id } of all) await this.#engine.removePlaceholder(Id);

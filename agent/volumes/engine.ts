@@ -5,7 +5,8 @@ import { buffer } from 'node:stream/consumers';
 import { finished as ended } from 'node:stream/promises';
 import { EngineClient, EngineFailure } from '../../engine/client.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
-import { createPlaceholder } from '../../engine/placeholders.js';
+import type { ListedContainer } from '../../engine/own-containers.js';
+import { createPlaceholder, type Placeholder } from '../../engine/placeholders.js';
 import { filtersText } from '../../engine/http/query.js';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Opened } from '../../engine/archives/volume-root.js';
@@ -19,13 +20,8 @@ export type VolumeClient = Pick<EngineClient, 'addr' | 'guard' | 'ask' | 'find'>
   open: (...call: Parameters<EngineClient['open']>) => Promise<Readable & { statusCode?: number | undefined }>;
 };
 
-export interface Container {
+export interface Container extends ListedContainer {
   Id: string;
-  Names: string[];
-  ImageID: string;
-  /** "created": it has never run. */
-  State: string;
-  Labels: Record<string, string>;
 }
 
 /** All methods throw ENGINE_UNREACHABLE, and ENGINE_REFUSED. To remove what does not exist is no error. */
@@ -93,13 +89,9 @@ export class VolumeEngine {
   }
 
   /** Returns the id of a new container that never starts. The engine creates the volume if it does not exist. */
-  async createPlaceholder(volume: string | undefined, image: string, Labels: Record<string, string>): Promise<string> {
+  async createPlaceholder(volume: string | undefined, made: Omit<Placeholder, 'HostConfig'>): Promise<string> {
     const Mounts = volume === undefined ? [] : [{ Type: 'volume', Source: volume, Target: `/${PLACE}` }];
-    const container = await createPlaceholder(
-      this.client,
-      { Image: image, HostConfig: { Mounts }, Labels },
-      this.#patient,
-    );
+    const container = await createPlaceholder(this.client, { ...made, HostConfig: { Mounts } }, this.#patient);
     if (container !== undefined) return container;
     throw swarmError('ENGINE_REFUSED', { action: 'holding the volume', detail: 'somebody removed the image' });
   }

@@ -3,12 +3,14 @@ import { isShared, type EngineVolume } from '../../engine/archives/volume-folder
 import type { EngineClient } from '../../engine/client.js';
 import { filtersText } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
+import { isOfTask } from '../../engine/own-containers.js';
 import { mayHaveData } from '../../model/warnings/host-folders.js';
 import type { HostData } from '../../model/warnings/leave.js';
 import { readMark } from './marks.js';
 
 interface Listed {
   Names: string[];
+  Labels: Record<string, string> | null;
   State: string;
   Mounts: { Type: string; Name?: string; Source: string; RW: boolean }[] | null;
 }
@@ -22,7 +24,8 @@ export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: stri
   // The engine would wait for its plugins without the filter.
   const listed = await client.get<{ Volumes: EngineVolume[] | null }>('/volumes', by('driver', 'local'));
   const label = nodeId === undefined ? NODE_LABEL : `${NODE_LABEL}=${nodeId}`;
-  const containers = await client.get<Listed[]>('/containers/json', { all: 'true', ...by('label', label) });
+  const labelled = await client.get<Listed[]>('/containers/json', { all: 'true', ...by('label', label) });
+  const containers = labelled.filter(isOfTask);
   const running = containers.filter(({ State: state }) => state === 'running');
   const mountsOf = (some: readonly Listed[]) => some.flatMap(({ Mounts: mounts }) => mounts ?? []);
   const hasData = (volume: EngineVolume): boolean => {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { isPlain, isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
-import { TASK_LABEL } from '../../engine/labels.js';
+import { isOfTask } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -44,7 +44,7 @@ export function surveyCalls(work: VolumeWork, clock: Clock): CallHandlers<keyof 
     'volume-remove': async ({ name }) => {
       const users = await engine.containers({ volume: name }, true);
       // The containers of ended tasks are only kept for their logs.
-      const others = users.filter(({ State: state, Labels: labels }) => !ENDED.has(state) || !labels[TASK_LABEL]);
+      const others = users.filter((user) => !ENDED.has(user.State) || !isOfTask(user));
       if (others.length > 0) throw inUse(name, others);
       for (const { Id: id } of users) await engine.removePlaceholder(id);
       await engine.remove(name);

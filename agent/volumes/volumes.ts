@@ -4,6 +4,7 @@
  */
 import type { Readable, Writable } from 'node:stream';
 import { finished as ended } from 'node:stream/promises';
+import { isOfTask } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
@@ -24,7 +25,7 @@ import {
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
 import { opened } from '../../engine/archives/volume-root.js';
 import { VolumeWork, type Next, type Target } from './work.js';
-import { SERVICE_NAME_LABEL, TASK_LABEL } from '../../engine/labels.js';
+import { SERVICE_NAME_LABEL } from '../../engine/labels.js';
 import type { Received } from '../../model/volume-copy.js';
 
 type Response = Writable & { writeHead: (status: number, headers: Record<string, string>) => unknown };
@@ -46,7 +47,7 @@ export class Volumes {
   readonly #awaiting = new Set<string>();
 
   constructor(client: VolumeClient, { clock, random, log }: { clock: Clock; random: Random; log: Log }) {
-    this.work = new VolumeWork(client, { clock, log });
+    this.work = new VolumeWork(client, { clock, random, log });
     this.#engine = this.work.engine;
     this.#clock = clock;
     this.#random = random;
@@ -176,7 +177,7 @@ export class Volumes {
   /** Removes the containers of ended tasks that have the volume. They are only kept for their logs. */
   async #removeEnded(volume: string): Promise<void> {
     const ended = await this.#engine.containers({ volume }, true);
-    const others = ended.filter(({ Labels: labels }) => labels[TASK_LABEL] === undefined);
+    const others = ended.filter((user) => !isOfTask(user));
     if (others.length > 0) throw inUse(volume, others, '. Remove them first');
     for (const { Id: id } of ended) await this.#engine.removePlaceholder(id);
   }
@@ -188,7 +189,9 @@ export class Volumes {
   async #refuseUsed(name: string, more = ''): Promise<void> {
     const users = await this.#engine.containers({ volume: name });
     if (users.length === 0) return;
-    const services = [...new Set(users.flatMap(({ Labels: labels }) => labels[SERVICE_NAME_LABEL] ?? []))];
+    const services = [
+      ...new Set(users.filter(isOfTask).flatMap(({ Labels: labels }) => labels[SERVICE_NAME_LABEL] ?? [])),
+    ];
     const how = services.length > 0 ? `: swarm service stop ${services.join(' ')}` : '';
     throw inUse(name, users, `. Stop them first${how}${more}`);
   }

@@ -14,9 +14,11 @@
  * (unfilled.ts).
  */
 import { existsSync, readdirSync } from 'node:fs';
+import { isOfTask, isOwn, newName } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
 import { Turns } from '../../lib/turns.js';
 import { isSameCopy, type Expected } from '../../model/volume/marks.js';
 import { readMark, writeMark, type Marked } from './marks.js';
@@ -24,10 +26,10 @@ import { UnfilledVolumes, unfilledError, type Unfilled } from './unfilled.js';
 import { inUse, PLACE, tidying, VolumeEngine, type Container, type VolumeClient } from './engine.js';
 import { flush, isLocal, recoverExchange } from '../../engine/archives/volume-folder.js';
 import { opened } from '../../engine/archives/volume-root.js';
-import { TASK_LABEL } from '../../engine/labels.js';
 
 /** Label of all these containers: the volume that is useless after the copy, or "". */
 const HALF_LABEL = 'com.docker.swarm.half-volume';
+const PLACEHOLDER = { kind: 'placeholder', label: HALF_LABEL } as const;
 /** Label: the volume that gets the new data in the end. */
 const TARGET_LABEL = 'com.docker.swarm.copied-volume';
 /** Label: labels for that volume, in JSON. */
@@ -55,6 +57,7 @@ export class VolumeWork {
   finished = Promise.resolve();
   readonly #unfilled: UnfilledVolumes;
   readonly #clock: Clock;
+  readonly #random: Random;
   readonly #log: Log;
   /** Number of copies that are running, and of attempts to finish earlier ones. */
   #running = 0;
@@ -63,10 +66,11 @@ export class VolumeWork {
   readonly #partial = new Set<string>();
   readonly #marking = new Turns();
 
-  constructor(client: VolumeClient, { clock, log }: { clock: Clock; log: Log }) {
+  constructor(client: VolumeClient, { clock, random, log }: { clock: Clock; random: Random; log: Log }) {
     this.engine = new VolumeEngine(client);
     this.#unfilled = new UnfilledVolumes(this.engine);
     this.#clock = clock;
+    this.#random = random;
     this.#log = log;
   }
 
@@ -108,12 +112,21 @@ export class VolumeWork {
     return this.#unfilled.find(volume);
   }
 
+  #create(volume: string | undefined, Image: string, Labels: Record<string, string>): Promise<string> {
+    return this.engine.createPlaceholder(volume, { name: newName(PLACEHOLDER.kind, this.#random), Image, Labels });
+  }
+  async #placeholdersOf(containers: readonly Container[]): Promise<Container[]> {
+    const found: Container[] = [];
+    for (const one of containers) if (await isOwn(this.engine.client, one, PLACEHOLDER)) found.push(one);
+    return found;
+  }
+
   /** Runs `use` while a placeholder mounts the volume. */
   holding(volume: string, use: (container: string) => Promise<void>): Promise<void> {
     return this.engine.withImage((image) => this.#holding(volume, image, use));
   }
   async #holding(volume: string, image: string, use: (container: string) => Promise<void>): Promise<void> {
-    const container = await this.engine.createPlaceholder(volume, image, { [HALF_LABEL]: '' });
+    const container = await this.#create(volume, image, { [HALF_LABEL]: '' });
     await tidying(
       () => use(container),
       () => this.engine.removePlaceholder(container),
@@ -128,7 +141,7 @@ export class VolumeWork {
   ): Promise<Result> {
     return this.engine.withImage(async (image) => {
       const Labels = { [HALF_LABEL]: from, [TARGET_LABEL]: name, [LABELS_LABEL]: JSON.stringify(labels) };
-      const placeholder = { Id: await this.engine.createPlaceholder(from, image, Labels), ImageID: image, Labels };
+      const placeholder = { Id: await this.#create(from, image, Labels), ImageID: image, Labels };
       let result: Result;
       try {
         result = await fill(placeholder.Id);
@@ -222,8 +235,9 @@ export class VolumeWork {
    */
   async #idleUsersOf(volume: string): Promise<Container[]> {
     const users = await this.engine.containers({ volume }, true);
-    const isWaiting = ({ State, Labels }: Container): boolean => State === 'created' && TASK_LABEL in Labels;
-    const others = users.filter((user) => !isPlaceholder(user) && !isWaiting(user));
+    const isWaiting = (user: Container): boolean => user.State === 'created' && isOfTask(user);
+    const placeholders = await this.#placeholdersOf(users);
+    const others = users.filter((user) => !placeholders.includes(user) && !isWaiting(user));
     if (others.length > 0) throw inUse(volume, others);
     return users;
   }
@@ -255,7 +269,7 @@ export class VolumeWork {
     return this.#looked;
   }
   async #look(): Promise<void> {
-    const left = (await this.engine.containers({ label: HALF_LABEL }, true)).filter(isPlaceholder);
+    const left = await this.#placeholdersOf(await this.engine.containers({ label: HALF_LABEL }, true));
     const [complete, others] = [left.filter(isComplete), left.filter((placeholder) => !isComplete(placeholder))];
     this.#partial.clear();
     for (const { Labels: labels } of complete) this.#partial.add(labels[TARGET_LABEL] ?? '');
@@ -313,9 +327,7 @@ export class VolumeWork {
     if (half === '') return this.engine.removePlaceholder(id);
     // An engine removes no volume that a container uses. This container uses none, and makes the next start try again
     // if this attempt is interrupted. A full disk may have no room for it.
-    const [reminder] = await Promise.allSettled([
-      this.engine.createPlaceholder(undefined, image, { [HALF_LABEL]: half }),
-    ]);
+    const [reminder] = await Promise.allSettled([this.#create(undefined, image, { [HALF_LABEL]: half })]);
     await this.engine.removePlaceholder(id);
     await tidying(
       () => this.engine.remove(half),
@@ -326,7 +338,5 @@ export class VolumeWork {
 
 const labelsIn = ({ [LABELS_LABEL]: labels = '{}' }: Record<string, string>): Record<string, string> =>
   JSON.parse(labels) as Record<string, string>;
-/** A task's container has the labels of its image, which may be any. */
-const isPlaceholder = ({ Labels: labels }: Container): boolean => HALF_LABEL in labels && !(TASK_LABEL in labels);
 const isReader = ({ Labels: labels }: Container): boolean => labels[HALF_LABEL] === '';
 const isComplete = ({ Names: names }: Container): boolean => names.some((name) => name.endsWith(COMPLETE));

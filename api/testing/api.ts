@@ -149,7 +149,7 @@ export async function tunnelEnd(
   const clock = new SystemClock();
   const engine = new EngineProxy(addr, clock);
   const volumes = new Volumes(engine.client, { clock, random: new SystemRandom(), log: silentLog });
-  const end = new NodeServer({ engine, volumes, isTasks, log: silentLog });
+  const end = new NodeServer({ engine, volumes, isTasks, random: new SystemRandom(), log: silentLog });
   const server = createNetServer({ allowHalfOpen: true }, (stream) => end.serve(stream));
   const path = `${socket}.tunnel`;
   await new Promise<void>((resolve) => server.listen(path, resolve));

@@ -20,7 +20,7 @@ const clock = new (class extends SystemClock {
   override now = () => super.now() + Number(ahead);
 })();
 const addr = 'unix:///run/docker.sock';
-const basics = { clock, log: createLog('info') };
+const basics = { clock, random: new SystemRandom(), log: createLog('info') };
 const client = new EngineClient(addr);
 const work = new VolumeWork(client, basics);
 const staging = new Staging(work, basics);
@@ -30,7 +30,6 @@ const backups = new Backups({
   engine: new DockerEngine({ addr, clock }),
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   isTasks: (id) => existsSync(`${TASKS}/${id}`),
-  random: new SystemRandom(),
 });
 await backups.removeLeft();
 

@@ -34,7 +34,7 @@ test('ports: the role deploy gets none of ours in any mode, and gets 443 if the 
   for (const publish_mode of ['ingress', 'host'] as const) {
     for (const published_port of [2443, 2376, 2377, 2378, 2400, 4789, 4790, 9323])
       await assert.rejects(publish('deploy', { published_port, publish_mode }), {
-        message: new RegExp(`publishes the port ${published_port}`),
+        message: new RegExp(`publishes the port ${published_port}|'${published_port}/tcp' cannot be published`),
       });
     await publish('deploy', { published_port: 443, publish_mode });
     await publish('deploy', { published_port: 8080, publish_mode }); // a worker cannot close a port for all

@@ -1,11 +1,11 @@
 /** `swarm leave`: which nodes may leave, how they do, and what remains. */
 import { TaskFolder } from '../../agent/dependencies/folder.js';
-import { isNamedAsLabelled } from '../../agent/engine/container-config.js';
-import { OWNER_LABEL, removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
+import { removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
 import { dataOnHost } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
+import { isOfTask, ownKindOf } from '../../engine/own-containers.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { leaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
@@ -75,8 +75,8 @@ async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Prom
   const left: Left = {};
   if (nodeId === undefined) {
     const all = await engine.listContainers({});
-    const ofSwarms = all.filter((each) => each.labels[NODE_LABEL] !== undefined && isNamedAsLabelled(each));
-    const proxies = all.filter(({ labels }) => labels[OWNER_LABEL] !== undefined);
+    const ofSwarms = all.filter((each) => each.labels[NODE_LABEL] !== undefined && isOfTask(each));
+    const proxies = all.filter((each) => ownKindOf(each) === 'proxy');
     left.containers = [...ofSwarms, ...proxies].map(({ id }) => id);
     if (proxyDir !== undefined) await removeProxyFolder(proxyDir);
   } else {

@@ -7,9 +7,9 @@
  * one. Running the same command again sets it. `restoreCluster` writes node.json last, like every way into a cluster
  * (node/state/directory.ts). What a crash leaves before that is removed by the next attempt.
  */
-import { isNamedAsLabelled } from '../../agent/engine/container-config.js';
 import type { Engine } from '../../agent/engine/engine.js';
 import { NODE_LABEL } from '../../engine/labels.js';
+import { isOfTask } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
@@ -152,7 +152,7 @@ async function nodeOfHost(
   try {
     // An image that `docker commit` made from a task's container keeps the labels, so other containers may carry the
     // labels of another node.
-    const containers = (await engine.listContainers({})).filter(isNamedAsLabelled);
+    const containers = (await engine.listContainers({})).filter(isOfTask);
     const ids = containers.map(({ labels }) => labels[NODE_LABEL] ?? '');
     return ids.find((id) => view.nodes.get(id));
   } catch (error) {
