@@ -439,7 +439,7 @@ test('worker: removes a container that the engine was still creating for an earl
   const { worker } = await begin();
   worker.assign(full([]));
   const Labels = { 'com.docker.swarm.node.id': 'n1', [TASK_LABEL]: 'old' };
-  await engine.createContainer({ name: 'stray', Image: 'app', Labels });
+  await engine.createContainer({ name: 'web.1.old', Image: 'app', Labels });
   await clock.advance(0);
   assert.deepEqual(engine.containers, []);
 });

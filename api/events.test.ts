@@ -29,6 +29,7 @@ class Watched {
     dial: () => Promise.reject(new Error('there are none')),
     volumeClosed: () => undefined,
     announce: (visit) => void this.announced.push(visit),
+    noteLoad: () => undefined,
     onAuditEvent: (listener) => {
       this.visit = listener;
       return () => (this.visit = () => undefined);

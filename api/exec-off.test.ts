@@ -20,7 +20,12 @@ async function manager(t: TestContext, users: Record<string, string[]> = {}) {
     TASKS.find(({ id, task }) => [id, id.slice(0, 12), task, task.slice(0, -2)].includes(ref));
   const containers = {
     ...{ find, list: () => Promise.resolve([]), node: () => undefined, dial: () => Promise.resolve(connect(tunnel)) },
-    ...{ volumeClosed: () => undefined, announce: () => undefined, onAuditEvent: () => () => undefined },
+    ...{
+      volumeClosed: () => undefined,
+      announce: () => undefined,
+      noteLoad: () => undefined,
+      onAuditEvent: () => () => undefined,
+    },
   };
   const staged = await stage(t, {
     cluster: { containers, getNode: () => Promise.resolve(makeNode({ id: 'n1', description: { hostname: 'h1' } })) },

@@ -106,7 +106,12 @@ async function cluster(t: TestContext) {
   let tunnel = '';
   const containers = {
     ...{ find: () => undefined, list: () => Promise.resolve([]), node: () => undefined },
-    ...{ volumeClosed: () => undefined, announce: () => undefined, onAuditEvent: () => () => undefined },
+    ...{
+      volumeClosed: () => undefined,
+      announce: () => undefined,
+      noteLoad: () => undefined,
+      onAuditEvent: () => () => undefined,
+    },
     dial: () => Promise.resolve(connect(tunnel)),
   };
   const getNode = () => Promise.resolve(makeNode({ id: 'n2', description: { hostname: 'h2' } }));

@@ -27,6 +27,7 @@ import { namedNode, nodeOf, type Asked, type Destination } from './routing/desti
 import { Engines, type EnginesOptions } from './routing/engines.js';
 import { ExecNodes } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
+import { confinedLoad, isImageLoad, passLoad } from './routing/image-loads.js';
 import { LIMITED_ANSWERS } from './routing/limited-answers.js';
 
 interface Options extends EnginesOptions {
@@ -61,11 +62,12 @@ export class NodeRouter {
     const { target, tunnel, subject, onBehalfOf: other } = destination;
     if (subject?.kind === 'container' && subject.call.action === 'exec')
       return this.#createExec(asked, response, destination, subject.container);
+    if (isImageLoad(asked)) return this.#loadImages(asked, response, destination);
     const holder = limitedHolder(asked.call.caller);
     const limited = LIMITED_ANSWERS.get(target.path);
     if (holder && limited) {
       const engine = this.#engines.of(tunnel).client;
-      return pass({ response }, await limited(asked, { holder, engine, holders: () => this.#cluster().holders }));
+      return pass({ response }, await limited(asked, { engine }));
     }
     this.#auditor.record(asked, subject);
     if (tunnel) return this.#engines.of(tunnel).forward(asked.request, response, await this.#urlFor(destination));
@@ -120,6 +122,17 @@ export class NodeRouter {
     const { Id: id } = (parseForEngine(answer.bytes) ?? {}) as { Id?: unknown };
     if (typeof id === 'string') this.#execs.remember(id, nodeOf(container));
     pass({ response }, answer);
+  }
+
+  async #loadImages(asked: Asked, response: ServerResponse, destination: Destination): Promise<void> {
+    const { tunnel } = destination;
+    const nodeId = tunnel?.id ?? this.#engines.ownNodeId ?? '';
+    const record = (images: string[]): void =>
+      this.#auditor.recordLoad(asked, { images, nodeId }, this.#engines.containers);
+    const load = { asked, response, engine: this.#engines.of(tunnel), record };
+    const holder = limitedHolder(asked.call.caller);
+    if (holder) return confinedLoad(load, holder, () => this.#cluster().holders);
+    return passLoad(load, { path: await this.#urlFor(destination), isForAgent: tunnel !== undefined });
   }
 
   /** A node gets the version that the client names, and chooses one for its own engine. */

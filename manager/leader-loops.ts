@@ -55,7 +55,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     ...decidingLoops({ ...asLeader, answers: recentUse.requests }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
-    new ImageDistributor({ ...asLeader, engines: imageEngines(dial) }),
+    new ImageDistributor({ ...asLeader, engines: imageEngines(dial, (load) => agents.visits.noteLoad(load)) }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),

@@ -71,7 +71,7 @@ export async function startTrialManager({
     timeline: unavailable,
     getUsage: unavailable,
     callNode: unavailable,
-    visits: { announce: unavailable, onAuditEvent: unavailable },
+    visits: { announce: unavailable, onAuditEvent: unavailable, noteLoad: unavailable },
     questions: { verifyNetworks: unavailable, findListeners: unavailable },
   });
   return { control: controlHandlers(api), stop: () => allocator.stop() };

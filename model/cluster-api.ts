@@ -101,6 +101,8 @@ export interface TaskContainers {
   announce(visit: Visit): void;
   /** Receives what other managers announce. */
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
+  /** Adds it to the timeline, in the background. */
+  noteLoad(load: ImageLoad): void;
 }
 
 /** Who has access, for the servers that identify their own clients. */
@@ -209,3 +211,12 @@ export type ClusterReads = Pick<
   | 'timeline'
 > &
   Partial<Pick<ClusterApi, 'containers'>>;
+
+/** An archive of images on its way to a node's engine. */
+export interface ImageLoad {
+  /** The names in it, as far as they are known. */
+  images: readonly string[];
+  nodeId: string;
+  /** "": the managers. */
+  author: string;
+}

@@ -95,7 +95,7 @@ test('node server: a manager can inspect the containers of tasks, and work in th
     'POST /images/prune',
   ];
   for (const line of wanted) assert.match(await status(dial, line), /^200/, line);
-  const own = seen.filter((line) => !line.startsWith('POST /containers/prune?filters=')); // see agent/server/pinned-images.ts
+  const own = seen.filter((line) => !line.startsWith('GET /containers/json?')); // see agent/server/pinned-images.ts
   assert.deepEqual(own, wanted);
 });
 
@@ -131,18 +131,39 @@ test('node server: all other requests are refused, even from a manager', async (
   assert.deepEqual(seen, []);
 });
 
+test('node server: a prune removes the pins that were left, but no container that has their label from its image', async (t) => {
+  const Labels = { 'com.docker.swarm.spares-image': '' };
+  const listed = (Id: string, name: string, ImageID: string) => ({
+    Id,
+    Names: [`/${name}`],
+    ImageID,
+    Labels,
+    State: 'created',
+  });
+  const { seen, dial } = await node(t, {
+    '/containers/json': [
+      listed('pin', `swarm-pin-${'a'.repeat(25)}`, 'labelled'),
+      listed('earlier', 'sad_hopper', 'plain'),
+      listed('mine', 'happy_turing', 'labelled'),
+    ],
+    '/images/plain/json': { Config: { Labels: null } },
+    '/images/labelled/json': { Config: { Labels } },
+  });
+  assert.match(await status(dial, 'POST /images/prune'), /^200/);
+  assert.deepEqual(seen, ['DELETE /containers/pin?v=1', 'DELETE /containers/earlier?v=1', 'POST /images/prune']);
+});
+
 test('node server: images that must stay get a container while the engine removes unused ones', async (t) => {
   const { seen, dial } = await node(t);
   const prune = 'POST /images/prune?keep=shop%2Fweb%3A7&keep=shop%2Fdb%3A1';
   assert.match(await status(dial, prune), /^200/);
   const [create, remove] = ['POST /containers/create', `DELETE /containers/${PROGRAM}?v=1`];
   while (seen.length < 6) await setTimeout(1);
-  assert.match(
-    decodeURIComponent(seen.shift() ?? ''),
-    /^POST \/containers\/prune\?.*spares-image.*1h/,
-    'what an earlier one left',
+  assert.match(decodeURIComponent(seen.shift() ?? ''), /^GET \/containers\/json\?.*spares-image/);
+  assert.deepEqual(
+    seen.map((line) => line.replace(/\?name=swarm-pin-\w+$/, '')),
+    [create, create, prune, remove, remove],
   );
-  assert.deepEqual(seen, [create, create, prune, remove, remove]);
 });
 
 test('node server: lists and events only show containers of tasks', async (t) => {
@@ -225,6 +246,7 @@ test('node router: programs can run in containers of other nodes as in local one
     dial: () => Promise.resolve(far.dial()),
     volumeClosed: () => undefined,
     announce: ({ action, attributes }: VisitInput) => void announced.push(`${action} ${attributes?.['task']}`),
+    noteLoad: () => undefined,
     onAuditEvent: () => () => undefined,
   };
   const cluster = { containers };
@@ -273,6 +295,7 @@ test('node router: a program that another manager started is found, since client
     dial: (id) => (id === 'n2' ? Promise.resolve(far.dial()) : Promise.reject(new Error('it does not answer'))),
     volumeClosed: () => undefined,
     announce: () => undefined,
+    noteLoad: () => undefined,
     onAuditEvent: (listener) => {
       tell = listener;
       return () => undefined;
@@ -301,6 +324,7 @@ test('node router: requests about this host’s own containers go straight to it
         dial,
         volumeClosed: () => undefined,
         announce: () => undefined,
+        noteLoad: () => undefined,
         onAuditEvent: () => () => undefined,
       },
     },
@@ -333,6 +357,7 @@ test('node router: `docker info` for another node shows its engine, and that it 
         },
         volumeClosed: () => undefined,
         announce: () => undefined,
+        noteLoad: () => undefined,
         onAuditEvent: () => () => undefined,
       },
     },
@@ -372,6 +397,7 @@ test('node router: a local container with the name of its task is requested from
         dial,
         volumeClosed: () => undefined,
         announce: () => undefined,
+        noteLoad: () => undefined,
         onAuditEvent: () => () => undefined,
       },
     },
@@ -422,6 +448,7 @@ test('node router: a local container that was run by hand takes precedence over 
         ...{
           volumeClosed: () => undefined,
           announce: (visit: VisitInput) => void visits.push(visit),
+          noteLoad: () => undefined,
           onAuditEvent: () => () => undefined,
         },
       },
@@ -450,6 +477,7 @@ test('node router: a volume can be copied, unless access to its data is forbidde
     dial: () => Promise.resolve(far.dial()),
     volumeClosed: (name: string) => closed[name],
     announce: () => undefined,
+    noteLoad: () => undefined,
     onAuditEvent: () => () => undefined,
   };
   const getNode = () => Promise.resolve(makeNode({ id: 'n2', description: { hostname: 'h2' } }));

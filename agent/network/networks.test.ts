@@ -447,10 +447,10 @@ test('networks: containers with addresses outside the range are disconnected; a 
     (await engine.listNetworks()).map(({ id }) => id),
     () => true,
   );
-  assert.deepEqual(there.map(({ name }) => name).sort(), ['connected', 'task']);
+  assert.deepEqual(there.map(({ name }) => name).sort(), ['connected.1.t1', 'task.1.t1']);
   assert.deepEqual(
     networks.attached.map(({ name, addresses }) => [name, addresses]),
-    [['connected', ['10.0.1.242']]],
+    [['connected.1.t1', ['10.0.1.242']]],
   );
   assert.ok(host.devices.has('sw-1002'));
   await networks.close();

@@ -15,6 +15,8 @@ import { Overlays } from '../../engine/overlays.js';
 import { connectToPort } from './port.js';
 import { filters, flag, filtersText } from '../../engine/http/query.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
+import { translated, type Question } from '../../engine/proxy/translated.js';
+import { checkedArchive, ImageContents } from './image-contents.js';
 import { ImagePins } from './pinned-images.js';
 import { targetOf, type Target } from '../../engine/http/target.js';
 import { onUpgrade } from '../../engine/http/upgrades.js';
@@ -53,6 +55,7 @@ const CALLS: readonly (readonly [methods: string, pattern: string])[] = [
 /** Whether the call's connection may switch from HTTP. After that, nothing that they carry is checked. */
 const isUpgradable = ({ method, url = '' }: IncomingMessage): boolean =>
   method === 'POST' && /^[^?]*\/(attach|start|port\/\d+)(\?|$)/.test(url);
+const IMAGE = /^\/images\/.+\/json$/;
 const VOLUME = /^\/volumes\/([^/]+)\/archive$/;
 
 /** Answers that this node translates, since only it knows which of its engine's bridges stand for which networks. */
@@ -84,11 +87,13 @@ export class NodeServer {
   readonly #streams = new Set<Duplex>();
   readonly #overlays: Overlays;
   readonly #pins: ImagePins;
+  readonly #contents: ImageContents;
 
   constructor(options: NodeServerOptions) {
     this.#options = options;
     this.#overlays = new Overlays(options.engine.client);
     this.#pins = new ImagePins(options.engine.client, options.random);
+    this.#contents = new ImageContents(options.engine.client, options.log);
     this.#server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }); // streams may be silent for days
     this.#server.on('request', (request, response) => {
       response.on('error', () => undefined); // the client has disconnected
@@ -120,10 +125,26 @@ export class NodeServer {
     const [, volume] = VOLUME.exec(path) ?? [];
     if (volume !== undefined) return this.#copyVolume(volume, query, request, response);
     if (path === '/images/prune') return this.#pins.keep(query.getAll('keep'), forward);
-    if (!look) return forward();
+    if (path === '/images/load') {
+      const to = await engine.pathOf(url, asked);
+      return engine.forward(request, response, to, checkedArchive(request, query.get('variants')));
+    }
+    const show =
+      IMAGE.test(path) && flag(query, 'content') ? (question: Question) => this.#showContent(question) : look;
+    if (!show) return forward();
     const gone = new AbortController();
     response.on('close', () => gone.abort(swarmError('CANCELLED', { why: 'the manager has gone' })));
-    await look({ engine, overlays: this.#overlays, response, asked, url, query, call: { signal: gone.signal } });
+    await show({ engine, overlays: this.#overlays, response, asked, url, query, call: { signal: gone.signal } });
+  }
+
+  /** Adds the field `ContentDigests` to the engine's answer about an image. */
+  #showContent(question: Question): Promise<undefined> {
+    return translated(question, async (body) => {
+      const image = body as { Id: string; ContentDigests?: string[] | undefined };
+      const digests = await this.#contents.digestsOf(image.Id, question.call.signal);
+      if (digests) image.ContentDigests = digests;
+      return digests !== undefined;
+    });
   }
 
   async #copyVolume(

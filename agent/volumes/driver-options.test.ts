@@ -42,7 +42,7 @@ function setUp(Options: Options | null, Driver = 'local', seed = 1) {
   };
   const drivers = new DriverOptions(engine, new SeededRandom(seed));
   const put = (Id: string, State: string, volume = 'data', Labels: Options = { [TASK_LABEL]: Id }): void =>
-    void users.set(Id, { Id, State, Labels, volume, Names: [`/${Id}`], ImageID: '' });
+    void users.set(Id, { Id, State, Labels, volume, Names: [`/web.1.${Id}`], ImageID: '' });
   /** Creates the container of a task, and returns the device that it gets. */
   const prepare = async (task: string, options: Options): Promise<string | undefined> => {
     const { source, volume_options: own } = await drivers.mountFor(mountOf(options));

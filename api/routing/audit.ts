@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { parseForEngine } from '../../engine/http/body.js';
 import { userIn } from '../../engine/places.js';
 import type { Log } from '../../lib/log.js';
-import type { Call } from '../../model/cluster-api.js';
+import type { Call, ImageLoad, TaskContainers } from '../../model/cluster-api.js';
 import type { EventFeed } from '../events.js';
 import type { Asked, Subject } from './destination.js';
 
@@ -32,6 +32,13 @@ export class Auditor {
       this.#log.info({ ...what, action, container: id }, 'somebody works in a container');
       this.#events.audit({ action, container_id: id, attributes: { name: task, ...what } });
     }
+  }
+
+  /** `containers`: undefined on a host that is no manager, and so cannot write to the timeline. */
+  recordLoad({ request, call }: Asked, load: Omit<ImageLoad, 'author'>, containers: TaskContainers | undefined): void {
+    const author = userOf(request, call);
+    this.#log.info({ user: author, node: load.nodeId, image: load.images[0] }, 'somebody loads an image');
+    containers?.noteLoad({ ...load, author });
   }
 }
 

@@ -1,46 +1,18 @@
 /** The requests to an engine that are not passed on as they are, if their holder is below `admin`. */
 import type { EngineClient, EngineReply } from '../../engine/client.js';
 import { filters, filtersText } from '../../engine/http/query.js';
-import { confineArchive } from '../../engine/images/confined-archive.js';
 import { hiddenValues } from '../../model/access/hiding.js';
 import { splitFilters } from '../../model/access/label-filter.js';
-import type { Holders } from '../../model/cluster-api.js';
-import type { Holder } from '../../proto/rpc/caller.js';
 import type { Asked } from './destination.js';
 
 interface Context {
-  holder: Holder;
-  holders: () => Holders;
   engine: EngineClient;
 }
 
 /** By path. The table of roles allows one method for each. */
 export const LIMITED_ANSWERS: ReadonlyMap<string, (asked: Asked, context: Context) => Promise<EngineReply>> = new Map([
-  ['/images/load', loadImages],
   ['/volumes', listVolumes],
 ]);
-
-/** An archive gives its images any names, also those that the services of other stacks run. */
-async function loadImages(
-  { request, target, call }: Asked,
-  { holder, holders, engine }: Context,
-): Promise<EngineReply> {
-  const upload = confineArchive(request, (image) => holders().checkImageName(holder, image));
-  const headers = { 'Content-Type': 'application/x-tar' };
-  try {
-    return await engine.ask('POST', '/images/load?quiet=1', {
-      asked: target.asked,
-      upload,
-      headers,
-      signal: call.signal,
-    });
-  } catch (error) {
-    throw upload.errored ?? error;
-  } finally {
-    upload.destroy();
-    request.resume(); // clients read the answer only after they have sent everything
-  }
-}
 
 type Texts = Record<string, string> | null;
 

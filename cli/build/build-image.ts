@@ -1,12 +1,11 @@
 /** Builds the image of one service in the local engine, and names it by its content. */
-import { createHash } from 'node:crypto';
 import type { EngineClient } from '../../engine/client.js';
 import { buildsOf, platformText, type Build, type InspectedImage } from '../../engine/images/answers.js';
 import { contentDigest } from '../../engine/images/content-digest.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
-import { builtRepository } from '../../model/image/built.js';
+import { builtRepository, contentTag, isContentTag, multiTag } from '../../model/image/built.js';
 import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
 import { imagePath } from '../containers/node-images.js';
 import type { Builder } from './builder.js';
@@ -24,10 +23,6 @@ export interface BuildTools {
   random: Random;
 }
 
-/** Hex digits of a digest in a tag. Among a million versions of a service, two share them with a chance below 1e-12. */
-const TAG_LENGTH = 20;
-const CONTENT_TAG = new RegExp(`^[0-9a-f]{${TAG_LENGTH}}$`);
-
 /** Throws BUILD_FAILED, BUILD_WRONG_PLATFORM, and errors of the local engine. */
 export async function buildImage(
   tools: BuildTools,
@@ -38,10 +33,7 @@ export async function buildImage(
   for (const platform of platforms) variants.set(await buildOne(tools, build, repository, platform), asBuild(platform));
   const [only, ...more] = variants.keys();
   if (only !== undefined && more.length === 0) return { build, name: only, variants };
-  const digest = createHash('sha256')
-    .update([...variants.keys()].join())
-    .digest('hex');
-  return { build, name: `${repository}:multi-${digest.slice(0, TAG_LENGTH)}`, variants };
+  return { build, name: `${repository}:${multiTag([...variants.keys()].join())}`, variants };
 }
 
 /** Returns the name in the local engine. */
@@ -60,8 +52,7 @@ async function buildOne(
     // An image from the cache has its tag already, which saves reading all its files.
     const tags = image.RepoTags.map((name) => name.replace(`${repository}:`, ''));
     const tag =
-      tags.find((each) => CONTENT_TAG.test(each)) ??
-      (await contentDigest(await engine.stream('GET', `${imagePath(draft)}/get`))).slice(0, TAG_LENGTH);
+      tags.find(isContentTag) ?? contentTag(await contentDigest(await engine.stream('GET', `${imagePath(draft)}/get`)));
     await engine.post(`${imagePath(draft)}/tag`, { query: { repo: repository, tag } });
     return `${repository}:${tag}`;
   } finally {

@@ -18,6 +18,8 @@ let results: string[];
 let local: Map<string, string>;
 /** "NODE NAME ARCHITECTURE" for each image that a node has got. */
 let loaded: string[];
+/** What nodes say about an image that they have, if it is not the local one. */
+let foreign: Record<string, object>;
 
 async function answer(request: IncomingMessage): Promise<object | undefined> {
   const { pathname, searchParams: query } = new URL(request.url ?? '', 'http://engine');
@@ -29,6 +31,7 @@ async function answer(request: IncomingMessage): Promise<object | undefined> {
     loaded.push(`${node} ${image?.names.join()} ${/a..64/.exec(image?.config ?? '')?.[0]}`);
     return {};
   }
+  if (node !== undefined && foreign[node]) return foreign[node];
   if (node !== undefined) return loaded.some((one) => one.startsWith(`${node} ${name} `)) ? {} : undefined;
   if (!local.has(name)) local.set(name, results.shift() ?? '');
   const architecture = local.get(name) ?? '';
@@ -45,7 +48,7 @@ function addNode(id: string, architecture: string, more: NodeInput = {}): void {
 
 beforeEach(async () => {
   fake = await FakeSwarm.start();
-  [results, local, loaded] = [['amd64'], new Map<string, string>(), []];
+  [results, local, loaded, foreign] = [['amd64'], new Map<string, string>(), [], {}];
   addNode('n1', 'x86_64', { spec: { role: 'manager' } });
   installDocker(fake.dir, join(fake.dir, 'docker.sock'));
   await fake.serveDocker((request, response) => {
@@ -76,6 +79,25 @@ test('--build: a plan sends nothing, and a deploy sends each node that needs it 
   assert.match(err, /--platform=linux\/amd64.*\n.*--platform=linux\/arm64/);
   assert.match(err, /Warning: cannot copy \S+ to node full: .*no space left/);
   assert.doesNotMatch([...local.keys()].join(), /draft/);
+});
+
+test('--build: a node with other content under the name gets the image again, and one with the same does not', async () => {
+  const tag = /web:([0-9a-f]{20})/.exec((await stack(['plan'])).out)?.[1];
+  results = ['amd64'];
+  addNode('rebuilt', 'x86_64');
+  addNode('drained', 'x86_64', { spec: { availability: 'drain' } });
+  addNode('empty', 'x86_64', { spec: { availability: 'drain' } });
+  const having = (digest = '') => ({
+    Id: 'other',
+    Os: 'linux',
+    Architecture: 'amd64',
+    ContentDigests: [`${digest}00`],
+  });
+  foreign = { n1: having(), drained: having(), rebuilt: having(tag) };
+  const { code, err } = await stack(['deploy', '-d']);
+  assert.equal(code, 0, err);
+  assert.deepEqual(loaded, [`n1 ${deployedImage()} amd64`, `drained ${deployedImage()} amd64`]);
+  assert.match(err, /n1 had other content under the name .* "swarm service update --force"/);
 });
 
 test('--build: nothing is deployed after a build that fails or is for another processor, or if no node gets it', async () => {

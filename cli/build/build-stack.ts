@@ -39,13 +39,16 @@ export async function buildStack(
   }
   if (dryRun) return images;
   const sending = { engine: tools.engine, nodeImages, io };
-  const now = await listNodes(app);
-  for (const image of images)
+  const ready = (await listNodes(app)).filter(({ status }) => status.state === 'ready');
+  for (const image of images) {
+    const others = ready.filter((node) => !needs(node, image.build));
     await sendImage(
       sending,
       image,
-      now.filter((node) => needs(node, image.build)),
+      ready.filter((node) => needs(node, image.build)),
+      others,
     );
+  }
   return images;
 }
 
@@ -61,5 +64,5 @@ async function checkAllowed(nodeImages: NodeImages, nodes: readonly Node[], stac
 /** Managers get every image, because they supply the nodes that need it later. */
 function needs(node: Node, build: ServiceBuild): boolean {
   const mayRunIt = node.spec.availability !== 'drain' && meetsConstraints(build, node);
-  return node.status.state === 'ready' && (node.spec.role === 'manager' || mayRunIt);
+  return node.spec.role === 'manager' || mayRunIt;
 }

@@ -1,6 +1,6 @@
 /** The images in the engines of nodes. */
 import { PassThrough, type Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
+import { json, text } from 'node:stream/consumers';
 import {
   buildFor,
   buildsOf,
@@ -45,15 +45,21 @@ export class NodeImages {
     }
   }
 
-  /** Sends the archive of an image to the node, and shows the progress. */
-  async load(node: NodeSpot, archive: Readable): Promise<void> {
+  /** Returns the digests of the image's content, or undefined if the node cannot tell. The node may read all of it. */
+  async digests(node: NodeSpot, image: string): Promise<string[] | undefined> {
+    const answer = await this.#engine.stream('GET', node, `${imagePath(image)}/json?content=1`);
+    return ((await json(answer)) as { ContentDigests?: string[] }).ContentDigests;
+  }
+
+  /** Sends the archive of an image to the node, and shows the progress. `variants`: see model/image/built.ts. */
+  async load(node: NodeSpot, archive: Readable, variants?: string): Promise<void> {
     const upload = new PassThrough();
     let bytes = 0;
     archive.on('data', (piece: Buffer) => (bytes += piece.length));
     this.#copied.follow(() => bytes);
-    const request = { upload, headers: { 'Content-Type': 'application/x-tar' } };
+    const request = { query: { quiet: 1, variants }, upload, headers: { 'Content-Type': 'application/x-tar' } };
     try {
-      const answer = this.#engine.stream('POST', node, '/images/load?quiet=1', request);
+      const answer = this.#engine.stream('POST', node, '/images/load', request);
       await Promise.all([bufferedPipe(archive, upload, this.#clock), answer.then(text).then(checkLoaded)]);
     } finally {
       upload.destroy(); // otherwise the command would wait until the whole archive is read

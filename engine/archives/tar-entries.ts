@@ -59,16 +59,22 @@ const wholeBlocks = (bytes: number): number => Math.ceil(bytes / BLOCK) * BLOCK;
 async function nextEntry(input: Input): Promise<Omit<TarEntry, 'content'> | undefined> {
   const records = new Map<string, string>();
   const start = input.position;
+  const types = new Set<string>();
   while (!(await input.isAtEnd())) {
     const header = await input.read(BLOCK);
     if (header.every((byte) => byte === 0)) return undefined;
     if (!isHeader(header)) throw unreadable('it is damaged, compressed, or no tar file');
-    const extension = EXTENSIONS[field(header, FIELDS.type)];
+    const type = field(header, FIELDS.type);
+    const extension = EXTENSIONS[type];
     if (!extension) return entryOf(header, records);
     const size = numberIn(header, FIELDS.size);
     if (input.position + size - start > limits.tar_header_bytes_max) throw unreadable('a header is too long');
     const text = (await input.read(wholeBlocks(size))).toString('latin1', 0, size);
-    for (const [key, value] of extension(text)) records.set(key, value);
+    const added = extension(text);
+    // Readers differ in which of them counts.
+    if (types.has(type) || added.some(([key]) => records.has(key))) throw unreadable('the headers of a file disagree');
+    types.add(type);
+    for (const [key, value] of added) records.set(key, value);
   }
   return undefined;
 }

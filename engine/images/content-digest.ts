@@ -11,7 +11,8 @@ import { limits } from '../../lib/limits.js';
 import { tarEntries, type TarEntry } from '../archives/tar-entries.js';
 import { BLOCK, isHeader } from '../archives/tar-header.js';
 import { GZIP, peek } from '../archives/peek.js';
-import { readImageArchive } from './archive.js';
+import { readImageArchive, type SavedImage } from './archive.js';
+import { hasOneMeaning } from './one-meaning.js';
 
 /** What is left out. So a field that engines add in future counts as a change. */
 const OF_THE_BUILD = {
@@ -22,9 +23,11 @@ const OF_THE_BUILD = {
   file: /^(mtime|atime|ctime|LIBARCHIVE\.creationtime|uname|gname)$/,
 };
 
-/** A file of the archive: the digest of a layer's files, the text of a configuration, or neither. */
-interface Part {
+/** A file of the archive: a layer, a configuration, or neither. */
+export interface ContentPart {
+  /** The digests of a layer's files, and of its bytes without compression. */
   files?: string;
+  bytes?: string;
   text?: string;
 }
 
@@ -34,18 +37,56 @@ interface ImageConfig {
   rootfs?: { diff_ids?: string[] | null };
 }
 
+/** No engine runs an image with more. */
+const LAYERS_MAX = 128;
+
 /** Returns the digest in hex. `archive`: what `docker save` writes for one image. Throws ARCHIVE_UNREADABLE. */
 export async function contentDigest(archive: AsyncIterable<Buffer>): Promise<string> {
-  const [image, ...more] = await readImageArchive(archive, readPart);
+  const [image, ...more] = await readImageArchive(archive, contentReader());
   if (image?.config.text === undefined || more.length > 0)
     throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have the configuration of exactly one image' });
   const config = JSON.parse(image.config.text) as ImageConfig;
-  const content = [
-    fieldsOf(config, OF_THE_BUILD.image),
-    fieldsOf(config.config ?? {}, OF_THE_BUILD.settings),
-    (config.rootfs?.diff_ids ?? []).map((exact, index) => image.layers[index]?.files ?? exact),
-  ];
-  return createHash('sha256').update(JSON.stringify(content, withSortedKeys)).digest('hex');
+  const layers = (config.rootfs?.diff_ids ?? []).map((exact, index) => image.layers[index]?.files ?? exact);
+  return digestsOf(config, [layers]).join();
+}
+
+/**
+ * Returns the digests that an image from anybody may have got where it was built. Its lowest layers may have been
+ * unreadable there. Returns none if an engine could find other content in the archive than we do.
+ */
+export function provenDigests(image: SavedImage<ContentPart>): string[] {
+  const config = configIn(image.config.text ?? '');
+  const exacts: unknown = config?.rootfs?.diff_ids ?? [];
+  if (!config || !Array.isArray(exacts) || exacts.length > LAYERS_MAX) return [];
+  const ids = exacts.map(String);
+  // An engine that has a layer with this id does not read the file.
+  const isTrue = (id: string, index: number): boolean =>
+    id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
+  if (!ids.every(isTrue)) return [];
+  const withUnread = (count: number): string[] =>
+    ids.map((id, index) => (index < count ? id : (image.layers[index]?.files ?? id)));
+  return digestsOf(config, [...Array(ids.length + 1).keys()].map(withUnread));
+}
+
+function configIn(text: string): ImageConfig | undefined {
+  try {
+    const config = JSON.parse(text) as ImageConfig;
+    return hasOneMeaning(text, config, [config, config.config ?? {}, config.rootfs ?? {}]) ? config : undefined;
+  } catch {
+    return undefined; // it is no JSON object
+  }
+}
+
+/** Returns a digest of the JSON of [fields, settings, layers] for each list of layers. */
+function digestsOf(config: ImageConfig, lists: readonly string[][]): string[] {
+  const fields = [fieldsOf(config, OF_THE_BUILD.image), fieldsOf(config.config ?? {}, OF_THE_BUILD.settings)];
+  const start = createHash('sha256').update(JSON.stringify(fields, withSortedKeys).slice(0, -1));
+  return lists.map((layers) =>
+    start
+      .copy()
+      .update(`,${JSON.stringify(layers)}]`)
+      .digest('hex'),
+  );
 }
 
 /** Builders differ in the empty fields that they leave out. */
@@ -60,27 +101,37 @@ function withSortedKeys(_: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** A layer that we cannot read, such as one in zstd, counts with its exact bytes. */
-async function readPart({ size, content }: TarEntry): Promise<Part> {
-  const [head, whole] = await peek(content, BLOCK);
-  try {
-    if (isHeader(head.subarray(0, BLOCK))) return { files: await filesDigest(whole) };
-    if (head.subarray(0, GZIP.length).equals(GZIP))
-      return { files: await filesDigest(pipeline(whole, createGunzip(), () => undefined)) };
-  } catch (error) {
-    if (hasCode(error, 'ARCHIVE_UNREADABLE')) return {};
-    throw error;
-  }
-  const isJson = head.toString('latin1', 0, 1) === '{' && size <= limits.image_answer_bytes_max;
-  return isJson ? { text: await text(whole) } : {};
+/** Returns what reads the files of one archive. A layer that it cannot read, such as one in zstd, counts with its id. */
+export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
+  let room: number = limits.image_answer_bytes_max;
+  return async ({ size, content }) => {
+    const [head, whole] = await peek(content, BLOCK);
+    try {
+      if (isHeader(head.subarray(0, BLOCK))) return await readLayer(whole);
+      if (head.subarray(0, GZIP.length).equals(GZIP))
+        return await readLayer(pipeline(whole, createGunzip(), () => undefined));
+    } catch (error) {
+      if (hasCode(error, 'ARCHIVE_UNREADABLE')) return {};
+      throw error;
+    }
+    if (head.toString('latin1', 0, 1) !== '{' || size > room) return {};
+    room -= size;
+    return { text: await text(whole) };
+  };
 }
 
-async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const { content, records, ...header } of tarEntries(layer)) {
-    const attributes = Object.fromEntries([...records].filter(([key]) => !OF_THE_BUILD.file.test(key)));
-    hash.update(JSON.stringify([header, attributes], withSortedKeys));
-    for await (const piece of content) hash.update(piece);
+async function readLayer(layer: AsyncIterable<Buffer>): Promise<ContentPart> {
+  const [files, bytes] = [createHash('sha256'), createHash('sha256')];
+  async function* counted(): AsyncGenerator<Buffer> {
+    for await (const piece of layer) {
+      bytes.update(piece);
+      yield piece;
+    }
   }
-  return hash.digest('hex');
+  for await (const { content, records, ...header } of tarEntries(counted())) {
+    const attributes = Object.fromEntries([...records].filter(([key]) => !OF_THE_BUILD.file.test(key)));
+    files.update(JSON.stringify([header, attributes], withSortedKeys));
+    for await (const piece of content) files.update(piece);
+  }
+  return { files: files.digest('hex'), bytes: `sha256:${bytes.digest('hex')}` };
 }

@@ -1,6 +1,6 @@
 /** Passes requests of Docker API clients to a container engine, byte for byte. */
 import { request as connect, type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { Duplex } from 'node:stream';
+import { finished, type Duplex, type Readable } from 'node:stream';
 import type { Clock } from '../../lib/clock.js';
 import { EngineClient, targetOf, unreachable, type EngineGuard, type Transport } from '../client.js';
 import { framingOf, passedOn, setHeaders } from '../http/headers.js';
@@ -51,9 +51,17 @@ export class EngineProxy {
 
   /**
    * Streams a request to the engine, and the answer back. `body` replaces the request's own body, which was already
-   * read. Rejects with ENGINE_UNREACHABLE if the answer has not begun.
+   * read, or is a stream of the same bytes. Rejects with that stream's error or ENGINE_UNREACHABLE if the answer has not
+   * begun.
    */
-  async forward(request: IncomingMessage, response: ServerResponse, path: string, body?: Buffer): Promise<void> {
+  async forward(
+    request: IncomingMessage,
+    response: ServerResponse,
+    path: string,
+    given?: Buffer | Readable,
+  ): Promise<void> {
+    const [body, upload] = Buffer.isBuffer(given) ? [given, undefined] : [undefined, given];
+    if (upload) finished(response, () => upload.destroy());
     await this.#way.guard?.();
     if (response.destroyed) return;
     const framing = body?.length ?? framingOf(request);
@@ -67,14 +75,15 @@ export class EngineProxy {
       const send = (): ClientRequest => {
         call = connect({ ...this.#way.target, agent: this.#way.agent, method: request.method, path, headers });
         if (response.destroyed) return call.destroy(); // a retry, but the client has disconnected meanwhile
+        if (upload && !isEmpty) finished(upload, (error) => error && call?.destroy(error));
         if (body || isEmpty) call.end(body);
-        else call.once('socket', (socket) => flow(request, call as ClientRequest, socket));
+        else call.once('socket', (socket) => flow(upload ?? request, call as ClientRequest, socket));
         return call;
       };
       const { answer } = await replyTo(send, isEmpty, this.#way.guard);
       relay(answer, response);
     } catch (error) {
-      if (!response.destroyed) throw unreachable(this.addr, error);
+      if (!response.destroyed) throw upload?.errored ?? unreachable(this.addr, error);
     }
   }
 

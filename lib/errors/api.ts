@@ -11,6 +11,10 @@ export const api = {
     'INVALID_ARGUMENT',
   ),
   ARCHIVE_UNREADABLE: row('cannot read the archive: {why}', 'INVALID_ARGUMENT'),
+  IMAGE_NOT_AS_NAMED: row(
+    'the name {image} does not stand for the content of this image. Send it with "swarm stack deploy --build", of 0.10.0 or later',
+    'INVALID_ARGUMENT',
+  ),
   VERSION_REFUSED: row('client version {asked} is too {how}', 'INVALID_ARGUMENT'),
   WEB_PAGE_REFUSED: row(
     'web pages of other sites cannot use this API: the request comes from {origin}',

@@ -26,6 +26,8 @@ export const images = {
   image_answer_bytes_max: 4 * 1024 * 1024,
   /** Files in the archive of an image. An image has at most 127 layers, and each has up to three files. */
   image_archive_files_max: 4096,
+  /** Images whose content a node remembers, so that a deploy does not make it read them again. */
+  image_contents_max: 200,
   /** Bytes of the manifest in such an archive. A real one has about a hundred for each layer. */
   image_manifest_bytes_max: 1024 * 1024,
   /** Bytes of the extended headers of one entry in a tar file. Engines allow as many. */

@@ -72,7 +72,7 @@ interface Options extends LeaderOptions, HealthOptions {
   registry: Registry;
   dialer: Dialer;
   logs: MergedLogs;
-  visits: Pick<TaskContainers, 'announce' | 'onAuditEvent'>;
+  visits: Pick<TaskContainers, 'announce' | 'onAuditEvent' | 'noteLoad'>;
   dial: TaskContainers['dial'];
   callNode: CallNode;
   group: GroupMember;
@@ -293,6 +293,7 @@ function containersOn(options: Options): TaskContainers {
     node: (ref) => findNode(store.view, ref),
     dial: options.dial,
     announce: (visit) => options.visits.announce(visit),
+    noteLoad: (load) => options.visits.noteLoad(load),
     onAuditEvent: (listener) => options.visits.onAuditEvent(listener),
   };
 }

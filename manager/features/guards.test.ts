@@ -75,7 +75,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     timeline: unused,
     getUsage: unused,
     callNode: unused,
-    visits: { announce: unused, onAuditEvent: unused },
+    visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
     questions: { verifyNetworks: unused, findListeners: unused },
   });
   const server = new RpcServer(parts);

@@ -23,18 +23,21 @@ async function setUp(t: TestContext, answers: Record<string, string>) {
   await once(server, 'listening');
   t.after(() => server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
-  return { uploads, engines: imageEngines(() => Promise.resolve(connect(port, '127.0.0.1'))) };
+  const noted: string[] = [];
+  const dial = () => Promise.resolve(connect(port, '127.0.0.1'));
+  return { uploads, noted, engines: imageEngines(dial, ({ images }) => noted.push(...images)) };
 }
 
 test('image engines: a copy has the archive of one tag, and counts only if the image is there afterwards', async (t) => {
   const answers: Record<string, string> = { '/images/web%3Alatest/get': 'the archive', '/images/load': '{}' };
-  const { engines, uploads } = await setUp(t, answers);
+  const { engines, uploads, noted } = await setUp(t, answers);
   await assert.rejects(engines.copy(COPY, t.signal), { code: 'IMAGE_NOT_FOUND' });
   answers['/images/web/json'] = '{}';
   await engines.copy(COPY, t.signal);
   assert.deepEqual(uploads, ['the archive', 'the archive']);
   answers['/images/load'] = '{"stream":"Error unpacking image web:latest: no space left\\n"}';
   await assert.rejects(engines.copy(COPY, t.signal), /no space left/);
+  assert.deepEqual(noted, ['web']);
 });
 
 test('image engines: an answer that is too long is refused', async (t) => {

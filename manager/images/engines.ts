@@ -16,7 +16,7 @@ export interface ImageEngines {
   copy(copy: Copy, signal: AbortSignal): Promise<void>;
 }
 
-export function imageEngines(dial: TaskContainers['dial']): ImageEngines {
+export function imageEngines(dial: TaskContainers['dial'], onCopied: TaskContainers['noteLoad']): ImageEngines {
   async function on<T>(nodeId: string, signal: AbortSignal, use: (engine: EngineClient) => Promise<T>): Promise<T> {
     const { engine, close } = nodeEngine(() => dial(nodeId, signal));
     return use(engine).finally(close);
@@ -38,6 +38,7 @@ export function imageEngines(dial: TaskContainers['dial']): ImageEngines {
           checkLoaded(await textOf(await target.stream('POST', '/images/load', request)));
           if ((await inspect(target, image, signal)) === 'missing')
             throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the engine does not have it after loading it' });
+          onCopied({ images: [image], nodeId: to, author: '' });
         });
       }),
   };

@@ -4,7 +4,7 @@
  *
  * Owns: a connection to each of them, opened when needed. Never: waits for an answer, or retries.
  */
-import type { TaskContainers } from '../../model/cluster-api.js';
+import type { ImageLoad, TaskContainers } from '../../model/cluster-api.js';
 import type { Cancel, Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -15,6 +15,7 @@ import { Tunnels } from '../../proto/load.js';
 import { unary } from '../../proto/rpc/client.js';
 import { unary as handler } from '../../proto/rpc/handlers.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
+import { loadNote } from '../images/load-notes.js';
 import { managerAddrs } from '../members/addresses.js';
 import { writeNotes } from '../store/origin.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -33,7 +34,7 @@ const ANSWER: Millis = 3_000;
 
 type Client = InstanceType<typeof Tunnels>;
 
-export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEvent'> {
+export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEvent' | 'noteLoad'> {
   readonly #options: Options;
   readonly #listeners = new Set<(visit: Visit) => void>();
   readonly #clients = new Map<string, Client>();
@@ -61,6 +62,13 @@ export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEv
       );
     }
     for (const addr of this.#clients.keys()) if (!others.includes(addr)) this.#forget(addr);
+  }
+
+  noteLoad(load: ImageLoad): void {
+    const { store, log } = this.#options;
+    writeNotes(store, loadNote(store.view, load)).catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'cannot add to the timeline who loads an image'),
+    );
   }
 
   onAuditEvent(listener: (visit: Visit) => void): Cancel {

@@ -3,6 +3,7 @@
  * private use, so no public registry can answer for such a name.
  */
 import { createHash } from 'node:crypto';
+import { swarmError } from '../../lib/errors.js';
 
 /** Marks these images, so that engines can find them. */
 export const BUILT_LABEL = 'swarm-ts.built';
@@ -28,3 +29,37 @@ export const builtStackOf = (image: string): string | undefined => BUILT.exec(im
 
 /** Whether it is the whole name of an image of this stack, with a tag and without a digest. */
 export const isBuiltFor = (stack: string, image: string): boolean => builtStackOf(image) === partOf(stack);
+
+/** Hex digits of a digest in a tag. Among a million versions of a service, two share them with a chance below 1e-12. */
+const TAG_LENGTH = 20;
+
+export const contentTag = (digest: string): string => digest.slice(0, TAG_LENGTH);
+export const isContentTag = (tag: string): boolean => tag.length === TAG_LENGTH && /^[0-9a-f]+$/.test(tag);
+
+/** The tag of an image for several platforms. `variants`: the name that each has by itself, separated by commas. */
+export const multiTag = (variants: string): string =>
+  `multi-${contentTag(createHash('sha256').update(variants).digest('hex'))}`;
+
+export interface Claim {
+  /** Returns those of the image's content (engine/images/content-digest.ts). */
+  digests: () => readonly string[];
+  /** As for `multiTag`. A node gets only one variant, so only the sender knows the others. */
+  variants: string | null;
+  /** An administrator or a manager may send names that prove nothing. */
+  isTrusted: boolean;
+}
+
+/** Whether the name of a built image stands for this content. Undefined: the name does not tell. */
+export function isAsNamed(image: string, { digests, variants }: Omit<Claim, 'isTrusted'>): boolean | undefined {
+  const [repository, tag = ''] = image.split(':');
+  const isOneOf = (names: string[]): boolean =>
+    digests().some((one) => names.includes(`${repository}:${contentTag(one)}`));
+  if (isContentTag(tag)) return isOneOf([image]);
+  return variants !== null && tag === multiTag(variants) ? isOneOf(variants.split(',')) : undefined;
+}
+
+/** Passes the names of other images. Throws IMAGE_NOT_AS_NAMED. */
+export function checkBuiltName(image: string, claim: Claim): void {
+  if (builtStackOf(image) === undefined || (isAsNamed(image, claim) ?? claim.isTrusted)) return;
+  throw swarmError('IMAGE_NOT_AS_NAMED', { image });
+}

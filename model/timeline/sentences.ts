@@ -83,6 +83,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
       : `${name(e)} was killed${onNode(e)}: its host or engine has stopped`,
   'task.last_lines': (e) => `the last lines of ${name(e)}${onNode(e)}`,
   'task.visited': visited,
+  'image.sent': imageSent,
   'job.started': (e) => `${did(e, 'started', `job ${name(e)}`)}${times(e)}`,
   'job.completed': (e) =>
     e.repeats > 0 ? `${e.repeats + 1} tasks of job ${e.service} completed` : `${name(e)} completed${onNode(e)}`,
@@ -228,6 +229,12 @@ const VISITS: Readonly<Record<string, string>> = {
   kill: 'sent a signal to',
   'port-forward': 'connected to a port of',
 };
+
+function imageSent(e: TimelineEntry): string {
+  const [image, others] = [e.subject?.name, fact(e, 'others')];
+  const what = image ? `the image${others && 's'} ${image}${others && `, ${others}`}` : 'an archive of images';
+  return `${e.author || 'the managers'} sent ${what} to ${e.node}`;
+}
 
 function visited(e: TimelineEntry): string {
   const command = fact(e, 'command');

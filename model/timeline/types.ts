@@ -73,6 +73,7 @@ type Change =
   | 'grant.used' // role, stacks
   | 'grant.removed' // credential: link, sign_in or certificate
   | 'alert.sent' // a note
+  | 'image.sent' // a note, about the entry's node. others: more names in the same archive
   | 'task.visited'; // a note. action: as in engine/audited-calls.ts; command
 
 /** May come by the thousand. They have a budget of their own, so that they cannot push out a change. */

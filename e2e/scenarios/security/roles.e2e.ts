@@ -31,8 +31,9 @@ test('roles: swarm and the docker command get what their certificates allow, on 
   const file = join(dir, 'stack.yml');
   writeFileSync(join(dir, 'key.txt'), 'the key');
   writeFileSync(file, stack());
-  await lab.startSwarmd('h1', ['--api', ':2376']);
-  await lab.startSwarmd('h2');
+  const page = ['--ui', `${lab.address('h1')}:2443`, '--ui-name', 'swarm.internal', '--ui-proxy', lab.address('h2')];
+  await lab.startSwarmd('h1', ['--api', ':2376', ...page]);
+  await lab.startSwarmd('h2', ['--metrics', `${lab.address('h2')}:9323`]);
   await lab.swarm('h1', ['init', '--advertise-addr', lab.address('h1')]);
   const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
   await lab.swarm('h2', ['join', '--token', token, `${lab.address('h1')}:2377`]);
@@ -73,6 +74,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
   };
   const ci = await holder('ci', '--role', 'deploy', '--stack', 'shop,blog');
   const vera = await holder('vera', '--role', 'view');
+  const ada = await holder('ada', '--role', 'admin');
   await until('the API is served', async () => (await vera.run('docker version')).code === 0);
 
   await t.test('deploy works in its own stacks', async () => {
@@ -132,6 +134,52 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await until('it runs for an administrator', () => readdirSync(folder).includes('second'));
     for (const line of ['swarm exec blog_web id', 'swarm stack deploy -c ci.yml blog']) await ci.isRefused(line, why);
     await lab.swarm('h1', ['stack', 'rm', 'blog']);
+  });
+
+  await t.test('no published port takes a listener of ours', async () => {
+    const create = (name: string, ports: number[]): string =>
+      `swarm service create --name ${name} --network shop_default --stop-grace-period 0s ` +
+      `${ports.map((port) => `-p ${port}:80`).join(' ')} busybox sh -c 'echo task > /index.html; httpd -f -h /'`;
+    await ci.isRefused(create('shop_ports', [2443]), /the cluster uses it for --ui/);
+    await ci.isRefused(create('shop_ports', [2378]), /publishes the port 2378/);
+    await ci.does(create('shop_ports', [443, 9323]));
+    await lab.swarm('h1', ['service', 'update', '--publish-add', '2378:80', 'shop_ports']);
+    const answer = async (host: string, url: string) => (await lab.exec(host, ['curl', '-s', '-m', '5', url])).stdout;
+    for (const host of ['h1', 'h2'])
+      await until(`${host} publishes the ports`, async () => (await answer(host, '127.0.0.1:2378')) === 'task\n');
+    assert.match(await answer('h3', `${lab.address('h2')}:9323/metrics`), /^# HELP/m);
+    assert.equal(await answer('h3', `${lab.address('h1')}:9323`), 'task\n');
+    const link = await lab.must('h1', ['bash', '-c', 'read -r link < <(exec swarm ui); kill $!; echo "$link"']);
+    assert.match(link, /^http:\/\/127\.0\.0\.1:(?!2378)\d+\/#token=/);
+    await lab.swarm('h1', ['service', 'rm', 'shop_ports']);
+  });
+
+  await t.test('the name of a built image stands for its content', async () => {
+    mkdirSync(join(dir, 'site'));
+    writeFileSync(join(dir, 'site', 'page'), 'clean\n');
+    writeFileSync(join(dir, 'site', 'Dockerfile'), 'FROM busybox\nCOPY page /\n');
+    writeFileSync(join(dir, 'built.yml'), stack().replace('image: busybox', 'build: site'));
+    const local = 'unset DOCKER_HOST DOCKER_TLS_VERIFY DOCKER_CERT_PATH;';
+    const deploy = `${local} swarm stack deploy --build -c built.yml blog 2>&1`;
+    const name = /Copied (\S+) to h2/.exec(await ci.does(deploy))?.[1] ?? assert.fail('h2 has got no image');
+    assert.match(await vera.does('swarm timeline blog'), /ci sent the image swarm.internal\/blog\/web:\w+ to h2/);
+
+    const idOn = (host: string) => lab.must(host, ['docker', 'images', '-q', name]);
+    const before = [await idOn('h1'), await idOn('h2')];
+    await ci.does(`${local} docker tag busybox ${name} && docker save -o other.tar ${name} && docker rmi ${name}`);
+    for (const place of ['', '/node/h2']) {
+      const load = `load -i ${join(dir, 'other.tar')}`;
+      await ci.isRefused(`docker -H $DOCKER_HOST${place} ${load}`, /does not stand for the content/);
+      await ada.isRefused(`docker -H $DOCKER_HOST${place} ${load}`, /does not stand for the content/);
+    }
+    assert.deepEqual([await idOn('h1'), await idOn('h2')], before);
+
+    await lab.must('h2', ['docker', 'tag', 'busybox', name]); // as an earlier version has allowed
+    writeFileSync(join(dir, 'built.yml'), stack().replace('image: busybox', 'build: {context: site, no_cache: true}'));
+    const repair = await ci.does(deploy);
+    assert.match(repair, /h2 had other content/);
+    assert.doesNotMatch(repair, /Copied \S+ to h1/);
+    assert.equal(await lab.must('h2', ['docker', 'run', '--rm', name, 'cat', '/page']), 'clean\n');
   });
 
   await t.test('view reads, and sees no password', async () => {
