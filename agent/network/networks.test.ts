@@ -161,7 +161,7 @@ test('networks: foreign changes, and losses of the engine, are repaired within a
   await networks.settled();
   assert.deepEqual(await networks.facts(), expected(WEB));
   assert.equal(host.rules.length, 2);
-  assert.equal(host.table.chains.get('published')?.length, 5);
+  assert.equal(host.table.chains.get('published')?.length, 7);
   assert.deepEqual([...host.sysctls.values()], ['1', '1']);
   assert.equal(repairs.count, before + 1);
   await networks.close();

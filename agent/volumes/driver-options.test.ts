@@ -111,7 +111,7 @@ test('a volume in use gets no stand-in if that would have other data', async () 
   const { drivers, put } = setUp(folder('/a'));
   put('old', 'running');
   for (const mount of [mountOf({ type: 'tmpfs', device: 'tmpfs' }), mountOf({}, 'sshfs')])
-    await assert.rejects(drivers.mountFor(mount), { message: /while containers use it: old\./ });
+    await assert.rejects(drivers.mountFor(mount), { message: /while containers use it: web\.1\.old\./ });
 });
 
 test('a refusal names options by their keys, and says whose values differ', async () => {
