@@ -7,8 +7,8 @@ import { SeededRandom } from '../lib/random.js';
 import { SlowClock } from '../lib/testing/slow-clock.js';
 import { makeSecret } from '../proto/objects.js';
 import { KeyedLoop } from './keyed-loop.js';
+import type { Watches } from './store/watches.js';
 import { localStore } from './testing/store.js';
-import type { StoreEvent } from './store/types.js';
 
 interface Settings {
   rest?: number;
@@ -33,9 +33,7 @@ function setUp(
     protected markAll(): void {
       this.markEach(this.options.store.view.secrets.values(), ({ id }) => this.mark(id));
     }
-    protected take({ object }: StoreEvent): void {
-      this.mark(object.id);
-    }
+    protected readonly watches: Watches = { secret: ({ object }) => this.mark(object.id) };
   }
   const random = new SeededRandom(1);
   const onFatal = (error: unknown) => fatal.push(error);

@@ -7,7 +7,8 @@ import type { Random } from '../lib/random.js';
 import { eachInSteps, Slicer, type Steps } from '../lib/slices.js';
 import { SideJobs } from './side-jobs.js';
 import { signed } from './store/origin.js';
-import type { LeaderLoop, Store, StoreEvent } from './store/types.js';
+import type { LeaderLoop, Store } from './store/types.js';
+import { dispatch, type Watches } from './store/watches.js';
 
 const RETRY_FIRST_MS = 100;
 const RETRY_MOST_MS = 10_000;
@@ -70,8 +71,8 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   protected abstract reconcile(key: string): Promise<void>;
   /** Marks every key that may need work: at the start, and after the whole store was replaced. */
   protected abstract markAll(): void;
-  /** Marks the keys that a change in the store affects. */
-  protected abstract take(event: StoreEvent): void;
+  /** For each kind that matters: marks the keys that a change affects. */
+  protected abstract readonly watches: Watches;
 
   /** Runs the key soon. While the loop is not started, it only records the mark. */
   mark(key: string): void {
@@ -103,7 +104,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#notBefore = clock.monotonic() + (startDelay?.() ?? 0);
     this.#unwatch = store.watch((commit) => {
       if (commit.reset) this.markAll();
-      for (const event of commit.events) this.take(event);
+      for (const event of commit.events) dispatch(this.watches, event);
     });
     this.#started = true;
     this.#pump();

@@ -18,7 +18,8 @@ import { survey } from '../../model/health/rules.js';
 import { timesOf } from '../../model/health/times.js';
 import { clusterLevel } from '../features/levels.js';
 import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
+import type { StoreChange, StoreView } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { decide } from './incidents.js';
 import type { Sightings } from './sightings.js';
 
@@ -41,9 +42,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
   protected markAll(): void {
     this.mark(KEY);
   }
-  protected take({ kind }: StoreEvent): void {
-    if (kind === 'cluster') this.mark(KEY);
-  }
+  protected readonly watches: Watches = { cluster: () => this.mark(KEY) };
 
   protected async reconcile(): Promise<void> {
     const { store, clock, measured, seen } = this.options;

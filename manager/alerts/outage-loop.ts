@@ -18,7 +18,8 @@ import type { Notice } from '../../proto/types.js';
 import { takesMessages } from '../channels/queue.js';
 import { clusterLevel } from '../features/levels.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
+import type { StoreChange, StoreView } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { NOTE_EVERY, type Contact, type Gap } from './contact.js';
 
 const KEY = 'cluster';
@@ -41,9 +42,7 @@ export class OutageLoop extends KeyedLoop<LoopOptions & { contact: Pick<Contact,
     for (const notice of this.options.store.view.notices.values()) this.#see(notice);
     this.mark(KEY);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'notice') this.#see(event.object);
-  }
+  protected readonly watches: Watches = { notice: ({ object }) => this.#see(object) };
   #see({ rule, channel_ids, created_at }: Notice): void {
     if (rule === 'no_leader') for (const id of channel_ids) this.#cleared.set(id, created_at);
   }

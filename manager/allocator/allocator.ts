@@ -20,7 +20,8 @@ import type { Service, Task } from '../../proto/types.js';
 import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { holdsAddresses, isUsable, usesMesh } from '../../model/network/needs.js';
 import { fitTransaction } from '../store/transaction.js';
-import type { StoreEvent } from '../store/types.js';
+import type { EventOf, StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { AddressTable } from './address-table.js';
 import { Agenda, halvesOf } from './agenda.js';
 import { allocate, KINDS, type Due } from './decide.js';
@@ -107,19 +108,22 @@ export class Allocator extends KeyedLoop {
     if (!this.#agenda.isEmpty) this.mark(EVERYTHING);
   }
 
-  protected take(event: StoreEvent): void {
+  protected readonly watches: Watches = {
+    cluster: () => this.mark(EVERYTHING), // it may lack the mesh's network
+    network: (event) => this.#take(event, () => this.#noteNetwork(event)),
+    node: (event) => this.#take(event, () => this.#noteNode(event)),
+    service: (event) => this.#take(event, () => this.#noteService(event)),
+    task: (event) => this.#take(event, () => this.#noteTask(event)),
+  };
+  #take(event: StoreEvent, note: () => void): void {
     for (const id of this.#table.apply(event)) {
       this.#agenda.free(id);
       if (this.#table.mesh.has(id)) this.#agenda.free(MESH);
     }
-    if (event.kind === 'cluster') return this.mark(EVERYTHING); // it may lack the mesh's network
-    if (event.kind === 'network') this.#noteNetwork(event);
-    if (event.kind === 'node') this.#noteNode(event);
-    if (event.kind === 'service') this.#noteService(event);
-    if (event.kind === 'task') this.#noteTask(event);
+    note();
     this.#markIfDue();
   }
-  #noteNetwork({ action, object: network }: StoreEvent & { kind: 'network' }): void {
+  #noteNetwork({ action, object: network }: EventOf<'network'>): void {
     const { view } = this.options.store;
     const agenda = this.#agenda;
     const { id, spec } = network;
@@ -133,7 +137,7 @@ export class Allocator extends KeyedLoop {
     if (spec.ingress) agenda.add('services', idsOf([...view.services.values()].filter((one) => usesMesh(one.spec))));
     if (spec.ingress || spec.attachable) agenda.add('nodes', idsOf(view.nodes.values()));
   }
-  #noteNode(event: StoreEvent & { kind: 'node' }): void {
+  #noteNode(event: EventOf<'node'>): void {
     const { object: node } = event;
     if (event.action === 'remove') {
       this.#agenda.wait('nodes', node.id, []);
@@ -145,14 +149,14 @@ export class Allocator extends KeyedLoop {
     )
       this.#agenda.add('nodes', [node.id]);
   }
-  #noteService(event: StoreEvent & { kind: 'service' }): void {
+  #noteService(event: EventOf<'service'>): void {
     const { id } = event.object;
     for (const what of [PORTS, A_CHANGE]) this.#agenda.wake(what); // it may have given up a port
     if (event.action === 'update' && !changesEndpoint(event.old, event.object)) return;
     this.#agenda.add('services', [id]);
     this.#agenda.wake(id); // its tasks
   }
-  #noteTask(event: StoreEvent & { kind: 'task' }): void {
+  #noteTask(event: EventOf<'task'>): void {
     const { object: task } = event;
     if (event.action !== 'remove' && isWaiting(task)) this.#agenda.add('tasks', [task.id]);
     else this.#agenda.wait('tasks', task.id, []);

@@ -22,8 +22,9 @@ import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { isTooLate, LOOK_AGAIN, nextTurn, retryAt, settledUntil } from '../orchestrator/turns.js';
 import { waitsUntil } from '../orchestrator/wait.js';
 import { withRevision } from '../revisions/service-history.js';
-import type { StoreEvent } from '../store/types.js';
+import type { EventOf } from '../store/types.js';
 import { begun, changeOf } from '../control/service-changes.js';
+import type { Watches } from '../store/watches.js';
 import { TagChecks, type Tag, type TagCheck, type TagCheckOptions } from './tag-checks.js';
 import { noVersions } from '../control/versions.js';
 
@@ -53,10 +54,9 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   protected markAll(): void {
     this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
   }
-  protected take(event: StoreEvent): void {
-    if (endsUpdate(event)) this.markAll();
-    else if (event.kind === 'service') this.#markService(event.object);
-  }
+  protected readonly watches: Watches = {
+    service: (event) => (endsUpdate(event) ? this.markAll() : this.#markService(event.object)),
+  };
   #markService({ id, spec }: Service): void {
     if (spec.auto_update !== '') this.mark(id);
   }
@@ -165,8 +165,8 @@ function holdsUp(service: Service, now: Millis): boolean {
   return isAutoUpdating(service) && waitsUntil(since, HOLDS_UP_MAX, now) > now;
 }
 
-function endsUpdate(event: StoreEvent): boolean {
-  if (event.kind !== 'service' || event.action === 'create') return false;
+function endsUpdate(event: EventOf<'service'>): boolean {
+  if (event.action === 'create') return false;
   if (event.action === 'remove') return isAutoUpdating(event.object);
   return isAutoUpdating(event.old) && !isAutoUpdating(event.object);
 }

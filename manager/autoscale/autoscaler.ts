@@ -17,9 +17,10 @@ import type { Service, Task } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { isLost } from '../orchestrator/task.js';
 import { waitsUntil } from '../orchestrator/wait.js';
-import type { StoreEvent, StoreView } from '../store/types.js';
+import type { StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import type { Watches } from '../store/watches.js';
 import type { Processors } from './cpu-use.js';
 import { Recent, replicasFor, type Load } from './decide.js';
 import { isOnStandby } from '../orchestrator/canary-traffic.js';
@@ -67,9 +68,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   protected markAll(): void {
     this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
   }
-  protected take({ kind, object }: StoreEvent): void {
-    if (kind === 'service') this.#markService(object);
-  }
+  protected readonly watches: Watches = { service: ({ object }) => this.#markService(object) };
   #markService({ id, spec }: Service): void {
     if (!spec.autoscale && !this.#recent.has(id)) return;
     this.mark(id);

@@ -9,7 +9,7 @@
 import { newId } from '../../lib/id.js';
 import type { Volume } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { updated } from '../volumes/operation.js';
 import { followSchedule, isScheduled } from './schedule.js';
 
@@ -30,15 +30,16 @@ export class BackupScheduler extends KeyedLoop {
   protected markAll(): void {
     this.#markWhere(() => true);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'volume') {
+  protected readonly watches: Watches = {
+    volume: (event) => {
       if (isScheduled(event.object) || (event.action === 'update' && isScheduled(event.old)))
         this.mark(event.object.id);
-    } else if (event.kind === 'node' && event.action === 'update') {
-      if (event.old.status.state !== event.object.status.state)
+    },
+    node: (event) => {
+      if (event.action === 'update' && event.old.status.state !== event.object.status.state)
         this.#markWhere(({ node_id }) => node_id === event.object.id);
-    }
-  }
+    },
+  };
   #markWhere(isMeant: (volume: Volume) => boolean): void {
     for (const volume of this.options.store.view.volumes.values())
       if (isScheduled(volume) && isMeant(volume)) this.mark(volume.id);

@@ -12,7 +12,7 @@ import { limits } from '../../lib/limits.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { shownNode } from '../volumes/find.js';
 import { ended, updated } from '../volumes/operation.js';
 import { withStatus } from './backup.js';
@@ -43,14 +43,15 @@ export class LossRestorer extends KeyedLoop {
   protected markAll(): void {
     for (const volume of this.options.store.view.volumes.values()) this.#markOf(volume);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'volume' && event.action !== 'remove') this.#markOf(event.object);
-    if (event.kind !== 'node' || (event.action === 'update' && event.old.status.state === event.object.status.state))
-      return;
-    if (!isGone(this.options.store.view, event.object.id)) this.#goneSince.delete(event.object.id);
-    for (const volume of this.options.store.view.volumes.values())
-      if (volume.node_id === event.object.id) this.#markOf(volume);
-  }
+  protected readonly watches: Watches = {
+    volume: ({ action, object }) => action !== 'remove' && this.#markOf(object),
+    node: (event) => {
+      if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
+      const { view } = this.options.store;
+      if (!isGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
+      for (const volume of view.volumes.values()) if (volume.node_id === event.object.id) this.#markOf(volume);
+    },
+  };
   #markOf({ id, policy, backup_status }: Volume): void {
     if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.mark(id);
   }

@@ -17,7 +17,7 @@ import { passwordKnownTo } from '../../model/volume/target-passwords.js';
 import type { BackupStatus, BackupTarget } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import {
@@ -85,9 +85,7 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     for (const { id, spec } of this.options.store.view.backupTargets.values())
       if (spec.managers_schedule !== '') this.markAfter(id, SETTLE);
   }
-  protected take({ kind, object }: StoreEvent): void {
-    if (kind === 'backup_target') this.mark(object.id);
-  }
+  protected readonly watches: Watches = { backup_target: ({ object }) => this.mark(object.id) };
 
   async #backUp(target: BackupTarget, began: Millis): Promise<void> {
     const { store, clock, log, callNode, own } = this.options;

@@ -6,7 +6,7 @@
  * (control/settings.ts).
  */
 import { KeyedLoop } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { endRotation } from './rotation.js';
 
 const KEY = 'root';
@@ -17,8 +17,9 @@ export class RootRotationLoop extends KeyedLoop {
   protected markAll(): void {
     this.mark(KEY);
   }
-  protected take({ kind }: StoreEvent): void {
-    if ((kind === 'node' || kind === 'cluster') && this.options.store.view.cluster()?.root_ca.rotation) this.mark(KEY);
+  protected readonly watches: Watches = { node: () => this.#markIfRotating(), cluster: () => this.#markIfRotating() };
+  #markIfRotating(): void {
+    if (this.options.store.view.cluster()?.root_ca.rotation) this.mark(KEY);
   }
   protected async reconcile(): Promise<void> {
     const { store, random, log } = this.options;

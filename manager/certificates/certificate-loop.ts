@@ -13,7 +13,7 @@ import { formerSite } from '../../model/route/former-certificate.js';
 import { makeIssuer, makeSiteCertificate } from '../../proto/objects.js';
 import type { Issuer, Service, SiteCertificate } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { AuthorityFailure, type Authority, type Connect } from './authority.js';
 import { askingAgain, withAdvice, withIssued } from './issued.js';
 import { keysOfIssuer, newKey, signOwn } from './issuers.js';
@@ -54,17 +54,18 @@ export class CertificateLoop extends KeyedLoop<Options> {
     this.markEach(certificates.values(), ({ host }) => this.mark(host));
   }
 
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'cluster' && event.action === 'update') {
-      if (!isDeepStrictEqual(event.old.spec.acme, event.object.spec.acme)) this.markAll();
-    }
-    if (event.kind !== 'service') return;
-    if (event.action === 'update') {
-      if (isDeepStrictEqual(event.old.spec.routes, event.object.spec.routes)) return;
-      this.#markHosts(event.old);
-    }
-    this.#markHosts(event.object);
-  }
+  protected readonly watches: Watches = {
+    cluster: (event) => {
+      if (event.action === 'update' && !isDeepStrictEqual(event.old.spec.acme, event.object.spec.acme)) this.markAll();
+    },
+    service: (event) => {
+      if (event.action === 'update') {
+        if (isDeepStrictEqual(event.old.spec.routes, event.object.spec.routes)) return;
+        this.#markHosts(event.old);
+      }
+      this.#markHosts(event.object);
+    },
+  };
 
   #markHosts({ spec }: Service): void {
     for (const { host } of spec.routes) this.mark(host);

@@ -8,7 +8,7 @@ import type { Millis } from '../../lib/clock.js';
 import type { Note } from '../../model/timeline/types.js';
 import type { AlertChannel, Notice } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { KINDS } from './kinds/table.js';
 import { messageOfNotice, testMessage } from './messages.js';
 import { Pace, REGULAR_MS } from './pace.js';
@@ -48,9 +48,11 @@ export class Deliverer extends KeyedLoop<Options> {
     for (const { id } of this.options.store.view.alertChannels.values()) this.mark(id);
   }
 
-  protected take({ kind, action }: StoreEvent): void {
-    if (kind === 'alert_channel' || kind === 'notice' || (kind === 'incident' && action === 'remove')) this.markAll();
-  }
+  protected readonly watches: Watches = {
+    alert_channel: () => this.markAll(),
+    notice: () => this.markAll(),
+    incident: ({ action }) => action === 'remove' && this.markAll(),
+  };
 
   protected async reconcile(key: string): Promise<void> {
     if (key === SWEEP) return this.#sweep();

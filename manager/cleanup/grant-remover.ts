@@ -7,7 +7,7 @@
  */
 import { timeLeft } from '../../model/access/grants.js';
 import { KeyedLoop } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 
 export class GrantRemover extends KeyedLoop {
   readonly name = 'grant-remover';
@@ -24,8 +24,5 @@ export class GrantRemover extends KeyedLoop {
   protected markAll(): void {
     for (const { id } of this.options.store.view.grants.values()) this.mark(id);
   }
-  protected take({ kind, object }: StoreEvent): void {
-    if (kind === 'grant') this.mark(object.id);
-    else if (kind === 'cluster') this.markAll();
-  }
+  protected readonly watches: Watches = { grant: ({ object }) => this.mark(object.id), cluster: () => this.markAll() };
 }

@@ -10,8 +10,8 @@ import { hasCode } from '../../lib/errors.js';
 import type { Network } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
 import { holdsAddresses } from '../../model/network/needs.js';
-import type { StoreEvent } from '../store/types.js';
 import { checkNetworkUnused, tasksLeftIn } from '../control/network-users.js';
+import type { Watches } from '../store/watches.js';
 
 export class NetworkRemover extends KeyedLoop {
   readonly name = 'network-remover';
@@ -33,23 +33,22 @@ export class NetworkRemover extends KeyedLoop {
   protected markAll(): void {
     for (const network of this.options.store.view.networks.values()) this.#markPending(network);
   }
-  protected take(event: StoreEvent): void {
+  protected readonly watches: Watches = {
     // A service that was written together with the removal may be in the network.
-    if (event.kind === 'service' && event.action !== 'create') this.markAll();
-    for (const id of leftBy(event)) this.#markPending(this.options.store.view.networks.get(id));
+    service: ({ action }) => action !== 'create' && this.markAll(),
+    network: ({ object }) => this.#markLeft([{ network_id: object.id }]),
+    node: (event) =>
+      event.action !== 'create' && this.#markLeft((event.action === 'update' ? event.old : event.object).attached),
+    task: (event) => {
+      const earlier = event.action === 'update' ? event.old : event.object;
+      const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(event.object));
+      if (hasLeft) this.#markLeft(earlier.networks);
+    },
+  };
+  #markLeft(attachments: readonly { network_id: string }[]): void {
+    for (const { network_id: id } of attachments) this.#markPending(this.options.store.view.networks.get(id));
   }
   #markPending(network: Network | undefined): void {
     if (network?.pending_delete) this.mark(network.id);
   }
-}
-
-/** Returns the networks that may have become unused through the event. */
-function leftBy(event: StoreEvent): string[] {
-  if (event.kind === 'network') return [event.object.id];
-  if (event.kind === 'node' && event.action !== 'create')
-    return (event.action === 'update' ? event.old : event.object).attached.map(({ network_id: id }) => id);
-  if (event.kind !== 'task') return [];
-  const earlier = event.action === 'update' ? event.old : event.object;
-  const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(event.object));
-  return hasLeft ? earlier.networks.map(({ network_id: id }) => id) : [];
 }

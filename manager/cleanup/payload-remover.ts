@@ -15,6 +15,7 @@ import { KeyedLoop } from '../keyed-loop.js';
 import { isRemoved, referencedIds, type PayloadKind } from '../store/references.js';
 import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
 import { payloadsOf, usersOf } from '../control/payloads.js';
+import type { Watches } from '../store/watches.js';
 
 const KINDS = ['secret', 'config'] as const satisfies readonly PayloadKind[];
 
@@ -39,12 +40,23 @@ export class PayloadRemover extends KeyedLoop {
     const { secrets, configs } = this.options.store.view;
     for (const payload of [...secrets.values(), ...configs.values()]) if (isRemoved(payload)) this.mark(payload.id);
   }
-  protected take(event: StoreEvent): void {
-    const { view } = this.options.store;
+  protected readonly watches: Watches = {
     // The last user may have left in the moment of the removal.
-    if ((event.kind === 'secret' || event.kind === 'config') && isRemoved(event.object)) this.mark(event.object.id);
-    for (const spec of specsChangedBy(event))
-      for (const kind of KINDS) for (const id of referencedIds(spec, kind)) if (removed(view, kind, id)) this.mark(id);
+    secret: ({ object }) => isRemoved(object) && this.mark(object.id),
+    config: ({ object }) => isRemoved(object) && this.mark(object.id),
+    task: (event) =>
+      event.action !== 'create' && hasEnded(event) && this.#markUsed({ task_template: event.object.spec }),
+    service: (event) => {
+      if (event.action === 'create') return;
+      for (const { spec, previous_spec: previous } of event.action === 'update'
+        ? [event.old, event.object]
+        : [event.object])
+        for (const each of previous ? [spec, previous] : [spec]) this.#markUsed(each);
+    },
+  };
+  #markUsed(spec: SecretUser): void {
+    const { view } = this.options.store;
+    for (const kind of KINDS) for (const id of referencedIds(spec, kind)) if (removed(view, kind, id)) this.mark(id);
   }
 }
 
@@ -74,12 +86,3 @@ function nameIn(spec: ServiceSpec, kind: PayloadKind, id: string): string | unde
 const hasEnded = (event: Extract<StoreEvent, { kind: 'task' }>): boolean =>
   event.action === 'remove' ||
   (event.action === 'update' && isTerminal(event.object.status.state) && !isTerminal(event.old.status.state));
-
-/** Returns the specifications that a service has or had, or that a task has stopped using. */
-function specsChangedBy(event: StoreEvent): SecretUser[] {
-  if (event.action === 'create') return [];
-  if (event.kind === 'task') return hasEnded(event) ? [{ task_template: event.object.spec }] : [];
-  if (event.kind !== 'service') return [];
-  const services = event.action === 'update' ? [event.old, event.object] : [event.object];
-  return services.flatMap(({ spec, previous_spec: previous }) => (previous ? [spec, previous] : [spec]));
-}

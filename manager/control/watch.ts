@@ -189,17 +189,7 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
       return payloadMessage(event);
     case 'network':
       return { action, network: object };
-    case 'cluster':
-    case 'volume':
-    case 'backup_target':
-    case 'service_revision':
-    case 'incident':
-    case 'notice':
-    case 'silence':
-    case 'alert_channel':
-    case 'grant':
-    case 'certificate':
-    case 'issuer':
+    default:
       return undefined;
   }
 }

@@ -11,7 +11,7 @@ import { newId } from '../../lib/id.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { decide } from './decide.js';
 import type { RouteAnswers } from './faults.js';
 import { Observer, type Finding } from './observer.js';
@@ -65,18 +65,17 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     for (const { stack } of this.options.store.view.stackRevisions.values()) this.mark(stack);
   }
 
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'stack_revision') return this.mark(event.object.stack);
-    if (event.kind === 'node') return this.#observers.forEach((_, stack) => this.markAfter(stack, LOOK_MS));
-    const stack = labelsOf(event)?.[STACK_LABEL];
-    if (stack === undefined) return;
-    const mayEndHistory = event.action === 'remove' && event.kind !== 'task';
-    if (mayEndHistory || this.#observers.has(stack)) this.markAfter(stack, LOOK_MS);
+  protected readonly watches: Watches = {
+    stack_revision: ({ object }) => this.mark(object.stack),
+    node: () => this.#observers.forEach((_, stack) => this.markAfter(stack, LOOK_MS)),
+    task: ({ object }) => this.#markStack(object.service_labels, false),
+    service: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
+    network: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
+    secret: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
+    config: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
+  };
+  #markStack(labels: Record<string, string>, mayEndHistory: boolean): void {
+    const stack = labels[STACK_LABEL];
+    if (stack !== undefined && (mayEndHistory || this.#observers.has(stack))) this.markAfter(stack, LOOK_MS);
   }
-}
-
-function labelsOf({ kind, object }: StoreEvent): Record<string, string> | undefined {
-  if (kind === 'task') return object.service_labels;
-  const isOfStacks = kind === 'service' || kind === 'network' || kind === 'secret' || kind === 'config';
-  return isOfStacks ? object.spec.labels : undefined;
 }

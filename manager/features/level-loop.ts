@@ -9,7 +9,8 @@
 import type { Node, NodeDescription } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
 import { roleOf } from '../members/role.js';
-import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
+import type { StoreChange, StoreView } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { clusterLevel, nextLevel, nodeLevel } from './levels.js';
 
 const CLUSTER = 'cluster';
@@ -26,15 +27,16 @@ export class LevelLoop extends KeyedLoop {
     this.#dropped.clear(); // every node reports to a new leader
     this.mark(CLUSTER);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'cluster') this.mark(CLUSTER);
-    if (event.kind !== 'node') return;
-    const old = event.action === 'update' ? event.old : event.object;
-    if (roleOf(old) === 'manager' || roleOf(event.object) === 'manager') this.mark(CLUSTER);
-    if (!old.description || !lacksLevel(event.object, old.description)) return;
-    this.#dropped.set(old.id, old.description);
-    this.mark(old.id);
-  }
+  protected readonly watches: Watches = {
+    cluster: () => this.mark(CLUSTER),
+    node: (event) => {
+      const old = event.action === 'update' ? event.old : event.object;
+      if (roleOf(old) === 'manager' || roleOf(event.object) === 'manager') this.mark(CLUSTER);
+      if (!old.description || !lacksLevel(event.object, old.description)) return;
+      this.#dropped.set(old.id, old.description);
+      this.mark(old.id);
+    },
+  };
   protected async reconcile(key: string): Promise<void> {
     const { store, log } = this.options;
     if (key !== CLUSTER) return this.#restore(key);

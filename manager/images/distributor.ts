@@ -8,7 +8,8 @@ import type { Node, Service } from '../../proto/types.js';
 import { commitBatches } from '../commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { nodeName } from '../resolve.js';
-import type { StoreChange, StoreEvent } from '../store/types.js';
+import type { StoreChange } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { decide, isTrusted, needsOf, type Copy, type Finding, type Knowledge, type Verdict } from './decide.js';
 import type { ImageEngines } from './engines.js';
 
@@ -48,24 +49,27 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   protected markAll(): void {
     this.#askAgain([...this.options.store.view.nodes.values()].map(({ id }) => id));
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'node') {
+  protected readonly watches: Watches = {
+    node: (event) => {
       // Most clusters need no such image, and each run goes through all tasks and nodes.
       if (this.#known.size === 0 && event.object.images.length === 0) return;
       if (event.action !== 'update' || hasChanged(event.old, event.object)) this.#askAgain([event.object.id]);
       // A manager of an older version drops the records when it writes a node.
       else if (event.object.images.length < event.old.images.length) this.mark(ALL);
-    } else if (event.kind === 'service') {
+    },
+    service: (event) => {
       const old = event.action === 'update' ? event.old : undefined;
       if (!hasLocalImage(event.object) && !(old && hasLocalImage(old))) return;
       if (!sameMessage(old?.spec.task_template, event.object.spec.task_template)) this.markAll();
-    } else if (event.kind === 'task' && event.action !== 'remove' && event.object.spec.container_spec.never_pull) {
+    },
+    task: (event) => {
+      if (event.action === 'remove' || !event.object.spec.container_spec.never_pull) return;
       const { status, node_id } = event.object;
       if (event.action === 'update' && event.old.status.state === status.state) return;
       if (status.state === 'rejected') this.#askAgain([node_id]);
       else if (status.state === 'pending') this.mark(ALL);
-    }
-  }
+    },
+  };
   #askAgain(nodeIds: readonly string[]): void {
     for (const id of nodeIds) this.#stale.add(id);
     this.mark(ALL);

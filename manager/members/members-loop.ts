@@ -14,7 +14,8 @@
 import type { Cancel, Millis } from '../../lib/clock.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { LeaderTerm } from '../leadership.js';
-import type { Store, StoreEvent } from '../store/types.js';
+import type { Store } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import type { GroupLeader } from './group.js';
 import { nextStep, statusChanges, type MembersFacts } from './plan.js';
 
@@ -47,9 +48,7 @@ export class MembersLoop extends KeyedLoop<Options> {
   protected markAll(): void {
     this.mark(KEY);
   }
-  protected take({ kind }: StoreEvent): void {
-    if (kind === 'node') this.mark(KEY);
-  }
+  protected readonly watches: Watches = { node: () => this.mark(KEY) };
   protected async reconcile(): Promise<void> {
     const { store, group, log, term } = this.options;
     await store.update(() => statusChanges(membersFacts(this.options)));

@@ -14,7 +14,7 @@ import { sameMessage } from '../../proto/objects.js';
 import type { Node, Task } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { withoutRoom } from './room.js';
 
 /**
@@ -53,12 +53,14 @@ export class Evictor extends KeyedLoop {
   protected markAll(): void {
     for (const node of this.options.store.view.nodes.values()) this.mark(node.id);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind !== 'node' || event.action === 'remove') return;
-    if (event.action === 'update' && sameMessage(factsOf(event.old), factsOf(event.object))) return;
-    this.mark(event.object.id);
-    this.markAfter(AGAIN + event.object.id, SECOND_LOOK_MS);
-  }
+  protected readonly watches: Watches = {
+    node: (event) => {
+      if (event.action === 'remove') return;
+      if (event.action === 'update' && sameMessage(factsOf(event.old), factsOf(event.object))) return;
+      this.mark(event.object.id);
+      this.markAfter(AGAIN + event.object.id, SECOND_LOOK_MS);
+    },
+  };
 }
 
 const factsOf = ({ spec, description }: Node) => ({

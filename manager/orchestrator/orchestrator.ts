@@ -22,8 +22,9 @@ import { isAfter, isWanted } from '../../model/task/state.js';
 import type { Cluster, Node, Service, Task } from '../../proto/types.js';
 import { KeyedLoop, SIDE_BY_SIDE, type LoopOptions } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
-import type { StoreEvent } from '../store/types.js';
+import type { EventOf } from '../store/types.js';
 import { isGlobal } from '../../model/service/job-runs.js';
+import type { Watches } from '../store/watches.js';
 import type { Context, Plan } from './plan.js';
 import { reconcile } from './reconcile.js';
 import { hasEnded } from './task.js';
@@ -93,44 +94,27 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       if (!services.get(id)) this.mark(id);
     });
   }
-  protected take(event: StoreEvent): void {
-    switch (event.kind) {
-      case 'service':
-        this.#markWaiting(event.object.spec.name);
-        this.#markService(event.object);
-        if (event.action === 'remove') this.#global.delete(event.object.id);
-        return;
-      case 'task':
-        this.#markWaiting(event.object.service_name);
-        if (this.#concerns(event)) this.mark(event.object.service_id);
-        return;
-      case 'node':
-        if (event.action !== 'update' || movesTasks(event.old, event.object)) this.#markNode(event.object);
-        return;
-      case 'volume':
-        return this.#markUsers(event.object.name);
-      case 'cluster':
-        if (event.action === 'update' && changesOnLoss(event.old, event.object))
-          for (const { name } of this.options.store.view.volumes.values()) this.#markUsers(name);
-        return;
-      case 'secret':
-      case 'config':
-      case 'network':
-      case 'backup_target':
-      case 'service_revision':
-      case 'stack_revision':
-      case 'incident':
-      case 'notice':
-      case 'silence':
-      case 'alert_channel':
-      case 'grant':
-      case 'certificate':
-      case 'issuer':
-        return;
-    }
-  }
+  protected readonly watches: Watches = {
+    service: ({ action, object }) => {
+      this.#markWaiting(object.spec.name);
+      this.#markService(object);
+      if (action === 'remove') this.#global.delete(object.id);
+    },
+    task: (event) => {
+      this.#markWaiting(event.object.service_name);
+      if (this.#concerns(event)) this.mark(event.object.service_id);
+    },
+    node: (event) => {
+      if (event.action !== 'update' || movesTasks(event.old, event.object)) this.#markNode(event.object);
+    },
+    volume: ({ object }) => this.#markUsers(object.name),
+    cluster: (event) => {
+      if (event.action === 'update' && changesOnLoss(event.old, event.object))
+        for (const { name } of this.options.store.view.volumes.values()) this.#markUsers(name);
+    },
+  };
   /** Whether the event may change a decision. Most progress reports of a task do not. */
-  #concerns(event: StoreEvent & { kind: 'task' }): boolean {
+  #concerns(event: EventOf<'task'>): boolean {
     if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state) return true;

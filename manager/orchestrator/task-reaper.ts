@@ -10,7 +10,8 @@ import { isWanted } from '../../model/task/state.js';
 import type { Task } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
-import type { StoreChange, StoreEvent } from '../store/types.js';
+import type { StoreChange } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { isUnfinished } from './evidence.js';
 import { reap, slotKey, slotRef, type SlotRef } from './reap.js';
 
@@ -49,40 +50,22 @@ export class TaskReaper extends KeyedLoop {
     if (this.#dirty.size > 0) this.mark(DIRTY);
   }
 
-  protected take(event: StoreEvent): void {
-    const { view } = this.options.store;
-    switch (event.kind) {
-      case 'task':
-        if (event.action === 'create' || (event.action === 'update' && !isWanted(event.object)))
-          this.#markTask(event.object);
-        return;
-      case 'node':
-        if (event.action === 'remove') for (const task of view.tasks.byNode(event.object.id)) this.#markTask(task);
-        return;
-      case 'cluster':
-        if (event.action === 'update' && historyOf(event.old) !== historyOf(event.object)) this.markAll();
-        return;
-      case 'service': // if a service is removed, its tasks become unwanted one by one
-        if (event.action === 'update' && isUnfinished(event.old) && !isUnfinished(event.object))
-          for (const task of view.tasks.byService(event.object.id)) this.#markTask(task);
-        return;
-      case 'secret':
-      case 'config':
-      case 'network':
-      case 'volume':
-      case 'backup_target':
-      case 'service_revision':
-      case 'stack_revision':
-      case 'incident':
-      case 'notice':
-      case 'silence':
-      case 'alert_channel':
-      case 'grant':
-      case 'certificate':
-      case 'issuer':
-        return;
-    }
-  }
+  protected readonly watches: Watches = {
+    task: ({ action, object }) => {
+      if (action === 'create' || (action === 'update' && !isWanted(object))) this.#markTask(object);
+    },
+    node: ({ action, object }) => {
+      if (action === 'remove') for (const task of this.options.store.view.tasks.byNode(object.id)) this.#markTask(task);
+    },
+    cluster: (event) => {
+      if (event.action === 'update' && historyOf(event.old) !== historyOf(event.object)) this.markAll();
+    },
+    // If a service is removed, its tasks become unwanted one by one.
+    service: (event) => {
+      if (event.action === 'update' && isUnfinished(event.old) && !isUnfinished(event.object))
+        for (const task of this.options.store.view.tasks.byService(event.object.id)) this.#markTask(task);
+    },
+  };
   protected markAll(): void {
     this.markEach(this.options.store.view.tasks.values(), (task) => this.#markTask(task));
   }

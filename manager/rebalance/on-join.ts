@@ -18,7 +18,8 @@ import { inSlices } from '../../lib/slices.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { KeyedLoop } from '../keyed-loop.js';
-import type { StoreEvent, StoreView } from '../store/types.js';
+import type { EventOf, StoreView } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { firstMoves } from './plan.js';
 import { askToMove, byName, isReplicated } from './rebalance.js';
 
@@ -40,10 +41,10 @@ export class RebalanceOnJoin extends KeyedLoop {
     await stopped;
   }
 
-  protected take(event: StoreEvent): void {
-    if (isArrival(event)) this.markAll();
-    else if (this.#due.length > 0 && endsMove(event)) this.mark(NEXT);
-  }
+  protected readonly watches: Watches = {
+    node: (event) => isArrival(event) && this.markAll(),
+    task: (event) => this.#due.length > 0 && endsMove(event) && this.mark(NEXT),
+  };
   /** Marks the services that have opted in, once no node has arrived for a while. */
   protected markAll(): void {
     this.#settling?.();
@@ -80,8 +81,8 @@ const isMoving = (task: Task): boolean => task.relocation !== null && isWanted(t
 
 const isOpen = ({ status, spec }: Node): boolean => status.state === 'ready' && spec.availability === 'active';
 
-function isArrival(event: StoreEvent): boolean {
-  if (event.kind !== 'node' || event.action === 'remove' || !isOpen(event.object)) return false;
+function isArrival(event: EventOf<'node'>): boolean {
+  if (event.action === 'remove' || !isOpen(event.object)) return false;
   return event.action === 'create' || !isOpen(event.old) || hasGainedImage(event.old, event.object);
 }
 
@@ -89,8 +90,7 @@ function isArrival(event: StoreEvent): boolean {
 const hasGainedImage = (old: Node, { images }: Node): boolean =>
   old.images.some((was) => was.obstacle !== '' && images.some((is) => is.name === was.name && is.obstacle === ''));
 
-function endsMove(event: StoreEvent): boolean {
-  if (event.kind !== 'task') return false;
+function endsMove(event: EventOf<'task'>): boolean {
   if (event.action === 'update') return isMoving(event.old) && !isMoving(event.object);
   return event.action === 'remove' && isMoving(event.object);
 }

@@ -13,7 +13,8 @@ import { sameMessage } from '../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../proto/types.js';
 import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
 import type { Moment } from '../orchestrator/plan.js';
-import type { StoreChange, StoreEvent } from '../store/types.js';
+import type { StoreChange } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { outcomeOf } from './outcome.js';
 import { closing, keepsRevisions, surplusOf } from './service-history.js';
 
@@ -40,17 +41,20 @@ export class RevisionRecorder extends KeyedLoop {
     this.markEach(view.services.values(), ({ id }) => this.mark(id));
     this.markEach(view.serviceRevisions.values(), ({ service_id }) => this.mark(service_id));
   }
-  protected take(event: StoreEvent): void {
-    const { view } = this.options.store;
-    if (!keepsRevisions(view)) return;
-    if (event.kind === 'service') this.mark(event.object.id);
-    if (event.action !== 'update') return;
-    if (event.kind === 'cluster' && event.old.feature_level !== event.object.feature_level) this.markAll();
-    if (event.kind !== 'task') return;
-    const { old, object: task } = event;
-    if (apparentState(old) === apparentState(task) && old.desired_state === task.desired_state) return;
-    if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.mark(task.service_id);
-  }
+  protected readonly watches: Watches = {
+    service: ({ object }) => keepsRevisions(this.options.store.view) && this.mark(object.id),
+    cluster: (event) => {
+      const hasNewLevel = event.action === 'update' && event.old.feature_level !== event.object.feature_level;
+      if (hasNewLevel && keepsRevisions(this.options.store.view)) this.markAll();
+    },
+    task: (event) => {
+      const { view } = this.options.store;
+      if (event.action !== 'update' || !keepsRevisions(view)) return;
+      const { old, object: task } = event;
+      if (apparentState(old) === apparentState(task) && old.desired_state === task.desired_state) return;
+      if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.mark(task.service_id);
+    },
+  };
 }
 
 function decide(moment: Moment, serviceId: string): { changes: StoreChange[]; again?: Millis | undefined } {

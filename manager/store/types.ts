@@ -66,6 +66,8 @@ export type StoreEvent = {
     | { action: 'remove'; kind: K; object: ObjectOf[K] };
 }[Kind];
 
+export type EventOf<K extends Kind> = Extract<StoreEvent, { kind: K }>;
+
 /** One applied transaction, in log order. A restored snapshot of another manager arrives as `reset` without events. */
 export interface Commit {
   index: number;

@@ -12,7 +12,7 @@ import type { Task } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { TaskLines } from '../logs/task-lines.js';
 import { keepsOrigins, writeNotes } from '../store/origin.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { aboutTask } from './derive/told.js';
 
 const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
@@ -28,17 +28,19 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     for (const id of this.#askedAt.keys()) if (!this.options.store.view.services.get(id)) this.#askedAt.delete(id);
   }
 
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'service' && event.action === 'remove') this.#askedAt.delete(event.object.id);
-    if (event.kind !== 'task' || event.action !== 'update' || event.old.status.state === 'failed') return;
-    const { id, service_id, status } = event.object;
-    if (status.state !== 'failed' || status.unheard || !status.container_status?.container_id) return;
-    const now = this.options.clock.monotonic();
-    const isDue = now - (this.#askedAt.get(service_id) ?? -Infinity) >= limits.last_lines_every_ms;
-    if (!isDue || !this.#isWanted(service_id)) return;
-    this.#askedAt.set(service_id, now);
-    this.mark(id);
-  }
+  protected readonly watches: Watches = {
+    service: ({ action, object }) => action === 'remove' && this.#askedAt.delete(object.id),
+    task: (event) => {
+      if (event.action !== 'update' || event.old.status.state === 'failed') return;
+      const { id, service_id, status } = event.object;
+      if (status.state !== 'failed' || status.unheard || !status.container_status?.container_id) return;
+      const now = this.options.clock.monotonic();
+      const isDue = now - (this.#askedAt.get(service_id) ?? -Infinity) >= limits.last_lines_every_ms;
+      if (!isDue || !this.#isWanted(service_id)) return;
+      this.#askedAt.set(service_id, now);
+      this.mark(id);
+    },
+  };
 
   protected async reconcile(id: string): Promise<void> {
     const { store, log } = this.options;

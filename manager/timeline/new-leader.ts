@@ -1,7 +1,7 @@
 /** Adds to the timeline that this manager has begun to lead. The store does not say who leads. */
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { writeNotes } from '../store/origin.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { nodeNamed } from './derive/told.js';
 
 export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
@@ -11,10 +11,12 @@ export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
     this.mark(this.options.nodeId);
   }
   /** The founder of a swarm leads before its agent has reported its name. */
-  protected take(event: StoreEvent): void {
-    if (event.kind !== 'node' || event.action !== 'update' || event.object.id !== this.options.nodeId) return;
-    if (!event.old.description && event.object.description) this.markAll();
-  }
+  protected readonly watches: Watches = {
+    node: (event) => {
+      if (event.action !== 'update' || event.object.id !== this.options.nodeId) return;
+      if (!event.old.description && event.object.description) this.markAll();
+    },
+  };
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
     if (!store.view.nodes.get(id)?.description) return;

@@ -18,7 +18,8 @@ import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreChange, StoreEvent, StoreView } from '../store/types.js';
+import type { StoreChange, StoreView } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import type { Answer } from './answer.js';
 import type { AskNode } from './ask-node.js';
 import type { CallNode } from './node-calls.js';
@@ -117,15 +118,17 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     const { view } = this.options.store;
     if (isNeeded(view)) for (const { id } of view.nodes.values()) this.markAfter(id, AFTER_ELECTION_MS);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'node' && event.action !== 'remove') {
-      if (hasReturned(event.object, event.action === 'update' ? event.old : undefined)) this.survey(event.object.id);
-    } else if (event.kind === 'task' && event.action === 'update') {
-      if (event.old.status.state !== event.object.status.state) this.#noteTask(event.object);
-    } else if (event.kind === 'volume' && event.action !== 'remove') {
-      this.#noteVolume(event.object, event.action === 'update' ? event.old : undefined);
-    }
-  }
+  protected readonly watches: Watches = {
+    node: (event) => {
+      const old = event.action === 'update' ? event.old : undefined;
+      if (event.action !== 'remove' && hasReturned(event.object, old)) this.survey(event.object.id);
+    },
+    task: (event) => {
+      if (event.action === 'update' && event.old.status.state !== event.object.status.state)
+        this.#noteTask(event.object);
+    },
+    volume: (event) => event.action === 'update' && this.#noteVolume(event.object, event.old),
+  };
 
   /** A task that ends may have found its volume missing, or have written to another copy than the true one. */
   #noteTask(task: Task): void {
@@ -140,12 +143,11 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     else this.markAfter(nodeId, limits.volume_watch_ms);
   }
 
-  #noteVolume(volume: Volume, old: Volume | undefined): void {
+  #noteVolume(volume: Volume, old: Volume): void {
     const { view } = this.options.store;
     const { node_id, survey, operation, history } = volume;
-    const lacksMark = (each: Volume | undefined): boolean =>
-      each?.mark === '' && each.has_data && isFollowed(each) && each.survey === 'done';
-    if (!old) return;
+    const lacksMark = (each: Volume): boolean =>
+      each.mark === '' && each.has_data && isFollowed(each) && each.survey === 'done';
     // A user has ended the survey, so some nodes may never have been asked.
     if (old.awaited_nodes.length > 0 && survey === 'done') for (const { id } of view.nodes.values()) this.survey(id);
     if (old.node_id !== node_id && old.node_id !== '') this.survey(old.node_id);

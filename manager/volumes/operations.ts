@@ -11,7 +11,7 @@ import { limits } from '../../lib/limits.js';
 import { unlessAborted } from '../../lib/within.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { released, sharingOperation, updated } from './operation.js';
 import { Run, type Procedure } from './run.js';
 
@@ -51,9 +51,9 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
   protected markAll(): void {
     for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.mark(id);
   }
-  protected take({ kind, object }: StoreEvent): void {
-    if (kind === 'volume' && (object.operation || this.#runs.has(object.id))) this.mark(object.id);
-  }
+  protected readonly watches: Watches = {
+    volume: ({ object }) => (object.operation || this.#runs.has(object.id)) && this.mark(object.id),
+  };
 
   /**
    * Scheduled backups have their own turns, so that no restore waits for them. An operation that has begun may hold

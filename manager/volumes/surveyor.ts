@@ -15,7 +15,8 @@ import { limits } from '../../lib/limits.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
-import type { StoreEvent } from '../store/types.js';
+import type { EventOf } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { isAsAsked, namesOn, type Answer } from './answer.js';
 import type { AskNode } from './ask-node.js';
 import { updated } from './operation.js';
@@ -72,10 +73,11 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   protected markAll(): void {
     for (const volume of this.options.store.view.volumes.values()) this.#markOf(volume);
   }
-  protected take(event: StoreEvent): void {
-    if (event.kind === 'volume' && event.action !== 'remove') this.#markOf(event.object);
-    else if (event.kind === 'cluster' || (event.kind === 'node' && hasComeOrGone(event))) this.mark(DUE);
-  }
+  protected readonly watches: Watches = {
+    volume: ({ action, object }) => action !== 'remove' && this.#markOf(object),
+    cluster: () => this.mark(DUE),
+    node: (event) => hasComeOrGone(event) && this.mark(DUE),
+  };
   #markOf(volume: Volume): void {
     const key = keyOf(volume);
     if (key === DUE) this.mark(DUE);
@@ -107,7 +109,7 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   }
 }
 
-const hasComeOrGone = (event: StoreEvent & { kind: 'node' }): boolean =>
+const hasComeOrGone = (event: EventOf<'node'>): boolean =>
   event.action !== 'update' ||
   event.old.status.state !== event.object.status.state ||
   canBeAsked(event.old) !== canBeAsked(event.object);

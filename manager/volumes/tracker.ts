@@ -12,7 +12,7 @@ import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Service, Task } from '../../proto/types.js';
 import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
-import type { StoreEvent } from '../store/types.js';
+import type { Watches } from '../store/watches.js';
 import { trackVolume } from './records.js';
 
 /** Its keys are names of volumes. */
@@ -30,23 +30,20 @@ export class VolumeTracker extends KeyedLoop {
     this.markEach(tasks.values(), (task) => this.#markOf(task));
     for (const { name } of volumes.values()) this.mark(name);
   }
-  protected take(event: StoreEvent): void {
-    const { view } = this.options.store;
-    if (event.kind === 'task') this.#markOf(event.object);
-    else if (event.kind === 'volume') this.mark(event.object.name);
-    else if (event.kind === 'service')
-      this.#markService(event.object, event.action === 'update' ? event.old : undefined);
-    else if (event.kind === 'cluster' && event.action === 'update') {
-      if (tracksVolumes(event.object) !== tracksVolumes(event.old)) this.markAll();
-    } else if (
-      event.kind === 'node' &&
-      (event.action !== 'update' || event.old.status.state !== event.object.status.state)
-    ) {
+  protected readonly watches: Watches = {
+    task: ({ object }) => this.#markOf(object),
+    volume: ({ object }) => this.mark(object.name),
+    service: (event) => this.#markService(event.object, event.action === 'update' ? event.old : undefined),
+    cluster: (event) => {
+      if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.markAll();
+    },
+    node: (event) => {
+      if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const isThere = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
-      for (const volume of view.volumes.values())
+      for (const volume of this.options.store.view.volumes.values())
         if (isThere(volume) || volume.copies.some(isThere)) this.mark(volume.name);
-    }
-  }
+    },
+  };
   #markOf(task: Task): void {
     for (const name of volumeNamesOf(task)) this.mark(name);
   }

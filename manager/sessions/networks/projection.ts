@@ -10,7 +10,8 @@ import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../proto/types.js';
 import { changesStandby } from '../../orchestrator/canary-traffic.js';
-import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
+import type { Commit, EventOf, StoreEvent, StoreView } from '../../store/types.js';
+import { dispatch, type Watches } from '../../store/watches.js';
 import { RecordLog } from './record-log.js';
 import {
   endpointsOf,
@@ -127,7 +128,7 @@ export class NetworkProjection {
   note(commit: Commit): Touched {
     this.#index = commit.index;
     this.#touched = untouched();
-    for (const event of commit.events) this.#noteEvent(event);
+    for (const event of commit.events) dispatch(this.#watches, event);
     return this.#touched;
   }
   /** Forgets the records that were removed up to `index`. An agent that has not learnt of them needs all records. */
@@ -147,40 +148,21 @@ export class NetworkProjection {
     return group === PEERS || group === PROXY || this.#view.networks.get(group) !== undefined;
   }
 
-  #noteEvent(event: StoreEvent): void {
-    switch (event.kind) {
-      case 'task':
-        return this.#noteTask(event);
-      case 'service':
-        return this.#noteService(event);
-      case 'node':
-        return this.#noteNode(event);
-      case 'network':
-        return this.#noteNetwork(event.object, event.action);
-      case 'cluster':
-        if (event.action === 'update' && event.old.data_path_port !== event.object.data_path_port)
-          for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
-        return this.#putProxy();
-      case 'issuer':
-        return this.#putProxy();
-      case 'certificate':
-        return this.#putHosts([event.object.host]);
-      case 'secret':
-        return this.#putHosts([...this.#view.services.byPayload(event.object.id)].flatMap(claimedHosts));
-      case 'config':
-      case 'volume':
-      case 'backup_target':
-      case 'service_revision':
-      case 'stack_revision':
-      case 'incident':
-      case 'notice':
-      case 'silence':
-      case 'alert_channel':
-      case 'grant':
-        return;
-    }
-  }
-  #noteService(event: StoreEvent & { kind: 'service' }): void {
+  readonly #watches: Watches = {
+    task: (event) => this.#noteTask(event),
+    service: (event) => this.#noteService(event),
+    node: (event) => this.#noteNode(event),
+    network: ({ action, object }) => this.#noteNetwork(object, action),
+    cluster: (event) => {
+      if (event.action === 'update' && event.old.data_path_port !== event.object.data_path_port)
+        for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
+      this.#putProxy();
+    },
+    issuer: () => this.#putProxy(),
+    certificate: ({ object }) => this.#putHosts([object.host]),
+    secret: ({ object }) => this.#putHosts([...this.#view.services.byPayload(object.id)].flatMap(claimedHosts)),
+  };
+  #noteService(event: EventOf<'service'>): void {
     const { object: service, action } = event;
     const old = action === 'update' ? event.old : undefined;
     const hosts = [...claimedHosts(service), ...(old ? claimedHosts(old) : [])];
@@ -190,7 +172,7 @@ export class NetworkProjection {
     if (action === 'remove') this.#put('service', service.id, []);
     else this.#putService(service);
   }
-  #noteTask(event: StoreEvent & { kind: 'task' }): void {
+  #noteTask(event: EventOf<'task'>): void {
     const { object: task, action } = event;
     const old = action === 'update' ? event.old : undefined;
     if (task.networks.length === 0 && !old?.networks.length) return;
@@ -205,7 +187,7 @@ export class NetworkProjection {
     const has = action !== 'remove' && keepsAliases(task, service);
     if (had !== has) this.#putService(service);
   }
-  #noteNode(event: StoreEvent & { kind: 'node' }): void {
+  #noteNode(event: EventOf<'node'>): void {
     const { object: node } = event;
     const old = event.action === 'update' ? event.old : undefined;
     if (event.action === 'remove') {
