@@ -225,7 +225,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
     }
   });
 
-  await chapter('the node returns: its tasks stop, and its data stays as a stale copy', async () => {
+  await chapter('the node returns: its tasks stop, and its data stays as a split copy', async () => {
     const before = await Promise.all(METHODS.map((method) => shop.container(method)));
     await lab.boot(HOME);
     await lab.startSwarmd(HOME);
@@ -239,7 +239,7 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
     assert.ok((await cluster.containers(HOME)).every(({ running }) => !running));
     assert.deepEqual(await Promise.all(METHODS.map((method) => shop.container(method))), before);
     const listed = await cluster.swarm('volume', 'ls', '--node', HOME);
-    for (const method of METHODS) assert.match(listed, new RegExp(`^h4 +shop_${method} .*stale`, 'm'));
+    for (const method of METHODS) assert.match(listed, new RegExp(`^h4 +shop_${method} .*split`, 'm'));
   });
 
   await chapter('no log has a secret', async () => {
