@@ -1,4 +1,5 @@
 /** The loop that brings images which are never pulled to the nodes that need them. README.md has its rules. */
+import { delayAfter } from '../../lib/backoff.js';
 import type { Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -28,21 +29,12 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   readonly #known = new Map<string, Knowledge>();
   /** Nodes whose answers may be out of date. */
   readonly #stale = new Set<string>();
-  /** Nodes that lack an image which they need, and when they were last asked because of that. */
-  #open: readonly string[] = [];
+  /** Nodes that lack an image which they need. They are asked again at intervals, last at `#askedAt`. */
+  #lacking: readonly string[] = [];
   #askedAt: Millis = 0;
-  /** The copies in progress, by the node that receives them. */
-  readonly #copies = new Map<string, Promise<void>>();
-  #stopping = new AbortController();
 
-  override start(): void {
-    this.#stopping = new AbortController();
-    super.start();
-  }
   override async stop(): Promise<void> {
-    this.#stopping.abort();
     await super.stop();
-    await Promise.all(this.#copies.values());
     this.#known.clear();
   }
 
@@ -82,19 +74,19 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     const interval = [...needs.values()].some(({ isAwaited }) => isAwaited) ? ASK_AGAIN_IF_AWAITED : ASK_AGAIN;
     if (clock.monotonic() >= this.#askedAt + interval) {
       this.#askedAt = clock.monotonic();
-      for (const id of this.#open) this.#stale.add(id);
+      for (const id of this.#lacking) this.#stale.add(id);
     }
     this.#forgetStale();
     await Promise.all([...store.view.nodes.values()].map((node) => this.#ask(node, [...needs.keys()])));
-    if (this.#stopping.signal.aborted) return;
+    if (this.jobs.signal.aborted) return;
 
     const now = clock.monotonic();
     const verdicts: Verdicts = new Map(
       [...needs].map(([image, need]) => [image, decide(store.view, { image, need, known: this.#of(image) }, now)]),
     );
     const all = [...verdicts.values()].flatMap((byNode) => [...byNode]);
-    this.#open = all.flatMap(([id, { isOpen }]) => (isOpen ? [id] : []));
-    if (this.#open.length > 0) this.markAfter(ALL, Math.max(0, this.#askedAt + interval - now));
+    this.#lacking = all.flatMap(([id, { isOpen }]) => (isOpen ? [id] : []));
+    if (this.#lacking.length > 0) this.markAfter(ALL, Math.max(0, this.#askedAt + interval - now));
     for (const [, { copy }] of all) if (copy) this.#begin(copy);
     await this.#record(verdicts);
   }
@@ -124,7 +116,9 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     let findings: Finding[] = [];
     try {
       if (node.description?.tunnels)
-        findings = await this.#within(limits.image_inspect_ms, (signal) => engines.inspect(node.id, images, signal));
+        findings = await this.jobs.inTime(limits.image_inspect_ms, (signal) =>
+          engines.inspect(node.id, images, signal),
+        );
     } catch (error) {
       log.debug({ node: nodeName(node), reason: messageOf(error) }, 'the node does not say which images it has');
     }
@@ -145,13 +139,9 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
 
   /** Does nothing if too many copies are in progress, or if one has just ended there. Each end marks the loop. */
   #begin(copy: Copy): void {
-    if (this.#stale.has(copy.to)) return;
-    if (this.#copies.has(copy.to) || this.#copies.size >= limits.image_copies_max) return;
-    const ended = this.#copy(copy).finally(() => {
-      this.#copies.delete(copy.to);
-      this.#askAgain([copy.to]);
-    });
-    this.#copies.set(copy.to, ended);
+    if (this.#stale.has(copy.to) || this.jobs.has(copy.to) || this.jobs.size >= limits.image_copies_max) return;
+    const onEnd = (): void => this.#askAgain([copy.to]);
+    this.jobs.start(copy.to, () => this.#copy(copy), onEnd);
   }
   async #copy(copy: Copy): Promise<void> {
     const { store, engines, clock, log } = this.options;
@@ -159,23 +149,16 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     const { attempts } = this.#of(copy.image);
     log.info({ image: copy.image, from, to }, 'copying an image to a node');
     try {
-      await this.#within(limits.image_copy_ms, (signal) => engines.copy(copy, signal));
+      await this.jobs.inTime(limits.image_copy_ms, (signal) => engines.copy(copy, signal));
       attempts.set(copy.to, 'succeeded');
     } catch (error) {
-      if (this.#stopping.signal.aborted) return;
+      if (this.jobs.signal.aborted) return;
       const last = attempts.get(copy.to);
-      const failures = typeof last === 'object' ? last.failures : 0;
-      const pause = Math.min(limits.image_retry_ms_first * 2 ** failures, limits.image_retry_ms_max);
-      attempts.set(copy.to, { error: messageOf(error), failures: failures + 1, retryAt: clock.monotonic() + pause });
+      const failures = typeof last === 'object' ? last.failures + 1 : 1;
+      const pause = delayAfter(failures, limits.image_retry_ms_first, limits.image_retry_ms_max);
+      attempts.set(copy.to, { error: messageOf(error), failures, retryAt: clock.monotonic() + pause });
       log.warn({ image: copy.image, from, to, reason: messageOf(error) }, 'cannot copy an image to a node');
     }
-  }
-
-  /** Aborts the work after `limit`, and when the loop stops. */
-  #within<T>(limit: Millis, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const late = new AbortController();
-    const cancel = this.options.clock.after(limit, () => late.abort());
-    return work(AbortSignal.any([late.signal, this.#stopping.signal])).finally(cancel);
   }
 }
 
