@@ -25,10 +25,17 @@ export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal
   });
 }
 
-/** Runs `work` with a signal that is aborted with `signal`, or after `ms` with the result of `late`. */
+export interface TimeLimit {
+  ms: Millis;
+  /** Makes the reason of the abort after `ms`. */
+  late?: () => Error;
+  signal?: AbortSignal | undefined;
+}
+
+/** Runs `work` with a signal that is aborted with `signal`, or after `ms`. */
 export async function inTime<Result>(
   clock: Clock,
-  { ms, late, signal }: { ms: Millis; late?: () => Error; signal?: AbortSignal | undefined },
+  { ms, late, signal }: TimeLimit,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const timer = new AbortController();

@@ -1,4 +1,5 @@
 /** The steps of a volume's backup. */
+import { inTime } from '../../lib/within.js';
 import { MARKS_LEVEL } from '../../model/features/table.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { CallProgress, ResultOf } from '../../model/volume/calls/calls.js';
@@ -11,10 +12,10 @@ import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf, type BackupPlan } from './backup-plan.js';
 import {
   checkRepository,
-  inTime,
   isCheckDue,
   isNew,
   keepOf,
+  timeLimit,
   withGoodBackup,
   withRepository,
   withSuspectBackup,
@@ -41,7 +42,7 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
   const plan = planBackup(run.view, volume);
   const { policy, repository } = plan;
   const began = clock.now();
-  const { backup, warnings } = await inTime(run, { work: 'backup', ms: timeoutOf(policy) }, (signal) =>
+  const { backup, warnings } = await inTime(run.clock, timeLimit('backup', timeoutOf(policy), run.signal), (signal) =>
     storeAndConfirm(run, plan, callNode, signal),
   );
   const statusAfter = ({ backup_status: status }: Volume): BackupStatus =>

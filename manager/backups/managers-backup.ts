@@ -7,9 +7,10 @@
  * - Never: sends the state to another node than the leader's own, since it has all secrets.
  */
 import { rfc3339, type Millis } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Pieces } from '../../lib/pieces.js';
+import { inTime } from '../../lib/within.js';
 import { PASSWORDS_LEVEL } from '../../model/features/table.js';
 import type { Repository } from '../../model/volume/calls/backup.js';
 import { MANAGERS } from '../../model/volume/repository.js';
@@ -22,11 +23,11 @@ import { shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import {
   checkRepository,
-  inTime,
   isCheckDue,
   isNew,
   keepOf,
   ownRepository,
+  timeLimit,
   withGoodBackup,
   withRepository,
 } from './repository.js';
@@ -46,13 +47,10 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
   readonly name = 'managers-backup';
   /** The failures of the last turn, by the target's id. A new leader waits for the next turn. */
   readonly #retries = new Map<string, { failures: number; at: Millis }>();
-  #stopping = new AbortController();
 
   override async stop(): Promise<void> {
-    this.#stopping.abort(swarmError('CANCELLED', { why: 'this manager no longer leads' }));
     await super.stop();
     this.#retries.clear();
-    this.#stopping = new AbortController();
   }
 
   protected async reconcile(id: string): Promise<void> {
@@ -71,7 +69,7 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
       await this.#backUp(target, now);
       this.#retries.delete(id);
     } catch (error) {
-      this.#stopping.signal.throwIfAborted();
+      this.jobs.signal.throwIfAborted();
       const failure = messageOf(error);
       log.warn({ loop: this.name, target: target.spec.name, reason: failure }, 'the backup of the managers has failed');
       this.#retries.set(id, {
@@ -91,9 +89,9 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     const { store, clock, log, callNode, own } = this.options;
     const { id, spec, managers_status: before } = target;
     const repository = ownRepository(store.view, target, MANAGERS);
-    const caller = { callNode, clock, nodeId: own.nodeId, signal: this.#stopping.signal };
-    const limit = { work: 'backup', ms: limits.backup_timeout_default_ms };
-    const { backup, warnings } = await inTime(caller, limit, async (signal) => {
+    const caller = { callNode, clock, nodeId: own.nodeId, signal: this.jobs.signal };
+    const limit = timeLimit('backup', limits.backup_timeout_default_ms, caller.signal);
+    const { backup, warnings } = await inTime(clock, limit, async (signal) => {
       const snapshot = await this.#store(repository, isNew(before, repository), signal);
       const request = { repository, snapshot, keep: keepOf(spec.managers_keep) };
       return callNode(own.nodeId, 'backup-confirm', request, { signal });

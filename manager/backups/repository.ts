@@ -3,7 +3,8 @@ import { must } from '../../lib/assert.js';
 import { parseTime, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { formatDuration } from '../../lib/units.js';
+import { formatMillis } from '../../lib/units.js';
+import { inTime, type TimeLimit } from '../../lib/within.js';
 import type { Repository, StoredBackup } from '../../model/volume/calls/backup.js';
 import { repositoryAddress } from '../../model/volume/repository.js';
 import { makeBackupRetention } from '../../proto/blank.js';
@@ -63,22 +64,11 @@ export interface Caller {
   signal: AbortSignal;
 }
 
-/** Runs `work` with a signal that also aborts after `ms`, with BACKUP_OVERTIME. */
-export async function inTime<T>(
-  { clock, signal }: Pick<Caller, 'clock' | 'signal'>,
-  { work: name, ms }: { work: string; ms: Millis },
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const late = new AbortController();
-  const cancel = clock.after(ms, () =>
-    late.abort(swarmError('BACKUP_OVERTIME', { work: name, limit: formatDuration(ms * 1e6) })),
-  );
-  try {
-    return await work(AbortSignal.any([signal, late.signal]));
-  } finally {
-    cancel();
-  }
-}
+export const timeLimit = (work: string, ms: Millis, signal: AbortSignal): TimeLimit => ({
+  ms,
+  signal,
+  late: () => swarmError('BACKUP_OVERTIME', { work, limit: formatMillis(ms) }),
+});
 
 export const isCheckDue = ({ checked_at: last }: BackupStatus, now: Millis): boolean =>
   last === '' || Math.abs(now - parseTime(last)) >= limits.backup_check_ms;
@@ -93,7 +83,8 @@ export async function checkRepository(
   // Another part of the data would say nothing about damage that is known.
   const whole = before.damage !== '';
   try {
-    const { damage } = await inTime(caller, { work: 'check', ms: limits.backup_timeout_default_ms }, (signal) =>
+    const limit = timeLimit('check', limits.backup_timeout_default_ms, caller.signal);
+    const { damage } = await inTime(clock, limit, (signal) =>
       callNode(nodeId, 'backup-check', { repository, whole }, { signal }),
     );
     const warnings = damage === '' ? [] : [`the repository is damaged: ${damage}`];

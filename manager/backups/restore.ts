@@ -8,6 +8,7 @@ import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
 import { shellQuote } from '../../lib/shell-quote.js';
+import { inTime } from '../../lib/within.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import { stagingName } from '../../model/volume/calls/staging.js';
 import { copyOn, split, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
@@ -27,7 +28,7 @@ import { chooseBackup, repositoryOf, type Chosen } from './choice.js';
 import { loaderOf } from './loader.js';
 import { needsRestore } from './loss.js';
 import { companionsOf, futureNodeOf, isGone, whyUnfit } from './nodes.js';
-import { inTime } from './repository.js';
+import { timeLimit } from './repository.js';
 
 interface Options {
   callNode: CallNode;
@@ -118,7 +119,7 @@ function stage(run: Run, { callNode, random }: Options): Promise<Chosen & { choi
   const { node_id: nodeId } = operation;
   const wish = operation.backup ?? makeBackupChoice();
   const repository = repositoryOf(view, volume, wish);
-  return inTime(run, { work: 'restore', ms: limits.restore_timeout_ms }, async (signal) => {
+  return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
     run.report({ step: 'looking for the backup' });
     const { backups } = await callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
     const chosen = chooseBackup(view, volume, { ...operation, backup: wish }, backups);
