@@ -16,13 +16,13 @@ import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { AuthorityFailure, type Authority, type Connect } from './authority.js';
 import { askingAgain, withAdvice, withIssued } from './issued.js';
+import { issuerConfigFor, type IssuerConfig } from './issuer-config.js';
 import { keysOfIssuer, newKey, signOwn } from './issuers.js';
-import { Lookout } from './lookout.js';
 import { nextStep, type Job, type Step } from './next-step.js';
 import { OrderRun, withNewOrder } from './order.js';
 import { lastOutage, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
 import type { Probe } from './probe.js';
-import { wishFor, type Wish } from './wish.js';
+import { SelfChecks } from './self-checks.js';
 import { write, type Writes } from './write.js';
 
 interface Options extends LoopOptions {
@@ -38,7 +38,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
   readonly name = 'certificates';
   /** Most hosts only wait for the network. The client sends one request at a time to the authority. */
   protected override readonly width = 64;
-  readonly #lookout = new Lookout(this.options.probe, this.options.store, this.options.clock);
+  readonly #selfChecks = new SelfChecks(this.options.probe, this.options.store, this.options.clock);
   /** By directory. */
   readonly #turns = new Map<string, Turns>();
   #authority: { digest: string; client: Promise<Authority> } | undefined;
@@ -86,19 +86,19 @@ export class CertificateLoop extends KeyedLoop<Options> {
     this.jobs.signal.throwIfAborted();
     const { store, clock } = this.options;
     const record = store.view.certificates.byHost(host) ?? makeSiteCertificate({ host });
-    const wish = wishFor(host, store.view);
-    if (!wish) this.#lookout.forget(host);
-    const issuer = wish && issuerAt(wish.directory, store.view);
-    const former = wish && !record.issued ? formerSite(host, store.view) : undefined;
-    return nextStep({ record, wish, issuer, former, seen: this.#lookout.seen(host), now: clock.now() });
+    const config = issuerConfigFor(host, store.view);
+    if (!config) this.#selfChecks.forget(host);
+    const issuer = config && issuerAt(config.directory, store.view);
+    const former = config && !record.issued ? formerSite(host, store.view) : undefined;
+    return nextStep({ record, config, issuer, former, seen: this.#selfChecks.seen(host), now: clock.now() });
   }
 
   /** Steps that change an issuer, or need much CPU, run one at a time. By its turn, a step may be needless. */
   #inTurn(host: string, step: Work): Promise<Millis | undefined> {
     if (step.do !== 'create_issuer' && step.do !== 'register' && step.do !== 'begin' && step.do !== 'sign')
       return this.#carryOut(step);
-    const turns = this.#turns.get(step.wish.directory) ?? new Turns();
-    this.#turns.set(step.wish.directory, turns);
+    const turns = this.#turns.get(step.config.directory) ?? new Turns();
+    this.#turns.set(step.config.directory, turns);
     return turns.take(async () => {
       const present = this.#decide(host);
       return present.do === step.do ? this.#carryOut(present) : undefined;
@@ -122,20 +122,20 @@ export class CertificateLoop extends KeyedLoop<Options> {
       case 'remove':
         return { removed: step.record };
       case 'resolve':
-        return { record: await this.#lookout.resolve(step.record, signal) };
+        return { record: await this.#selfChecks.resolve(step.record, signal) };
       case 'look':
-        await this.#lookout.look(step.record.host, step.issuer.thumbprint, signal);
+        await this.#selfChecks.look(step.record.host, step.issuer.thumbprint, signal);
         return {};
       case 'create_issuer': {
-        const keys = await keysOfIssuer(step.wish, store.view.cluster()?.id ?? '', clock.now(), random);
-        return { issuer: { ...(step.issuer ?? makeIssuer({ directory: step.wish.directory })), ...keys } };
+        const keys = await keysOfIssuer(step.config, store.view.cluster()?.id ?? '', clock.now(), random);
+        return { issuer: { ...(step.issuer ?? makeIssuer({ directory: step.config.directory })), ...keys } };
       }
       case 'sign': {
         const issued = await signOwn(step.issuer, step.record.host, clock.now(), random);
         return { record: withIssued({ ...step.record, node_addresses: [] }, issued, clock.now()) };
       }
       case 'begin': {
-        const record = withNewOrder(step, await newKey(), step.sight, clock.now());
+        const record = withNewOrder(step, await newKey(), step.check, clock.now());
         const isRenewal = step.record.issued?.issuer_id === step.issuer.id;
         return isRenewal ? { record } : { record, issuer: withOrderPaid(step.issuer, clock.now()) };
       }
@@ -148,35 +148,35 @@ export class CertificateLoop extends KeyedLoop<Options> {
     }
   }
 
-  async #register({ wish, issuer }: Job): Promise<Writes> {
-    const authority = await this.#authorityOf(wish);
+  async #register({ config, issuer }: Job): Promise<Writes> {
+    const authority = await this.#authorityOf(config);
     const account_url = await authority.register(issuer);
     const past_setback = issuer.setback ?? issuer.past_setback;
-    return { issuer: { ...issuer, account_url, settings: wish.digest, setback: null, past_setback } };
+    return { issuer: { ...issuer, account_url, settings: config.digest, setback: null, past_setback } };
   }
 
   async #continue(step: StepOf<'continue'>): Promise<Outcome> {
     const { clock } = this.options;
-    const record = await new OrderRun(step, step.order, await this.#authorityOf(step.wish), clock).advance();
+    const record = await new OrderRun(step, step.order, await this.#authorityOf(step.config), clock).advance();
     return record ? { record } : { pause: pauseAfter(clock.now() - parseTime(step.order.since)) };
   }
 
   /** Of the names that meet the same outage, only the first counts it. */
-  #afterOutage({ wish, issuer: used }: Job, error: unknown): Writes {
+  #afterOutage({ config, issuer: used }: Job, error: unknown): Writes {
     if (!(error instanceof AuthorityFailure)) throw error;
     const now = this.options.clock.now();
     const issuer: Issuer = this.options.store.view.issuers.get(used.id) ?? used;
-    if (now < retryAtOf(issuer.setback, wish.digest)) return {};
-    const failure = { problem: error.message, retryAt: error.retryAt, settings: wish.digest };
+    if (now < retryAtOf(issuer.setback, config.digest)) return {};
+    const failure = { problem: error.message, retryAt: error.retryAt, settings: config.digest };
     const setback = setbackAfter(lastOutage(issuer, now), failure, pauseOfIssuer, now);
     return { issuer: { ...issuer, setback, ...(error.kind === 'no_account' && { account_url: '' }) } };
   }
 
   /** Without advice, the certificate is renewed as planned. */
-  async #advised({ record, wish, issued }: StepOf<'ask_advice'>): Promise<SiteCertificate> {
+  async #advised({ record, config, issued }: StepOf<'ask_advice'>): Promise<SiteCertificate> {
     const { clock, random, log } = this.options;
     try {
-      const authority = await this.#authorityOf(wish);
+      const authority = await this.#authorityOf(config);
       const advice = await authority.advise(issued.renewal_id);
       return {
         ...record,
@@ -189,9 +189,9 @@ export class CertificateLoop extends KeyedLoop<Options> {
     }
   }
 
-  #authorityOf(wish: Wish): Promise<Authority> {
-    if (this.#authority?.digest !== wish.digest)
-      this.#authority = { digest: wish.digest, client: this.options.connect(wish, this.jobs.signal) };
+  #authorityOf(config: IssuerConfig): Promise<Authority> {
+    if (this.#authority?.digest !== config.digest)
+      this.#authority = { digest: config.digest, client: this.options.connect(config, this.jobs.signal) };
     return this.#authority.client;
   }
 }

@@ -8,7 +8,7 @@ import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.j
 import { createRoot, issueForApi } from '../ca/issue.js';
 import { thumbprintOf } from './acme/jws.js';
 import { issuedFrom } from './issued.js';
-import { isInternal, type Wish } from './wish.js';
+import { isInternal, type IssuerConfig } from './issuer-config.js';
 
 const OWN_LIFETIME: Millis = 90 * DAY;
 /** RFC 5280 */
@@ -18,17 +18,17 @@ export const newKey = async (): Promise<string> => privateKeyToPem((await genera
 
 /** The root of sites is not that of the nodes: those who trust it for websites give it no say in the cluster. */
 export async function keysOfIssuer(
-  wish: Wish,
+  config: IssuerConfig,
   clusterId: string,
   now: Millis,
   random: Random,
 ): Promise<Partial<Issuer>> {
-  if (isInternal(wish)) {
+  if (isInternal(config)) {
     const { certificatePem: root, keyPem: key } = await createRoot(clusterId, now, random, 'swarm-ts sites');
     return { key, root };
   }
   const key = await newKey();
-  return { key, thumbprint: thumbprintOf(key), eab_id: wish.eab_id, account_url: '' };
+  return { key, thumbprint: thumbprintOf(key), eab_id: config.eab_id, account_url: '' };
 }
 
 export async function signOwn(issuer: Issuer, host: string, now: Millis, random: Random): Promise<IssuedCertificate> {

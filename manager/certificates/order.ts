@@ -11,22 +11,27 @@ import { AuthorityFailure, type Authority } from './authority.js';
 import { expectingAdvice, issuedFrom, withIssued } from './issued.js';
 import type { Job } from './next-step.js';
 import { pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
-import type { Sight } from './sight.js';
+import type { SelfCheck } from './self-check.js';
 
 /** For each step. */
 const PATIENCE: Millis = HOUR;
 /** Some authorities ask for a day's pause, and have the certificate within minutes. */
 const POLL_MOST: Millis = 10 * MINUTE;
 
-export function withNewOrder({ record, wish, issuer }: Job, key: string, sight: Sight, now: Millis): SiteCertificate {
+export function withNewOrder(
+  { record, config, issuer }: Job,
+  key: string,
+  check: SelfCheck,
+  now: Millis,
+): SiteCertificate {
   const { issued } = record;
   const replaces = issued?.issuer_id === issuer.id && now < parseTime(issued.not_after) ? issued.renewal_id : '';
-  const order = { step: 'placing', since: rfc3339(now), url: '', poll_at: '', sight: sight.digest } as const;
+  const order = { step: 'placing', since: rfc3339(now), url: '', poll_at: '', sight: check.digest } as const;
   return {
     ...record,
-    order: { ...order, issuer_id: issuer.id, profile: wish.profile, key, replaces, is_accepted: false },
-    obstacle: sight.obstacle,
-    node_addresses: sight.nodeAddresses,
+    order: { ...order, issuer_id: issuer.id, profile: config.profile, key, replaces, is_accepted: false },
+    obstacle: check.obstacle,
+    node_addresses: check.nodeAddresses,
   };
 }
 
@@ -132,8 +137,13 @@ export class OrderRun {
   }
 
   #failed(failure: Omit<Failure, 'settings'>, keepsOrder = false): SiteCertificate {
-    const { record, wish } = this.#job;
-    const setback = setbackAfter(record.setback, { ...failure, settings: wish.digest }, pauseOfName, this.#clock.now());
+    const { record, config } = this.#job;
+    const setback = setbackAfter(
+      record.setback,
+      { ...failure, settings: config.digest },
+      pauseOfName,
+      this.#clock.now(),
+    );
     return { ...record, setback, order: keepsOrder ? this.#order : null };
   }
 }

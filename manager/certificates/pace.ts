@@ -83,6 +83,7 @@ export interface Failure {
   settings: string;
   /** What the authority has asked for. */
   retryAt?: Millis | undefined;
+  /** The digest of the self-check before the validation that has failed. */
   sight?: string;
 }
 

@@ -6,8 +6,8 @@ import type { StoreView } from '../store/types.js';
 import { digestOf } from './digest.js';
 
 /** For the cluster's own authority, all settings are empty. */
-export interface Wish extends AcmeSettings {
-  /** Of the settings. */
+export interface IssuerConfig extends AcmeSettings {
+  /** A hash of the settings, which shows that they have changed. */
   digest: string;
 }
 
@@ -21,7 +21,7 @@ const NO_SETTINGS: AcmeSettings = {
 };
 
 /** Returns undefined if the leader has no certificate to get for the host. */
-export function wishFor(host: string, view: StoreView): Wish | undefined {
+export function issuerConfigFor(host: string, view: StoreView): IssuerConfig | undefined {
   const route = routesAt(host, view.services).find(({ tls }) => tls === 'acme' || tls === 'internal');
   if (!route) return undefined;
   const cluster = view.cluster();
@@ -30,4 +30,4 @@ export function wishFor(host: string, view: StoreView): Wish | undefined {
   return { ...settings, digest: digestOf(Object.values(settings)) };
 }
 
-export const isInternal = ({ directory }: Wish): boolean => directory === '';
+export const isInternal = ({ directory }: IssuerConfig): boolean => directory === '';

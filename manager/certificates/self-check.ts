@@ -11,7 +11,7 @@ import type { Answer, Probe } from './probe.js';
 const ASKED_MAX = 8;
 export const CLEAR = 'clear';
 
-export interface Sight {
+export interface SelfCheck {
   /**
    * - `clear`: every address answers as a proxy of this cluster.
    * - `unproven`: some do not answer the leader. Behind NAT, they still answer the authority.
@@ -54,20 +54,20 @@ export const nodeAddressesAmong = (addresses: readonly string[], nodes: readonly
     return node ? [{ address, node_id: node.id }] : [];
   });
 
-export async function look(probe: Probe, question: Question, signal: AbortSignal): Promise<Sight> {
+export async function look(probe: Probe, question: Question, signal: AbortSignal): Promise<SelfCheck> {
   const { host, nodes } = question;
   const resolved = await probe.resolve(host, signal);
   const addresses = Array.isArray(resolved) ? resolved : [];
-  const sight = (verdict: Sight['verdict'], obstacle: string): Sight => ({
+  const result = (verdict: SelfCheck['verdict'], obstacle: string): SelfCheck => ({
     verdict,
     obstacle,
     digest: verdict === 'clear' ? CLEAR : digestOf([verdict, obstacle]),
     nodeAddresses: nodeAddressesAmong(addresses, nodes),
   });
   if (Array.isArray(resolved) && addresses.length === 0)
-    return sight('blocked', `${host} has no address in DNS: add an A or AAAA record that leads to your nodes`);
+    return result('blocked', `${host} has no address in DNS: add an A or AAAA record that leads to your nodes`);
   const serving = nodes.filter((node) => isUp(node) && serves(node));
-  if (serving.length === 0) return sight('blocked', 'no proxy serves yet');
+  if (serving.length === 0) return result('blocked', 'no proxy serves yet');
 
   const ask = (all: readonly string[]): Promise<Finding[]> =>
     Promise.all(
@@ -79,10 +79,10 @@ export async function look(probe: Probe, question: Question, signal: AbortSignal
   const isDirect = findings.length > 0 && findings.every((finding) => finding.node && isRight(finding));
   // Behind a balancer or NAT, the authority's request may arrive at any proxy.
   const lag = isDirect ? undefined : lagOfProxies(await ask(serving.map(({ status }) => status.addr)), question);
-  if (lag !== undefined) return sight('blocked', lag);
+  if (lag !== undefined) return result('blocked', lag);
   if (!Array.isArray(resolved))
-    return sight('doubtful', `the leader cannot look up ${host} in DNS (${resolved.failure})`);
-  return sight(verdictOn(findings), obstacleIn(findings));
+    return result('doubtful', `the leader cannot look up ${host} in DNS (${resolved.failure})`);
+  return result(verdictOn(findings), obstacleIn(findings));
 }
 
 function lagOfProxies(asked: readonly Finding[], { nodes, awaitsAll }: Question): string | undefined {
@@ -97,7 +97,7 @@ function lagOfProxies(asked: readonly Finding[], { nodes, awaitsAll }: Question)
   return `port 80 of ${someOf(wrong.map(nodeName).sort())} does not answer the challenge for this name`;
 }
 
-function verdictOn(findings: readonly Finding[]): Sight['verdict'] {
+function verdictOn(findings: readonly Finding[]): SelfCheck['verdict'] {
   const failed = findings.filter((finding) => !isRight(finding));
   if (failed.length === 0) return 'clear';
   const isAstray = ({ node, answer }: Finding): boolean =>

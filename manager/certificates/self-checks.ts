@@ -1,17 +1,17 @@
-/** Remembers what this leader has seen of each host, and sets the time of the next look. */
+/** Keeps this leader's last self-check of each host, and sets the time of the next. */
 import { HOUR, MINUTE, type Clock, type Millis } from '../../lib/clock.js';
 import type { SiteCertificate } from '../../proto/types.js';
 import type { Store } from '../store/types.js';
 import type { Look, Seen } from './next-step.js';
 import { pauseAfter } from './pace.js';
 import type { Probe } from './probe.js';
-import { look, nodeAddressesAmong } from './sight.js';
+import { look, nodeAddressesAmong } from './self-check.js';
 
 const WAIT_FOR_ALL_PROXIES: Millis = 2 * MINUTE;
 /** However many names wait, they cause about 20 looks a second at most. */
 const SPACING: Millis = 50;
 
-export class Lookout {
+export class SelfChecks {
   readonly #probe: Probe;
   readonly #store: Store;
   readonly #clock: Clock;
@@ -41,12 +41,12 @@ export class Lookout {
     const since = last?.thumbprint === thumbprint ? last.since : this.#clock.now();
     const awaitsAll = this.#clock.now() < since + WAIT_FOR_ALL_PROXIES;
     const nodes = [...this.#store.view.nodes.values()];
-    const sight = await look(this.#probe, { host, thumbprint, nodes, awaitsAll }, signal);
+    const check = await look(this.#probe, { host, thumbprint, nodes, awaitsAll }, signal);
     const now = this.#clock.now();
     this.#lastTurn = Math.max(this.#lastTurn, now) + SPACING;
     this.#resolveAt.delete(host);
     this.#looks.set(host, {
-      sight,
+      check,
       thumbprint,
       since,
       staleAt: Math.max(now + pauseAfter(now - since), this.#lastTurn),
