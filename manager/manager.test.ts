@@ -1,3 +1,4 @@
+// Tier: promises
 /** Three managers over real TLS: they join, serve, hand over, leave and come back. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** Several daemons of one cluster. Their roles change while their agents and containers keep running. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** The Docker API of a worker that may read, with real daemons and TLS in this process. */
 import assert from 'node:assert/strict';
 import { get, type IncomingMessage } from 'node:http';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** The cluster's root is replaced while the daemons of several hosts run, stop and restart. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** Tests `save` with a fake Docker Swarm, and `load` with the control API of a real manager. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

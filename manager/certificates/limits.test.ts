@@ -1,4 +1,3 @@
-// Tier: rest
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DAY, HOUR, MINUTE, SECOND } from '../../lib/clock.js';

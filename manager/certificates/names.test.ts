@@ -1,4 +1,3 @@
-// Tier: rest
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '../../lib/assert.js';

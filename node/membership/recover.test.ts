@@ -1,3 +1,4 @@
+// Tier: promises
 /** Recovery after managers are lost for good: from one of three, or from a backup if all are lost. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** State directories after a disk repair, a bad copy or a half-restored backup, and the advice that the owner gets. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
