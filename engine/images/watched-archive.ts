@@ -13,7 +13,7 @@ export interface Watcher<Part> {
 }
 
 /** More than the padding at the end of a tar file. So its last file is incomplete, and an engine loads nothing of it. */
-const HELD_BYTES = 64 * 1024;
+const PENDING_BYTES = 64 * 1024;
 
 /**
  * Returns the same bytes, but their end only after `accept`. It breaks with the error of `accept` or of `archive`. The
@@ -33,17 +33,17 @@ export function watchedArchive<Part>(archive: Readable, watcher: Watcher<Part>):
 async function passOn<Part>(source: AsyncIterator<Buffer>, result: PassThrough, watcher: Watcher<Part>): Promise<void> {
   const closed = new AbortController();
   result.once('close', () => closed.abort());
-  const held: Buffer[] = [];
-  let heldBytes = 0;
+  const pending: Buffer[] = [];
+  let pendingBytes = 0;
   let broken: Error | undefined;
   const step = async (): Promise<IteratorResult<Buffer>> => {
     const next = await source.next();
     if (next.done) return next;
-    held.push(next.value);
-    heldBytes += next.value.length;
-    for (let [first] = held; first && heldBytes - first.length >= HELD_BYTES; [first] = held) {
-      heldBytes -= first.length;
-      if (!result.write(held.shift())) await once(result, 'drain', { signal: closed.signal });
+    pending.push(next.value);
+    pendingBytes += next.value.length;
+    for (let [first] = pending; first && pendingBytes - first.length >= PENDING_BYTES; [first] = pending) {
+      pendingBytes -= first.length;
+      if (!result.write(pending.shift())) await once(result, 'drain', { signal: closed.signal });
     }
     return next;
   };
@@ -57,5 +57,5 @@ async function passOn<Part>(source: AsyncIterator<Buffer>, result: PassThrough, 
   while (!broken && !(await next()).done);
   if (broken) throw broken;
   watcher.accept(images);
-  result.end(Buffer.concat(held));
+  result.end(Buffer.concat(pending));
 }

@@ -24,12 +24,16 @@ test('leave: a worker names the volumes of running and stopped services, and the
   const volume = (Name: string) => ({ Type: 'volume', Name, Source: '', RW: true });
   const folder = (Source: string, RW = true) => ({ Type: 'bind', Source, RW });
   const mounts = [volume('replica'), volume(anonymous), folder('/srv/db'), folder('/srv/ro', false), folder('/run')];
+  const ofTask = (name: string, id: string) => ({
+    Names: [`/${name}.${id}`],
+    Labels: { 'com.docker.swarm.task.id': id },
+  });
   worker.engineAnswers = {
     '/volumes': { Volumes: await Promise.all([volumeOn(worker, 'stopped', 'm1'), ...unmarked]) },
     'containers/json?all=true': [
-      { Names: ['/web.1.t1'], State: 'running', Mounts: mounts },
-      { Names: ['/db.1.t2'], State: 'exited', Mounts: [volume('moved')] },
-      { Names: [`/agent.${node_id}.t3`], State: 'running', Mounts: [folder('/srv/agent')] },
+      { ...ofTask('web.1', 't1'), State: 'running', Mounts: mounts },
+      { ...ofTask('db.1', 't2'), State: 'exited', Mounts: [volume('moved')] },
+      { ...ofTask(`agent.${node_id}`, 't3'), State: 'running', Mounts: [folder('/srv/agent')] },
     ],
   };
   const [ofVolumes = '', ofFolders = ''] = (await unary(worker.local, 'Leave', {})).warnings;

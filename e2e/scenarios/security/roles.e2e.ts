@@ -182,6 +182,20 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     assert.equal(await lab.must('h2', ['docker', 'run', '--rm', name, 'cat', '/page']), 'clean\n');
   });
 
+  await t.test('no label of an image removes a volume, and what an earlier version has left goes', async () => {
+    const half = 'com.docker.swarm.half-volume';
+    const onWorker = (line: string) => lab.must('h2', ['bash', '-ec', line]);
+    await onWorker(`docker volume create bank_archive; docker volume create bank_data
+      docker import -c 'LABEL ${half}=bank_archive' - labelled < <(head -c 1024 /dev/zero)
+      docker create --name kept labelled none
+      docker create --label ${half}=copy-left -v copy-left:/volume busybox none`);
+    await lab.must('h1', ['bash', '-ec', 'swarm volume cp --live h2:bank_data - > /dev/null']);
+    const volumes = () => onWorker('docker volume ls -q');
+    await until('the half copy is removed', async () => !(await volumes()).includes('copy-left'));
+    assert.match(await volumes(), /^bank_archive$/m);
+    assert.equal(await onWorker(`docker ps -a --filter label=${half} --format {{.Names}}`), 'kept\n');
+  });
+
   await t.test('view reads, and sees no password', async () => {
     const reads = [
       ...['status', 'info', 'node ls', 'node ps h2', 'service ls', 'stack ls', 'stack ps bank', 'stack history bank'],
