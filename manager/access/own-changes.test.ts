@@ -46,6 +46,7 @@ test('role deploy: no way of writing a service lets it reach a host or another s
   };
   await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(manager) }]);
   const options = { type: 'none', o: 'bind', device: '/' };
+  const gpu = { discrete_resource_spec: { kind: 'NVIDIA-GPU', value: 1 } };
   const backup = { target: 'any', method: 'live', service: 'bank_db', before: ['id'] } as const;
   const refused: [RegExp, ServiceSpecInput][] = [
     [/mounts \/ of its node/, BIND],
@@ -71,6 +72,7 @@ test('role deploy: no way of writing a service lets it reach a host or another s
     ],
     [/devices/, container({ device_cgroup_rules: ['a *:* rwm'] })],
     [/devices/, container({ device_requests: [{ driver: 'nvidia', count: -1, capabilities: [{ values: ['gpu'] }] }] })],
+    [/reserves a GPU/, { task_template: { resources: { reservations: { generic_resources: [gpu] } } } }],
     [/pid: host/, container({ pid_mode: 'host' })],
     [/ipc: host/, container({ ipc_mode: 'host' })],
     [/userns_mode: host/, container({ userns_mode: 'host' })],
@@ -229,4 +231,13 @@ test('role deploy: a service with more rights closes its whole stack, and no rol
   await update(callAs('admin'), web);
   for (const more of [{ rollback: true }, { rollback: true, to_revision: 2 }])
     await assert.rejects(update(CI, web, more), { code: 'UNCONFINED' });
+});
+
+test('role deploy: while no version has run well, a failed update must not return to one with more rights', async () => {
+  const { asAdmin, update } = await setUp();
+  const idle = { mode: { replicated: { replicas: 0 } } };
+  await asAdmin('createService', { spec: serviceOf('shop', 'tool', { ...idle, ...BIND }) });
+  await update(callAs('admin'), serviceOf('shop', 'tool', idle));
+  const failing = { ...container({ args: ['false'] }), update_config: { failure_action: 'rollback' } } as const;
+  await assert.rejects(update(CI, serviceOf('shop', 'tool', failing)), { message: /would return to: it mounts \// });
 });
