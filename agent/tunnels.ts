@@ -2,7 +2,7 @@
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskHost } from './backups/deps.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
-import type { DriverOptions } from './volumes/driver-options.js';
+import type { TaskMounts } from './volumes/driver-options.js';
 import type { VolumeWork } from './volumes/work.js';
 
 export interface Tunnels {
@@ -11,7 +11,7 @@ export interface Tunnels {
   /** Knows the marks of volumes, and which have only a part of their data, because a copy runs or was interrupted. */
   readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
   /** Missing if the engine has no volumes, as in some tests. */
-  readonly driverOptions?: Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'hasDriver'>;
+  readonly driverOptions?: TaskMounts;
   close(): void;
 }
 

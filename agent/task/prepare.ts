@@ -10,7 +10,7 @@ import { DEFAULT_NETWORKING, laterEndpoints, type TaskNetworking } from '../engi
 import { containerConfig } from '../engine/container-config.js';
 import type { Container, ContainerConfig, EngineInfo } from '../engine/engine.js';
 import { addressesOf } from '../network/task-networking.js';
-import type { Tunnels } from '../tunnels.js';
+import type { TaskMounts } from '../volumes/driver-options.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
 import { differsByNode, expandContainerSpec, type TemplateContext } from '../../model/template/template.js';
@@ -29,7 +29,7 @@ export interface PreparerOptions {
   /** Path of the Docker API's socket on this host, for tasks that mount Docker's socket. */
   dockerApi?: string | undefined;
   volumes?: Pick<VolumeWork, 'check' | 'mark'> | undefined;
-  driverOptions?: () => Tunnels['driverOptions'];
+  driverOptions?: () => TaskMounts | undefined;
 }
 
 /** The part of the node's networks that tasks use (agent/network/networks.ts). */

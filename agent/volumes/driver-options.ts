@@ -34,6 +34,9 @@ interface Blocked {
   users: Container[];
 }
 
+/** What a task needs of it. */
+export type TaskMounts = Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'hasDriver'>;
+
 export class DriverOptions {
   readonly #engine: Engine;
   /** The last work on each volume. No task may look at a volume between its removal and its creation. */

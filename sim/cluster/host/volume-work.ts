@@ -1,5 +1,6 @@
 /** What an agent does to the volumes of a task, on the simulated disk. */
 import type { Tunnels } from '../../../agent/tunnels.js';
+import type { TaskMounts } from '../../../agent/volumes/driver-options.js';
 import { swarmError } from '../../../lib/errors.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
 import type { Machine } from './machine.js';
@@ -19,7 +20,7 @@ export const volumeWork = ({ disk, engine }: Machine): Tunnels['volumeWork'] => 
 });
 
 /** No simulated user changes the options of a volume. */
-export const driverOptions = ({ engine }: Machine): NonNullable<Tunnels['driverOptions']> => ({
+export const driverOptions = ({ engine }: Machine): TaskMounts => ({
   mountFor: (mount) => Promise.resolve(mount),
   beforeStart: () => Promise.resolve(),
   hasDriver: (name) => Promise.resolve(engine.driverVolumes.has(name)),
