@@ -8,7 +8,7 @@ test('help: has an example, starts with the daily commands, and lists each comma
   const swarm = await FakeSwarm.start();
   t.after(() => swarm.stop());
   let help = '';
-  assert.equal(await run(['--help'], { ...swarm.io(), out: (text) => void (help += text) }), 0);
+  assert.equal(await run(['--help'], { ...swarm.io(), out: (text) => void (help += String(text)) }), 0);
   assert.match(help, /^Example[^]*^ {2}swarm stack deploy /m);
   const listed = [...help.slice(help.indexOf('Every day:')).matchAll(/^ {2}([a-z-]+) /gm)].map(([, name]) => name);
   assert.deepEqual(listed.slice(0, 3), ['stack', 'status', 'logs']);

@@ -110,7 +110,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const parsed = reader.parse(files, origin);
   Object.assign(origin, variablesOf(input, folder, nameOf(parsed), context));
   const merged = reader.read(parsed);
-  const whole = merged && withOwnKeysAtHome(settle(merged), problems);
+  const written = merged && settle(merged);
+  const whole = written && withOwnKeysAtHome(written, problems);
   const tree = whole && withProfiles(whole, activeProfiles(input, origin.env));
   // If parts of the files could not be read, missing definitions are not reported.
   const isWhole = problems.areOnly('VARIABLE', 'DUPLICATE_KEY', 'ENV_FILE');
@@ -140,7 +141,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
       files: reader.files,
       // Computed on demand, because only problems need places.
       get places() {
-        return (places ??= whole ? placesOf(whole) : new Map());
+        return (places ??= written && whole ? new Map([...placesOf(written), ...placesOf(whole)]) : new Map());
       },
       variables: context.variables,
       profiles: context.profiles,

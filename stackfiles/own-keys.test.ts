@@ -41,6 +41,11 @@ test('own keys: two different values are refused, also in an override file', () 
 
 test('own keys: a wrong value is reported where it stands', () => {
   assert.throws(() => serviceOf(beside('x-rebalance: often')), /services\.web\.x-rebalance/);
+  const toDeploy = (text: string) => () => loadFiles({ 'a.yml': text }, { toDeploy: true });
+  assert.throws(toDeploy(beside('x-route: a.example.com')), /2:27: services\.web\.x-route: give the port/);
+  assert.throws(toDeploy(under('x-route: a.example.com')), /2:36: services\.web\.deploy\.x-route: give the port/);
+  assert.throws(toDeploy(under('x-ready: /up')), /services\.web\.deploy\.x-ready: /);
+  assert.throws(toDeploy(under('x-pre-deploy: a, x-auto-update: "@daily"')), /services\.web\.deploy\.x-pre-deploy: /);
   assert.throws(() => serviceOf(web('x-sticky: true, deploy: 3')), /services\.web\.deploy must be a mapping/);
 });
 

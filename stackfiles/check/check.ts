@@ -8,6 +8,7 @@ import { ownerOfJob, preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
 import type { Position, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
+import { ownKeyPath } from '../schema/own-keys.js';
 import { warnAt, type ReadContext } from '../schema/read.js';
 import type { ServiceConfig } from '../schema/service.js';
 import { cleanTarget, parseTmpfs } from '../schema/short-forms.js';
@@ -214,10 +215,11 @@ function checkDependencies(project: Project, service: ServiceConfig, { path, at,
   }
 }
 
-function checkPreDeploy({ services }: Project, key: string, { path, at, problem }: Check): void {
+function checkPreDeploy({ services, source }: Project, key: string, { at, problem }: Check): void {
   const { 'x-pre-deploy': command, deploy } = services[key] ?? {};
   if (!command) return;
-  const refuse = (why: string): void => problem('VALUE', at('x-pre-deploy'), `${path}.x-pre-deploy: ${why}`);
+  const refuse = (why: string): void =>
+    problem('VALUE', at('x-pre-deploy'), `${ownKeyPath(source.places, key, 'x-pre-deploy')}: ${why}`);
   const job = preDeployName(key);
   if (Object.hasOwn(services, job)) refuse(`its job is named "${job}", like another service: rename that one`);
   if (deploy?.['x-auto-update']) refuse('"x-auto-update" would start new images without it: remove one of the two');

@@ -12,6 +12,7 @@ import { convertReady } from '../convert/ready.js';
 import { preDeployName } from '../convert/pre-deploy.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
+import { ownKeyPath } from '../schema/own-keys.js';
 import type { ServiceConfig } from '../schema/service.js';
 import { lacksUnit } from '../../lib/units.js';
 
@@ -31,12 +32,12 @@ export function checkForManagers(
     checkServiceName(key, stack, (message) => problem('VALUE', path, message));
     if (service['x-pre-deploy'])
       checkLength(preDeployName(`${stack}_${key}`), 'service', (message) =>
-        problem('VALUE', `${path}.x-pre-deploy`, message),
+        problem('VALUE', ownKeyPath(project.source.places, key, 'x-pre-deploy'), message),
       );
     checkOnlyNetwork(project, service, path, problem);
     checkCapabilities(service, path, problem);
     checkMemory(service, path, problem);
-    checkReady(project, service, routePorts.get(key) ?? [], path, problem);
+    checkReady(project, service, routePorts.get(key) ?? [], key, problem);
     checkTemplates(project, service, path, problem);
   }
   const used = new Set(Object.values(services).flatMap(networkKeysOf));
@@ -102,7 +103,7 @@ function checkMemory(service: ServiceConfig, path: string, problem: Problem): vo
     if (lacksUnit(bytes)) problem('VALUE', `${path}.${key}`, `: ${bytes} bytes are too little: write for example 64M`);
 }
 
-function checkReady(project: Project, service: ServiceConfig, routed: number[], path: string, problem: Problem): void {
+function checkReady(project: Project, service: ServiceConfig, routed: number[], key: string, problem: Problem): void {
   if (!service['x-ready']) return;
   const meshless = meshlessNetwork(service, project);
   const published = (service.ports ?? []).filter(({ mode }) => meshless === undefined || mode === 'host');
@@ -114,7 +115,7 @@ function checkReady(project: Project, service: ServiceConfig, routed: number[], 
     isJob: service.deploy?.mode?.endsWith('-job') ?? false,
     hasNetwork: meshless !== 'none',
   });
-  if (why !== undefined) problem('VALUE', `${path}.x-ready`, `: ${why}`);
+  if (why !== undefined) problem('VALUE', ownKeyPath(project.source.places, key, 'x-ready'), `: ${why}`);
 }
 
 /** Checks the templates of a service. Many programs have their own templates, which look the same. */

@@ -14,6 +14,7 @@ import { objectName, secretData } from '../convert/objects.js';
 import { convertRoutes } from '../convert/routes.js';
 import type { Position, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
+import { ownKeyPath } from '../schema/own-keys.js';
 import type { ServiceConfig } from '../schema/service.js';
 import { defineIt } from './networks.js';
 
@@ -66,12 +67,15 @@ export function checkRoutes(project: Project, stack: string, context: Context): 
 
 function placedRoutes(project: Project, stack: string, key: string, { at, problem }: Context): Placed[] {
   const service = project.services[key] ?? {};
-  const [ofKey, ofLabel] = [`services.${key}.deploy.x-route`, `services.${key}.deploy.labels.${ROUTE_LABEL}`];
+  const ofLabel = `services.${key}.deploy.labels.${ROUTE_LABEL}`;
   const items = new Map(service.deploy?.['x-route']?.map((item) => [routeKey(routeOf(item)), item]));
   try {
     return convertRoutes(service, project, stack).map((route) => {
-      const [path, item] = route.from_label ? [ofLabel] : [ofKey, items.get(routeKey(route))];
-      const refuse: Placed['refuse'] = (code, why) => problem(code, at(path, item), `${path}: ${why}`);
+      const item = route.from_label ? undefined : items.get(routeKey(route));
+      const refuse: Placed['refuse'] = (code, why) => {
+        const path = route.from_label ? ofLabel : ownKeyPath(project.source.places, key, 'x-route');
+        problem(code, at(path, item), `${path}: ${why}`);
+      };
       return { route, service: key, certificate: item?.certificate ?? route.secret_name, refuse };
     });
   } catch (error) {

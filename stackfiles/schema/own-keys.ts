@@ -1,7 +1,7 @@
 /** Our `x-` keys of a service may stand beside `image` or under `deploy`. Each is read and printed in one of the two. */
 import { isDeepStrictEqual } from 'node:util';
 import { assert, must } from '../../lib/assert.js';
-import type { Problems } from '../problems.js';
+import type { Position, Problems } from '../problems.js';
 import { plainValue, withValues, type MapEntry, type MapNode, type StackNode } from '../yaml/parse.js';
 import { withFields, type RecordForm } from './form.js';
 import { isEmptyScalar } from './read.js';
@@ -47,6 +47,13 @@ export function withOwnKeysAtHome(root: MapNode, problems: Problems): MapNode {
   if (services?.value.kind !== 'map') return root;
   const value = withValues(services.value, (one) => (one.kind === 'map' ? atHome(one, problems) : one));
   return withEntry(root, 'services', { ...services, value });
+}
+
+/** Returns the path of a service's key as the files have it, for messages. */
+export function ownKeyPath(places: ReadonlyMap<string, Position>, service: string, key: string): string {
+  const [beside, under] = [`services.${service}.${key}`, `services.${service}.deploy.${key}`];
+  const [home, other] = HOMES[key] === 'service' ? [beside, under] : [under, beside];
+  return places.has(other) ? other : home;
 }
 
 function atHome(written: MapNode, problems: Problems): MapNode {
