@@ -1,7 +1,7 @@
 /** Converts the engine's answers to the types of engine.ts. All functions are pure. */
 import { imagesFolder, type EngineStorage } from '../../engine/images/folder.js';
 import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
-import { isOfTask, ownName } from '../../engine/own-containers.js';
+import { isOfTask } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import type {
