@@ -1,81 +1,18 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
-import { request } from 'node:https';
-import { createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import test, { type TestContext } from 'node:test';
+import test from 'node:test';
 import { routes } from '../api/routes/table.js';
 import { hasCode } from '../lib/errors.js';
-import { freePort } from '../lib/testing/free-port.js';
-import type { Credentials } from '../model/access/credentials.js';
 import { DOCKER_REQUESTS } from '../model/access/table.js';
 import { Control, LocalNode } from '../proto/load.js';
 import { methodsOf } from '../proto/messages.js';
-import type { Role } from '../proto/rpc/caller.js';
 import { connect } from '../proto/rpc/client.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
-import { backup, Host, restore, unary, until } from './testing/hosts.js';
-
-type Tls = Omit<Credentials, 'hosts'>;
-const UPGRADE = { Connection: 'Upgrade', Upgrade: 'tcp' };
-
-async function setUp(t: TestContext) {
-  const port = await freePort();
-  const host = await (await Host.make(t)).start({ dockerApi: true, apiAt: { host: '127.0.0.1', port } });
-  await host.init();
-  const { control } = host;
-  const certified = async (sign: (csr: Buffer) => Promise<{ certificate: Buffer; root: Buffer }>): Promise<Tls> => {
-    const keys = await generateKeys();
-    const { certificate, root } = await sign(Buffer.from(await createRequest(keys)));
-    return { ca: root.toString(), cert: certificate.toString(), key: await privateKeyToPem(keys.privateKey) };
-  };
-  const grant = (name: string, role: Role, lifetime = 0): Promise<Tls> => {
-    const asked = { name, role, lifetime, stacks: role === 'deploy' ? ['shop'] : [] };
-    return certified((csr) => unary(control, 'AddCertificate', { grant: asked, csr }));
-  };
-  const send = (tls: Tls, line: string, headers = {}) => {
-    const [method, path] = line.split(' ');
-    return request({ host: '127.0.0.1', port, method, path, headers, agent: false, ...tls });
-  };
-  const ask = async (tls: Tls, line: string, headers = {}, body = '') => {
-    const call = send(tls, line, headers).end(body);
-    const [answer] = (await once(call, 'response')) as [IncomingMessage];
-    return { code: answer.headers['swarm-error'], status: answer.statusCode, text: await text(answer) };
-  };
-  const switched = async (tls: Tls): Promise<Socket> => {
-    const upgraded = await once(send(tls, 'POST /swarm/control', UPGRADE).end(), 'upgrade');
-    const [, socket, head] = upgraded as [unknown, Socket, Buffer];
-    socket.unshift(head);
-    return socket;
-  };
-  /** Returns the path of a socket whose connections lead to the control API over the network. */
-  const relay = async (tls: Tls, name: string): Promise<{ unix: string }> => {
-    const unix = join(host.dir, `${name}.sock`);
-    const server = createServer((client) => {
-      void switched(tls).then((far) => client.pipe(far.on('error', () => client.destroy())).pipe(client));
-      client.on('error', () => undefined);
-    });
-    await once(server.listen(unix), 'listening');
-    t.after(() => server.close());
-    return { unix };
-  };
-  const admin = await grant('ana', 'admin');
-  const served = () =>
-    until('it listens', () =>
-      ask(admin, 'GET /nodes').then(
-        ({ status }) => status === 200,
-        () => false,
-      ),
-    );
-  await served();
-  return { host, control, admin, certified, grant, ask, switched, relay, served };
-}
+import { managerForHolders, UPGRADE } from './testing/holders.js';
+import { backup, restore, unary, until } from './testing/hosts.js';
 
 test('access: every request of the Docker API, and every call about the host, with every role', async (t) => {
-  const { admin, grant, ask, relay } = await setUp(t);
+  const { admin, grant, ask, relay } = await managerForHolders(t);
   const tls = { view: await grant('vera', 'view'), deploy: await grant('ci', 'deploy'), admin };
   const ofEngine = [
     ...['POST /build', 'POST /images/create', 'POST /images/x/tag', 'GET /images/x/get', 'POST /images/prune'],
@@ -135,7 +72,7 @@ test('access: every request of the Docker API, and every call about the host, wi
 });
 
 test('access: the control API works over the network, and the history has the verified name', async (t) => {
-  const { control, grant, ask, relay } = await setUp(t);
+  const { control, grant, ask, relay } = await managerForHolders(t);
   const tls = await grant('ci', 'deploy');
   const far = connect(Control, await relay(tls, 'ci'));
   t.after(() => far.close());
@@ -158,7 +95,7 @@ test('access: the control API works over the network, and the history has the ve
 });
 
 test('access: a certificate ends when it is revoked or expires, and so do its connections', async (t) => {
-  const { host, control, admin, certified, grant, ask, switched, served } = await setUp(t);
+  const { host, control, admin, certified, grant, ask, switched, served } = await managerForHolders(t);
   const old = await certified((csr) => unary(control, 'IssueApiCertificate', { name: 'laptop', csr, days: 1 }));
   const { grants } = await unary(control, 'ListGrants', { with_certificates: true });
   assert.deepEqual(
