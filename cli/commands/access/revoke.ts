@@ -7,7 +7,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<name|id...>')
     .addHelpText(
       'after',
-      '\nA name means all of its certificates, sign-ins and links. Their connections close at once.',
+      '\nA name means all of its certificates, sign-ins and links. Their connections close at once.\nA command that they have started in a task may keep running, until "swarm service update --force" replaces the task.',
     )
     .action(
       app.action((refs) =>
