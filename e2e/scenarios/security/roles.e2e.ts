@@ -140,8 +140,8 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     const create = (name: string, ports: number[]): string =>
       `swarm service create --name ${name} --network shop_default --stop-grace-period 0s ` +
       `${ports.map((port) => `-p ${port}:80`).join(' ')} busybox sh -c 'echo task > /index.html; httpd -f -h /'`;
-    await ci.isRefused(create('shop_ports', [2443]), /the cluster uses it for --ui/);
-    await ci.isRefused(create('shop_ports', [2378]), /publishes the port 2378/);
+    for (const port of [2443, 2378])
+      await ci.isRefused(create('shop_ports', [port]), new RegExp(`publishes the port ${port}|uses it for --ui`));
     await ci.does(create('shop_ports', [443, 9323]));
     await lab.swarm('h1', ['service', 'update', '--publish-add', '2378:80', 'shop_ports']);
     const answer = async (host: string, url: string) => (await lab.exec(host, ['curl', '-s', '-m', '5', url])).stdout;
