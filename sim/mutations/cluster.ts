@@ -210,6 +210,6 @@ export const clusterMutations: readonly ClusterMutation[] = [
       replace: "!has_data || !isFollowed(volume) || survey === 'after_recovery'",
     },
     rules: LEDGER,
-    seed: 54,
+    seed: 163,
   },
 ];
