@@ -204,6 +204,14 @@ test('a task that keeps failing shows its error until it runs', () => {
   assert.deepEqual(slotErrors(world.task('b', 1, 'running').verdict), []);
 });
 
+test('a service that should always run has failed when it has used up its attempts, also with exit code 0', () => {
+  const template = { restart_policy: { condition: 'any', max_attempts: 1, window: 0 } } as const;
+  const world = new World().service(1, {}, template).synced();
+  world.task('a', 1, 'complete', { desired: 'shutdown', template });
+  assert.equal(world.phase, 'failed');
+  assert.match(world.verdict.message, /has no attempts left.*on-failure/);
+});
+
 test('the wait ends for tasks that will not restart', () => {
   const once = { restart_policy: { condition: 'none', max_attempts: 0, window: 0 } } as const;
   const world = new World().service(1, {}, once).synced();

@@ -69,9 +69,9 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
   ) {
     return verdict;
   } else if (missing.every((slot) => slot !== undefined && hasGivenUp(slot))) {
-    const failed = missing.find((slot) => slot?.best.status.state !== 'complete');
-    verdict.phase = failed ? 'failed' : 'ended';
-    if (failed) verdict.message = `a task failed and will not restart: ${failed.err || failed.best.status.state}`;
+    const failure = missing.flatMap((slot) => (slot && failureOf(slot)) ?? [])[0];
+    verdict.phase = failure === undefined ? 'ended' : 'failed';
+    if (failure !== undefined) verdict.message = failure;
   } else if (missing.every((slot) => slot !== undefined && (slot.loop !== undefined || hasGivenUp(slot)))) {
     const loop = missing.find((slot) => slot?.loop !== undefined)?.loop;
     if (loop !== undefined) verdict.loop = loop;
@@ -155,6 +155,13 @@ function hasGivenUp({ best }: Slot): boolean {
   if (policy?.condition === 'on_failure' && state === 'complete') return true;
   // it was the last attempt: otherwise the next one would be wanted
   return (policy?.max_attempts ?? 0) > 0 && !isWanted(best);
+}
+
+/** For a slot that stays empty. Returns undefined if its task has done its work. */
+function failureOf({ best: { status, spec }, err }: Slot): string | undefined {
+  if (status.state !== 'complete') return `a task failed and will not restart: ${err || status.state}`;
+  if ((spec.restart_policy?.condition ?? 'any') !== 'any') return undefined;
+  return 'a task ended after every start (exit code 0), and has no attempts left. If it is meant to end, give it the restart condition on-failure';
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
