@@ -96,6 +96,7 @@ export class FakeSwarm {
   /** The answer to `Preview`. */
   previews: PreviewResponseInput = {};
   refusesPreview: SwarmError | undefined;
+  refusesRemoval: SwarmError | undefined;
   explains: (ref: string) => ExplainTaskResponseInput = () => ({});
   /** The state that this host's daemon reports. */
   state: 'active' | 'locked' | 'inactive' = 'active';
@@ -360,6 +361,7 @@ export class FakeSwarm {
         return {};
       }),
       RemoveService: noted('RemoveService', ({ ref }: { ref: string }) => {
+        if (this.refusesRemoval) throw this.refusesRemoval;
         const service = this.#find(ref);
         this.services.delete(service.id);
         this.tell({ action: 'remove', service });

@@ -64,9 +64,7 @@ export async function awaitRevision(
   if (revision.state === 'failed') {
     await showLastLines(app, deployed, parseTime(started.created_at));
     if (revision.timeout > 0 && revision.cause === 'deployed')
-      io.err(
-        `Nothing is rolled back, and this release may still start. To end it: swarm stack rollback ${shellQuote(stack)}\n`,
-      );
+      io.err(`Nothing is rolled back, and this release may still start. ${await howToEnd(app, stack)}\n`);
     // The errors of services say more than the revision's message.
     return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
@@ -81,6 +79,13 @@ export async function warnOfFault(app: App, { stack, fault }: StackRevision): Pr
   const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
   const advice = withWayBack(`Use "swarm service logs ${fault.service}" to see why`, back);
   app.io.err(`Warning: ${fault.text}. ${advice}\n`);
+}
+
+async function howToEnd(app: App, stack: string): Promise<string> {
+  const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
+  return back
+    ? `To end it: swarm stack rollback ${shellQuote(stack)} ${back.revision}`
+    : `No earlier release was good. To remove the stack: swarm stack rm ${shellQuote(stack)}`;
 }
 
 function successOf({ stack, number, cause, restores }: StackRevision): string {

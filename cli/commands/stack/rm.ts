@@ -53,13 +53,15 @@ Example: remove a stack and wait until its containers have stopped:
         const { services, rest } = await everythingOf(app, stack);
         if (services.length + rest.length === 0)
           app.io.err(`Nothing found in stack: ${stack}${await stackSuggestion(app, stack)}\n`);
+        let isLeft = false;
         for (const service of services) {
           ({ interrupted } = await waitForDependents(contextOf(app), removed, service));
           if (interrupted) return app.io.err(`Stack ${stack} is not completely removed: run the command again.\n`);
           const { id, spec } = service;
           if (await remove(app, { kind: 'service', id, name: spec.name }, 0)) removed.push(service);
-          else failed = true;
+          else isLeft = failed = true;
         }
+        if (isLeft) return; // a service that stays needs the rest
         const grace = graceOf(services.map(({ spec }) => spec.task_template));
         for (const removal of rest) if (!(await remove(app, removal, grace))) failed = true;
       });

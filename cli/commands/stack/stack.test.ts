@@ -432,6 +432,14 @@ test('rm waits for a limited time until the tasks have left the networks', async
   );
 });
 
+test('rm leaves secrets, configs and networks alone if a service cannot be removed', async () => {
+  withFiles();
+  await deploy();
+  fake.refusesRemoval = swarmError('UNCONFINED', { what: 'that', why: 'no', remedy: 'Ask' });
+  const { code, out } = await stack('rm', 'shop');
+  assert.deepEqual([code, out, names('secrets')], [1, 'Removing service shop_web\n', ['shop_key']]);
+});
+
 test('rm ignores objects that another user has already removed', async () => {
   files = { 'shop.yml': 'services: {web: {image: x}}' };
   await deploy();
