@@ -22,6 +22,12 @@ export function targetFor(view: StoreView, volume: Volume | undefined, ref: stri
   throw swarmError('MISSING_FIELD', { field: 'the target of the backups', expected });
 }
 
+/** Returns the name of the only target with a schedule for the managers' backups, or "". */
+export function targetOfManagers({ backupTargets }: StoreView): string {
+  const [only, ...others] = [...backupTargets.values()].filter(({ spec }) => spec.managers_schedule !== '');
+  return only && others.length === 0 ? only.spec.name : '';
+}
+
 export const repositoryOf = (view: StoreView, volume: Volume, choice: BackupChoice): Repository => ({
   target: targetFor(view, volume, choice.target).spec,
   clusterId: choice.cluster_id || clusterIdOf(view),

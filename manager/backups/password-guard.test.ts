@@ -71,6 +71,7 @@ test('passwords: a list goes to a worker only for the target of its volume', asy
   for (const target of ['other', 'managers'])
     for (const ref of ['data', '_managers', '']) await list(world, ref, target);
   assert.deepEqual([whoGot(world, 'tulip'), whoGot(world, 'sesame')], [['h3'], ['h3']]);
+  assert.match((await list(world, '_managers')).repositories[0]?.address ?? '', /^\/own\//, 'it needs no --target');
   await list(world, 'data');
   assert.equal(world.nodes.calls.at(-1)?.node, 'h1');
   // No worker stands in for a manager whose agent is away.

@@ -14,7 +14,7 @@ import type { RestoreVolumeRequest } from '../../proto/gen/swarm/v1/RestoreVolum
 import { makeVolume } from '../../proto/objects.js';
 import type { BackupChoice, BackupTarget, Node, Volume } from '../../proto/types.js';
 import { planBackup } from '../backups/backup-plan.js';
-import { chooseBackup, findRepository, repositoryOf, targetFor } from '../backups/choice.js';
+import { chooseBackup, findRepository, repositoryOf, targetFor, targetOfManagers } from '../backups/choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from '../backups/nodes.js';
 import { addressOf, clusterIdOf, isNew } from '../backups/repository.js';
 import { resolveNode } from '../resolve.js';
@@ -91,7 +91,7 @@ export class BackupApi {
     const { view } = this.#options.store;
     const volume = request.ref === '' ? undefined : findVolume(view, request.ref);
     const volumeId = volume?.id ?? request.ref;
-    const target = targetFor(view, volume, request.target);
+    const target = targetFor(view, volume, request.target || (volumeId === MANAGERS ? targetOfManagers(view) : ''));
     // Everybody may list, so a worker gets only keys that it needs anyway. Perhaps no manager reaches its target.
     const isItsOwn = volume?.in_use && volume.policy.backup?.target === target.spec.name && !reservedFor(view, target);
     const { id: nodeId } = nodeForTarget(view, isItsOwn ? volume.node_id : '');
