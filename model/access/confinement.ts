@@ -158,12 +158,12 @@ export const forbiddenIn = (spec: ServiceSpec): string[] =>
   findingsOfService(spec).filter((finding) => typeof finding === 'string');
 
 export const howToShare = (kind: string, name: string): string =>
-  `An administrator can share that by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
+  `An administrator can share that in a new certificate, by "swarm access add … --share ${shellQuote(`${kind}:${name}`)}"`;
 
 /** Words the refusal of a volume that has a driver or options on a node, though its mount names none. */
 export const withDriver = (subject: string, volume: string, node: string): { why: string; remedy: string } => ({
   why: `${subject} mounts the volume ${volume}, which has a driver or options on its node`,
-  remedy: `${howToShare('volume', volume)}, or remove it by "swarm volume rm ${shellQuote(`${node}:${volume}`)}"`,
+  remedy: `${howToShare('volume', volume)}, or remove it by "swarm volume rm --force ${shellQuote(`${node}:${volume}`)}"`,
 });
 
 const NETWORK_OPTIONS = ['encrypted', 'com.docker.network.driver.mtu'];
