@@ -5,9 +5,11 @@ import { test, type TestContext } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { must } from '../lib/assert.js';
 import { parseTime, SystemClock } from '../lib/clock.js';
+import { collect, mapListing, type Listing } from '../lib/listing.js';
 import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
-import { unary } from '../proto/rpc/client.js';
+import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { startCluster, type TestHost } from './testing/managers.js';
+import { whole } from './testing/roles.js';
 import { localCall, readTimeline } from './testing/timeline.js';
 
 interface OldState {
@@ -38,16 +40,18 @@ async function open(t: TestContext, commit: string): Promise<{ host: TestHost; s
   return { host, state };
 }
 
-async function objectsOf({ control }: TestHost): Promise<OldState['objects']> {
-  const named = (objects: readonly { id: string; spec: { name: string } | null }[]): string[] =>
-    objects.map(({ id, spec }) => `${id} ${spec?.name}`).sort();
-  const { tasks } = await unary(control, 'ListTasks', {});
+/** Asks without TLS: the host's certificate is from today, and so not valid yet by the manager's clock. */
+async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['objects']> {
+  const named = async (objects: Listing<{ id: string; spec: { name: string } }>): Promise<string[]> =>
+    (await collect(objects)).map(({ id, spec }) => `${id} ${spec.name}`).sort();
+  const all = [whole<ListRequest>('listServices', {}), localCall()] as const;
+  const { tasks } = await api.listTasks(whole('listTasks', {}), localCall());
   return {
-    services: named((await unary(control, 'ListServices', {})).services.flatMap(({ service }) => service ?? [])),
-    tasks: tasks.map(({ id, spec }) => `${id} ${spec?.container_spec?.image}`).sort(),
-    networks: named((await unary(control, 'ListNetworks', {})).networks),
-    secrets: named((await unary(control, 'ListSecrets', {})).secrets),
-    configs: named((await unary(control, 'ListConfigs', {})).configs),
+    services: await named(mapListing((await api.listServices(...all)).services, ({ service }) => service)),
+    tasks: (await collect(tasks)).map(({ id, spec }) => `${id} ${spec.container_spec.image}`).sort(),
+    networks: await named((await api.listNetworks(...all)).networks),
+    secrets: await named((await api.listSecrets(...all)).secrets),
+    configs: await named((await api.listConfigs(...all)).configs),
   };
 }
 
