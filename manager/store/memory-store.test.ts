@@ -280,6 +280,7 @@ test('an update of a task can change each field that may change, to any value an
     excused: true,
     canary: true,
     route_ports: [8080],
+    confinement: { holder: 'ci', volumes: ['nas'] },
     not_ready_since: '2026-01-01T00:00:04Z',
   });
   for (const object of [full, blank]) {
