@@ -54,3 +54,11 @@ test("ports: an administrator cannot publish a manager's listener, except at ano
   await publish('admin', { published_port: 2443, protocol: 'udp' });
   await publish('admin', { published_port: 2378 });
 });
+
+test('ports: the role deploy can give up one of ours that its stack has, but a port of the system closes the stack', async () => {
+  const { publish } = await setUp();
+  await publish('admin', { published_port: 2378 });
+  await publish('deploy', { published_port: 8080 });
+  await publish('admin', { published_port: 22 });
+  await assert.rejects(publish('deploy', { published_port: 8080 }), { message: /changes of the stack shop.*port 22/ });
+});

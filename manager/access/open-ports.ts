@@ -6,12 +6,14 @@ import type { Node } from '../../proto/types.js';
 import { dataPathPortOf, reservedPorts } from '../reserved-ports.js';
 import type { StoreView } from '../store/types.js';
 
+/** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
+export const isSystemPort = (port: number): boolean => port < 1024 && port !== 80 && port !== 443;
+
 /**
- * A published port takes the connections of any program that listens there on a node, such as its SSH server. Our own
- * ports are closed in every mode and at every address, since a task could take one while its program does not run.
+ * Our own ports are closed in every mode and at every address, since a task could take one while its program does not run.
  */
 export function isOpenPort(view: StoreView, port: number): boolean {
-  if (port < 1024 && port !== 80 && port !== 443) return false;
+  if (isSystemPort(port)) return false;
   const dataPath = dataPathPortOf(view);
   const own = [LOCAL_PAGE_PORT, dataPath, wireguardPortOf(dataPath), ...[...view.nodes.values()].flatMap(portsOfOlder)];
   return !own.includes(port) && !reservedPorts(view).has(`tcp/${port}`);

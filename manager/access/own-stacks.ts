@@ -20,7 +20,7 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { NetworkSpec, Route, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
-import { isOpenPort } from './open-ports.js';
+import { isOpenPort, isSystemPort } from './open-ports.js';
 import { hasTarget } from './targets.js';
 
 export interface Named {
@@ -35,6 +35,10 @@ const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
 const returnsByItself = ({ update_config, canary, auto_update }: ServiceSpec): boolean =>
   update_config?.failure_action === 'rollback' || canary !== null || auto_update !== '';
 const wayBackOf = ({ name }: ServiceSpec): string => `the version of ${name} that a failed update would return to`;
+
+/** Nodes keep our own ports anyway. One may become ours after a holder has published it, who must be able to give it up. */
+const givesPower = (finding: Finding): boolean =>
+  typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
 
 /** Is for one moment of the store. All checks throw STACK_REFUSED or UNCONFINED. */
 export class OwnStacks {
@@ -147,7 +151,8 @@ export class OwnStacks {
     const what = `changes of the stack ${stack}`;
     for (const service of this.#servicesOf(stack)) {
       const subject = `its service ${service.spec.name}`;
-      for (const spec of this.#versionsOf(service)) this.#checkConfined(spec, what, subject);
+      for (const spec of this.#versionsOf(service))
+        this.#checkFindings(findingsOfService(spec).filter(givesPower), what, subject);
       for (const task of this.#view.tasks.byService(service.id))
         if (!isTerminal(task.status.state) || task.spec_version.index === service.spec_version.index)
           this.#checkVolumes(task, what, subject);
@@ -175,7 +180,11 @@ export class OwnStacks {
   }
 
   #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
-    const finding = findingsOfService(spec).find((each) => typeof each === 'string' || !this.#mayUse(each));
+    this.#checkFindings(findingsOfService(spec), what, subject);
+  }
+
+  #checkFindings(findings: readonly Finding[], what: string, subject: string): void {
+    const finding = findings.find((each) => typeof each === 'string' || !this.#mayUse(each));
     if (finding !== undefined) throw swarmError('UNCONFINED', { what, ...this.#inWords(finding, subject) });
   }
 
