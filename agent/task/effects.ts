@@ -50,7 +50,7 @@ export class Effects {
   readonly #deps: EffectDeps;
   readonly #runner: Runner;
   readonly #wakeup: Wakeup;
-  #knowsVolumes = false;
+  #hasAskedVolumes = false;
 
   constructor(deps: EffectDeps, runner: Runner, wakeup: Wakeup) {
     this.#deps = deps;
@@ -64,7 +64,8 @@ export class Effects {
     const id = runner.watch().id ?? containerName(runner.task());
     switch (effect) {
       case 'inspect': {
-        if (runner.state() === 'running') await this.#lookAtVolumesAgain();
+        // An earlier version may have started it. A volume's plugin that hangs must not hide the container's end.
+        if (runner.state() === 'running') void this.#lookAtVolumes();
         const asked = clock.monotonic();
         const container = await engine.inspectContainer(id);
         return runner.learn({ is: 'inspected', container, answeredIn: clock.monotonic() - asked });
@@ -137,18 +138,16 @@ export class Effects {
     runner.learn({ is: 'outdated' });
     await preparer.started(runner.task());
   }
+  /** Succeeds once. After an error of the engine, the next inspection tries again. */
   async #lookAtVolumes(): Promise<void> {
-    if (this.#knowsVolumes) return;
-    const volumes = await this.#deps.preparer.driverVolumes(this.#runner.task());
-    this.#knowsVolumes = true;
-    this.#runner.onDriverVolumes(volumes.slice(0, limits.task_driver_volumes_max).map(({ name }) => name));
-  }
-  /** An earlier version may have started the task. A volume's plugin that hangs must not hide the container's end. */
-  async #lookAtVolumesAgain(): Promise<void> {
+    if (this.#hasAskedVolumes) return;
+    this.#hasAskedVolumes = true;
     try {
-      await this.#lookAtVolumes();
+      const volumes = await this.#deps.preparer.driverVolumes(this.#runner.task());
+      this.#runner.onDriverVolumes(volumes.slice(0, limits.task_driver_volumes_max).map(({ name }) => name));
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
+      this.#hasAskedVolumes = false;
       this.#deps.log.debug({ task: this.#runner.task().id, err: error.message }, 'cannot look at its volumes');
     }
   }

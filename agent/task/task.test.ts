@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { sleep } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
@@ -451,4 +452,26 @@ test('task: waits while the engine is still creating the container for an earlie
   const { state, err } = stuck.statuses.last('t1') ?? {};
   assert.equal(state, 'rejected');
   assert.match(err ?? '', /has not finished an earlier request for this container/);
+});
+
+test('task: a look at its volumes that fails reports none, and one that hangs does not hide its end', async (t) => {
+  const { clock, engine, preparer, statuses, run } = setUp();
+  const nas = [{ name: 'nas', source: 'nas' }];
+  const refusal = swarmError('ENGINE_REFUSED', { action: 'GET', detail: 'busy' });
+  let answer = (): Promise<typeof nas> => Promise.reject(refusal);
+  t.mock.method(preparer, 'driverVolumes', () => answer());
+  const [first, second] = [run(), run({ id: 't2' })];
+  await clock.advance(0);
+  assert.deepEqual([statuses.last('t1')?.state, statuses.last('t1')?.driver_volumes], ['running', []]);
+
+  answer = () => sleep(clock, 100).then(() => nas);
+  first.look();
+  await clock.advance(100);
+  assert.deepEqual(statuses.last('t1')?.driver_volumes, ['nas']);
+
+  answer = () => new Promise(() => undefined);
+  engine.exit(engine.ofTask('t2').id, 3);
+  second.look();
+  await clock.advance(0);
+  assert.equal(statuses.last('t2')?.state, 'failed');
 });

@@ -191,6 +191,7 @@ export class TaskRunner {
         if (sameMessage(driver_volumes, this.#status.driver_volumes)) return;
         this.#status = { ...this.#status, driver_volumes };
         this.#isAwaited = true;
+        this.#wakeup.wake();
       },
       onReleased: () => {
         this.#past.hasFiles = false;

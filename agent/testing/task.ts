@@ -37,7 +37,7 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     const start = { task, status: task.status, containerId, isConfirmed, isAwaited: false };
     return new TaskRunner({ ...deps, onStatus: statuses.add }, start);
   };
-  return { clock, engine, statuses, checks, run };
+  return { clock, engine, preparer, statuses, checks, run };
 }
 
 export const TO_RUNNING = ['accepted', 'preparing', 'ready', 'starting', 'running'];

@@ -81,15 +81,10 @@ export class DriverOptions {
       throw inUseError(mount, wanted, blocked);
   }
 
-  /** Whether the volume exists with a driver or options. An engine that refuses to say has a plugin that fails. */
+  /** Whether the volume exists with a driver or options. Throws the engine's errors. */
   async hasDriver(name: string): Promise<boolean> {
-    try {
-      const volume = await this.#inTurn(name, () => this.#engine.named(name));
-      return volume !== undefined && isShared(volume);
-    } catch (error) {
-      if (hasCode(error, 'ENGINE_REFUSED')) return true;
-      throw error;
-    }
+    const volume = await this.#inTurn(name, () => this.#engine.named(name));
+    return volume !== undefined && isShared(volume);
   }
 
   /** Returns undefined if the volume of this name is, or will be created, as the mount describes it. */
