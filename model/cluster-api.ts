@@ -196,7 +196,10 @@ export interface ClusterApi extends ClusterMethods {
 /** Any method, for code that treats all calls alike. Only a stream has a sink. */
 export type AnyMethod = (request: object, call: Call, sink?: Sink<unknown>) => Promise<unknown>;
 
-/** Returns the methods that `make` returns for each row of the table of calls. */
+/**
+ * Returns the methods that `make` returns for each row of the table of calls. The compiler cannot follow names that
+ * come from a table, but the table and the type are generated from the same service.
+ */
 export const methodsFrom = (make: (row: CallRow) => AnyMethod): ClusterMethods =>
   Object.fromEntries(CALLS.map((row) => [row.method, make(row)])) as unknown as ClusterMethods;
 

@@ -13,7 +13,6 @@ import { imageArchive, inPieces, tarOf } from '../../engine/testing/archives.js'
 import { SystemClock } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { callAs } from '../../manager/testing/roles.js';
-import type { Holders } from '../../model/cluster-api.js';
 import { contentTag, multiTag } from '../../model/image/built.js';
 import { confinedLoad, passLoad } from './image-loads.js';
 
@@ -44,7 +43,7 @@ async function setUp(t: TestContext, role: 'deploy' | 'admin') {
   const engine = new EngineProxy(`tcp://${at}`, new SystemClock());
   const call = callAs('deploy');
   const holder = call.caller.kind === 'user' ? call.caller.holder : assert.fail();
-  const holders = () => ({ checkImageName: () => undefined }) as unknown as Holders;
+  const holders = () => ({ checkImageName: () => undefined });
   const front = await serve(t, (request, response) => {
     const asked = { request, target: targetOf(request.url ?? ''), call };
     const load = { asked, response, engine, record: (images: string[]) => recorded.push(images) };

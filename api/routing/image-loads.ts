@@ -37,7 +37,11 @@ export function passLoad(load: Load, { path, isForAgent }: { path: string; isFor
 }
 
 /** For a holder below `admin`. Its content is checked here, since the node may have an older version. */
-export async function confinedLoad(load: Load, holder: Holder, holders: () => Holders): Promise<void> {
+export async function confinedLoad(
+  load: Load,
+  holder: Holder,
+  holders: () => Pick<Holders, 'checkImageName'>,
+): Promise<void> {
   const { request, target, call } = load.asked;
   const confined = confineArchive(request, (image) => holders().checkImageName(holder, image));
   const upload = checked(confined, load, false);
