@@ -34,9 +34,10 @@ function service(name: string, by: Call, container: ContainerSpecInput = {}, mor
 }
 
 function powersOf({ config, driverVolumes }: DiskEngine['created'][number]): string[] {
-  const { Mounts = [], Binds = [], CapAdd = [] } = config.HostConfig ?? {};
+  const { Mounts = [], Binds = [] } = config.HostConfig ?? {};
+  const added = (config.HostConfig?.CapAdd ?? []) as string[];
   const foreign = Mounts.filter(({ Type, Source }) => Type !== 'volume' || !Source.startsWith('shop_'));
-  return [...foreign.map(({ Source }) => Source), ...Binds, ...(CapAdd as string[]), ...driverVolumes];
+  return [...foreign.map(({ Source }) => Source), ...Binds, ...added, ...driverVolumes];
 }
 const isOfCi = ({ config }: DiskEngine['created'][number]): boolean => config.Env?.includes('BY=ci') === true;
 const powersOfCi = ({ engine }: Table): string[] => engine.created.filter(isOfCi).flatMap(powersOf);
