@@ -106,7 +106,7 @@ test('lab: a checkout works in a folder that only root may enter, and that hosts
   for (const part of ['package.json', 'e2e/lab', 'dist/.built', 'dist/lib', 'dist/host', 'dist/e2e/lab', 'dist/bundle'])
     cpSync(join(CHECKOUT, part), join(copy, part), { recursive: true });
   const program = `
-    import { Lab } from '../dist/e2e/lab/lab.js';
+    import { Lab } from './dist/e2e/lab/lab.js';
     const lab = await Lab.up({ name: 'moved-${process.pid}', hosts: 1, owned: true });
     console.log(await lab.must('h1', ${JSON.stringify(asUser(['swarm', '--help']))}).finally(() => lab.down()));
   `;

@@ -123,7 +123,7 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
   await chapter('a release is shipped, and taken back by hand', async () => {
     await type(`echo 2 >app/version; ${printed('## 7. Ship a release')}`);
     await shows('shop 2: hat|shipped');
-    assert.match(await type(printed('and leaves the database as it is:')), /new prices/);
+    assert.match(await type(printed('and leaves the data as it is:')), /new prices/);
     await shows('shop 1: hat|shipped');
     assert.match(await type(printed('## 8. Look at it')), /All is well[^]*shop_web[^]*orders/);
   });
