@@ -8488,6 +8488,187 @@ export const schema: object = {
       "NoteVisitResponse": {
        "fields": {}
       },
+      "LogScope": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "service_names": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "task_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "slot": {
+         "type": "uint32",
+         "id": 4
+        }
+       }
+      },
+      "LogFilter": {
+       "fields": {
+        "pattern": {
+         "type": "string",
+         "id": 1
+        },
+        "ignore_case": {
+         "type": "bool",
+         "id": 2
+        },
+        "since": {
+         "type": "string",
+         "id": 3
+        },
+        "until": {
+         "type": "string",
+         "id": 4
+        },
+        "stdout": {
+         "type": "bool",
+         "id": 5
+        },
+        "stderr": {
+         "type": "bool",
+         "id": 6
+        },
+        "requests": {
+         "type": "bool",
+         "id": 7
+        }
+       }
+      },
+      "SearchLogsRequest": {
+       "fields": {
+        "scope": {
+         "type": "LogScope",
+         "id": 1
+        },
+        "filter": {
+         "type": "LogFilter",
+         "id": 2
+        },
+        "newest_first": {
+         "type": "bool",
+         "id": 3
+        },
+        "limit": {
+         "type": "uint64",
+         "id": 4
+        },
+        "spans": {
+         "type": "uint32",
+         "id": 5
+        }
+       }
+      },
+      "SearchLogsResponse": {
+       "fields": {
+        "origins": {
+         "rule": "repeated",
+         "type": "LogOrigin",
+         "id": 1
+        },
+        "lines": {
+         "rule": "repeated",
+         "type": "LogLine",
+         "id": 2
+        },
+        "gaps": {
+         "rule": "repeated",
+         "type": "LogGap",
+         "id": 3
+        },
+        "missing": {
+         "rule": "repeated",
+         "type": "MissingLogs",
+         "id": 4
+        },
+        "counts": {
+         "rule": "repeated",
+         "type": "uint64",
+         "id": 5
+        }
+       }
+      },
+      "LogOrigin": {
+       "fields": {
+        "task_id": {
+         "type": "string",
+         "id": 1
+        },
+        "node_id": {
+         "type": "string",
+         "id": 2
+        },
+        "service_id": {
+         "type": "string",
+         "id": 3
+        },
+        "service_name": {
+         "type": "string",
+         "id": 4
+        },
+        "stack": {
+         "type": "string",
+         "id": 5
+        },
+        "slot": {
+         "type": "uint32",
+         "id": 6
+        }
+       }
+      },
+      "LogGap": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "service_name": {
+         "type": "string",
+         "id": 2
+        },
+        "since": {
+         "type": "string",
+         "id": 3
+        },
+        "until": {
+         "type": "string",
+         "id": 4
+        },
+        "cause": {
+         "type": "Cause",
+         "id": 5
+        }
+       },
+       "nested": {
+        "Cause": {
+         "values": {
+          "evicted": 0,
+          "rotated": 1,
+          "disk_full": 2,
+          "purged": 3
+         }
+        }
+       }
+      },
+      "MissingLogs": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "message": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
       "Relay": {
        "methods": {
         "Connect": {
