@@ -211,6 +211,7 @@ export type ClusterReads = Pick<
   | `get${'Node' | 'Service' | 'Task' | 'Secret' | 'Config' | 'Network'}`
   | 'watch'
   | 'serviceLogs'
+  | 'searchLogs'
   | 'timeline'
 > &
   Partial<Pick<ClusterApi, 'containers'>>;

@@ -64,6 +64,7 @@ export class RemoteReads {
     watch: (request, call, sink) => this.#stream('Watch', (client) => client.Watch(request), call, sink),
     serviceLogs: (request, call, sink) =>
       this.#stream('ServiceLogs', (client) => client.ServiceLogs(request), call, sink),
+    searchLogs: (request, call, sink) => this.#stream('SearchLogs', (client) => client.SearchLogs(request), call, sink),
     timeline: (request, call, sink) => this.#stream('Timeline', (client) => client.Timeline(request), call, sink),
   };
 

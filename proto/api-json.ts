@@ -82,6 +82,7 @@ const NEVER_SHOWN = new Set([
   'driver_volumes',
   'unsurveyed_nodes',
   'last_outage',
+  'log_purges',
 ]);
 
 /**

@@ -104,6 +104,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
     }),
   }),
   serviceLogs: asItIs,
+  searchLogs: asItIs,
   timeline: (message, own) => ({
     ...message,
     entries: message.entries.map((entry) => (own.has(entry.stack) ? entry : hiddenEntry(entry))),

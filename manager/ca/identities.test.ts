@@ -65,7 +65,7 @@ const EXPECTED: Record<string, Record<Who, string>> = {
 
 /** The exceptions for a worker that may read. */
 const FOR_READERS =
-  /Control\/(GetCluster|(Get|List|Stream)(Node|Service|Task|Secret|Config|Network)s?|Watch|ServiceLogs|Timeline)$/;
+  /Control\/(GetCluster|(Get|List|Stream)(Node|Service|Task|Secret|Config|Network)s?|Watch|(Service|Search)Logs|Timeline)$/;
 
 const services = Object.entries(proto).flatMap(([name, value]): [string, ServiceDefinition][] =>
   typeof value === 'function' && 'service' in value ? [[name, value.service as ServiceDefinition]] : [],

@@ -247,7 +247,7 @@ function handlers(options: Options): Handlers {
 
 type SpecialMethods = Pick<
   ClusterMethods,
-  'getHealth' | 'listGrants' | 'watch' | 'timeline' | 'getUsage' | 'serviceLogs'
+  'getHealth' | 'listGrants' | 'watch' | 'timeline' | 'getUsage' | 'serviceLogs' | 'searchLogs'
 >;
 
 /** The streams, and the calls that may answer without a majority. Each checks its caller itself. */
@@ -267,6 +267,14 @@ function specialMethods(options: Options): SpecialMethods {
     },
     timeline: options.timeline,
     getUsage: options.getUsage,
+    searchLogs: async (_, call, sink) => {
+      await upToDate(options, call, 'readers');
+      const missing = [...store.view.nodes.values()].map(({ id }) => ({
+        node_id: id,
+        message: `node ${id} keeps no logs`,
+      }));
+      sink.write({ origins: [], lines: [], gaps: [], counts: [], missing });
+    },
     serviceLogs: async (request, call, sink) => {
       await upToDate(options, call, 'readers');
       await whileAllowed(store, call, (signal) => {

@@ -100,6 +100,7 @@ export const CLUSTER_CALLS = {
 
   watch: 'view',
   serviceLogs: 'view',
+  searchLogs: 'view',
   timeline: 'view',
   getUsage: 'view',
 } as const satisfies Record<ClusterMethod, Role>;

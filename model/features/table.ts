@@ -50,6 +50,7 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'the record of outages', level: 9, marks: ['Cluster.last_outage'] },
   { name: 'the record of who knows the password of a target', level: 9, marks: ['BackupTarget.password_known_to'] },
+  { name: 'the purge of logs', level: 9, marks: ['Cluster.log_purges'] },
   { name: 'the timeout of a route', level: 9, marks: ['Route.idle_timeout'] },
   { name: '--rollback-within', level: 9, marks: ['DeployStackRequest.rollback_within'] },
   {

@@ -138,16 +138,22 @@ import type { ListUsageBlocksResponseInput as _swarm_v1_ListUsageBlocksResponseI
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from './swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from './swarm/v1/ListVolumesResponse.js';
 import type { LogCancelInput as _swarm_v1_LogCancelInput, LogCancel as _swarm_v1_LogCancel } from './swarm/v1/LogCancel.js';
+import type { LogFilterInput as _swarm_v1_LogFilterInput, LogFilter as _swarm_v1_LogFilter } from './swarm/v1/LogFilter.js';
+import type { LogGapInput as _swarm_v1_LogGapInput, LogGap as _swarm_v1_LogGap } from './swarm/v1/LogGap.js';
 import type { LogLineInput as _swarm_v1_LogLineInput, LogLine as _swarm_v1_LogLine } from './swarm/v1/LogLine.js';
 import type { LogOptionsInput as _swarm_v1_LogOptionsInput, LogOptions as _swarm_v1_LogOptions } from './swarm/v1/LogOptions.js';
+import type { LogOriginInput as _swarm_v1_LogOriginInput, LogOrigin as _swarm_v1_LogOrigin } from './swarm/v1/LogOrigin.js';
 import type { LogPublicationInput as _swarm_v1_LogPublicationInput, LogPublication as _swarm_v1_LogPublication } from './swarm/v1/LogPublication.js';
+import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
 import type { LogRequestInput as _swarm_v1_LogRequestInput, LogRequest as _swarm_v1_LogRequest } from './swarm/v1/LogRequest.js';
+import type { LogScopeInput as _swarm_v1_LogScopeInput, LogScope as _swarm_v1_LogScope } from './swarm/v1/LogScope.js';
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from './swarm/v1/ManagerList.js';
 import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessage as _swarm_v1_ManagerMessage } from './swarm/v1/ManagerMessage.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
 import type { MatchSecretRequestInput as _swarm_v1_MatchSecretRequestInput, MatchSecretRequest as _swarm_v1_MatchSecretRequest } from './swarm/v1/MatchSecretRequest.js';
 import type { MatchSecretResponseInput as _swarm_v1_MatchSecretResponseInput, MatchSecretResponse as _swarm_v1_MatchSecretResponse } from './swarm/v1/MatchSecretResponse.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
+import type { MissingLogsInput as _swarm_v1_MissingLogsInput, MissingLogs as _swarm_v1_MissingLogs } from './swarm/v1/MissingLogs.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
 import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from './swarm/v1/MovePreview.js';
 import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from './swarm/v1/MoveVolumeRequest.js';
@@ -249,6 +255,8 @@ import type { SampleInput as _swarm_v1_SampleInput, Sample as _swarm_v1_Sample }
 import type { ScaledVersionInput as _swarm_v1_ScaledVersionInput, ScaledVersion as _swarm_v1_ScaledVersion } from './swarm/v1/ScaledVersion.js';
 import type { ScheduleStatusInput as _swarm_v1_ScheduleStatusInput, ScheduleStatus as _swarm_v1_ScheduleStatus } from './swarm/v1/ScheduleStatus.js';
 import type { SeLinuxContextInput as _swarm_v1_SeLinuxContextInput, SeLinuxContext as _swarm_v1_SeLinuxContext } from './swarm/v1/SeLinuxContext.js';
+import type { SearchLogsRequestInput as _swarm_v1_SearchLogsRequestInput, SearchLogsRequest as _swarm_v1_SearchLogsRequest } from './swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponseInput as _swarm_v1_SearchLogsResponseInput, SearchLogsResponse as _swarm_v1_SearchLogsResponse } from './swarm/v1/SearchLogsResponse.js';
 import type { SeccompInput as _swarm_v1_SeccompInput, Seccomp as _swarm_v1_Seccomp } from './swarm/v1/Seccomp.js';
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from './swarm/v1/Secret.js';
 import type { SecretReferenceInput as _swarm_v1_SecretReferenceInput, SecretReference as _swarm_v1_SecretReference } from './swarm/v1/SecretReference.js';
@@ -479,16 +487,22 @@ export interface ProtoGrpcType {
       ListVolumesRequest: MessageTypeDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesRequest>
       ListVolumesResponse: MessageTypeDefinition<_swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesResponse>
       LogCancel: MessageTypeDefinition<_swarm_v1_LogCancelInput, _swarm_v1_LogCancel>
+      LogFilter: MessageTypeDefinition<_swarm_v1_LogFilterInput, _swarm_v1_LogFilter>
+      LogGap: MessageTypeDefinition<_swarm_v1_LogGapInput, _swarm_v1_LogGap>
       LogLine: MessageTypeDefinition<_swarm_v1_LogLineInput, _swarm_v1_LogLine>
       LogOptions: MessageTypeDefinition<_swarm_v1_LogOptionsInput, _swarm_v1_LogOptions>
+      LogOrigin: MessageTypeDefinition<_swarm_v1_LogOriginInput, _swarm_v1_LogOrigin>
       LogPublication: MessageTypeDefinition<_swarm_v1_LogPublicationInput, _swarm_v1_LogPublication>
+      LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
       LogRequest: MessageTypeDefinition<_swarm_v1_LogRequestInput, _swarm_v1_LogRequest>
+      LogScope: MessageTypeDefinition<_swarm_v1_LogScopeInput, _swarm_v1_LogScope>
       ManagerList: MessageTypeDefinition<_swarm_v1_ManagerListInput, _swarm_v1_ManagerList>
       ManagerMessage: MessageTypeDefinition<_swarm_v1_ManagerMessageInput, _swarm_v1_ManagerMessage>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
       MatchSecretRequest: MessageTypeDefinition<_swarm_v1_MatchSecretRequestInput, _swarm_v1_MatchSecretRequest>
       MatchSecretResponse: MessageTypeDefinition<_swarm_v1_MatchSecretResponseInput, _swarm_v1_MatchSecretResponse>
       MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
+      MissingLogs: MessageTypeDefinition<_swarm_v1_MissingLogsInput, _swarm_v1_MissingLogs>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
       MovePreview: MessageTypeDefinition<_swarm_v1_MovePreviewInput, _swarm_v1_MovePreview>
       MoveVolumeRequest: MessageTypeDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MoveVolumeRequest>
@@ -591,6 +605,8 @@ export interface ProtoGrpcType {
       ScaledVersion: MessageTypeDefinition<_swarm_v1_ScaledVersionInput, _swarm_v1_ScaledVersion>
       ScheduleStatus: MessageTypeDefinition<_swarm_v1_ScheduleStatusInput, _swarm_v1_ScheduleStatus>
       SeLinuxContext: MessageTypeDefinition<_swarm_v1_SeLinuxContextInput, _swarm_v1_SeLinuxContext>
+      SearchLogsRequest: MessageTypeDefinition<_swarm_v1_SearchLogsRequestInput, _swarm_v1_SearchLogsRequest>
+      SearchLogsResponse: MessageTypeDefinition<_swarm_v1_SearchLogsResponseInput, _swarm_v1_SearchLogsResponse>
       Seccomp: MessageTypeDefinition<_swarm_v1_SeccompInput, _swarm_v1_Seccomp>
       Secret: MessageTypeDefinition<_swarm_v1_SecretInput, _swarm_v1_Secret>
       SecretReference: MessageTypeDefinition<_swarm_v1_SecretReferenceInput, _swarm_v1_SecretReference>

@@ -70,6 +70,7 @@ import type { LogLineInput as _swarm_v1_LogLineInput, LogLine as _swarm_v1_LogLi
 import type { LogOptionsInput as _swarm_v1_LogOptionsInput, LogOptions as _swarm_v1_LogOptions } from './swarm/v1/LogOptions.js';
 import type { LogOriginInput as _swarm_v1_LogOriginInput, LogOrigin as _swarm_v1_LogOrigin } from './swarm/v1/LogOrigin.js';
 import type { LogPublicationInput as _swarm_v1_LogPublicationInput, LogPublication as _swarm_v1_LogPublication } from './swarm/v1/LogPublication.js';
+import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
 import type { LogRequestInput as _swarm_v1_LogRequestInput, LogRequest as _swarm_v1_LogRequest } from './swarm/v1/LogRequest.js';
 import type { LogScopeInput as _swarm_v1_LogScopeInput, LogScope as _swarm_v1_LogScope } from './swarm/v1/LogScope.js';
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from './swarm/v1/ManagerList.js';
@@ -257,6 +258,7 @@ export interface ProtoGrpcType {
       LogOptions: MessageTypeDefinition<_swarm_v1_LogOptionsInput, _swarm_v1_LogOptions>
       LogOrigin: MessageTypeDefinition<_swarm_v1_LogOriginInput, _swarm_v1_LogOrigin>
       LogPublication: MessageTypeDefinition<_swarm_v1_LogPublicationInput, _swarm_v1_LogPublication>
+      LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
       LogRequest: MessageTypeDefinition<_swarm_v1_LogRequestInput, _swarm_v1_LogRequest>
       LogScope: MessageTypeDefinition<_swarm_v1_LogScopeInput, _swarm_v1_LogScope>
       ManagerList: MessageTypeDefinition<_swarm_v1_ManagerListInput, _swarm_v1_ManagerList>

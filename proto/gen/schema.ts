@@ -1434,6 +1434,23 @@ export const schema: object = {
         "last_outage": {
          "type": "Downtime",
          "id": 20
+        },
+        "log_purges": {
+         "rule": "repeated",
+         "type": "LogPurge",
+         "id": 30
+        }
+       }
+      },
+      "LogPurge": {
+       "fields": {
+        "service_name": {
+         "type": "string",
+         "id": 1
+        },
+        "until": {
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -6272,6 +6289,11 @@ export const schema: object = {
          "responseType": "ServiceLogsResponse",
          "responseStream": true
         },
+        "SearchLogs": {
+         "requestType": "SearchLogsRequest",
+         "responseType": "SearchLogsResponse",
+         "responseStream": true
+        },
         "Timeline": {
          "requestType": "TimelineRequest",
          "responseType": "TimelineResponse",
@@ -8563,6 +8585,10 @@ export const schema: object = {
         "spans": {
          "type": "uint32",
          "id": 5
+        },
+        "task_limit": {
+         "type": "uint64",
+         "id": 6
         }
        }
       },

@@ -124,6 +124,7 @@ const table: Record<string, Record<string, Row>> = {
     CancelVolumeOperation: acts(USERS),
     Watch: reads(READERS),
     ServiceLogs: reads(READERS),
+    SearchLogs: reads(READERS),
     Timeline: reads(READERS),
     GetUsage: reads(USERS),
   },

@@ -5,6 +5,7 @@ import type { ClusterSpecInput as _swarm_v1_ClusterSpecInput, ClusterSpec as _sw
 import type { RootCaInput as _swarm_v1_RootCaInput, RootCa as _swarm_v1_RootCa } from '../../swarm/v1/RootCa.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from '../../swarm/v1/ApiCa.js';
 import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from '../../swarm/v1/Downtime.js';
+import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from '../../swarm/v1/LogPurge.js';
 
 export interface ClusterInput {
   'id'?: (string);
@@ -23,6 +24,7 @@ export interface ClusterInput {
   'recovered_at'?: (string);
   'unsurveyed_nodes'?: (string)[];
   'last_outage'?: (_swarm_v1_DowntimeInput | null);
+  'log_purges'?: (_swarm_v1_LogPurgeInput)[];
 }
 
 export interface Cluster {
@@ -42,4 +44,5 @@ export interface Cluster {
   'recovered_at': (string);
   'unsurveyed_nodes': (string)[];
   'last_outage': (_swarm_v1_Downtime | null);
+  'log_purges': (_swarm_v1_LogPurge)[];
 }

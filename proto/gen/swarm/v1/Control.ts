@@ -96,6 +96,8 @@ import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, 
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from '../../swarm/v1/RestoreVolumeRequest.js';
 import type { RevisionNeedsInput as _swarm_v1_RevisionNeedsInput, RevisionNeeds as _swarm_v1_RevisionNeeds } from '../../swarm/v1/RevisionNeeds.js';
 import type { RevokeGrantsRequestInput as _swarm_v1_RevokeGrantsRequestInput, RevokeGrantsRequest as _swarm_v1_RevokeGrantsRequest } from '../../swarm/v1/RevokeGrantsRequest.js';
+import type { SearchLogsRequestInput as _swarm_v1_SearchLogsRequestInput, SearchLogsRequest as _swarm_v1_SearchLogsRequest } from '../../swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponseInput as _swarm_v1_SearchLogsResponseInput, SearchLogsResponse as _swarm_v1_SearchLogsResponse } from '../../swarm/v1/SearchLogsResponse.js';
 import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret } from '../../swarm/v1/Secret.js';
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from '../../swarm/v1/ServiceLogsRequest.js';
@@ -708,6 +710,11 @@ export interface ControlClient extends grpc.Client {
   revokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
   revokeGrants(argument: _swarm_v1_RevokeGrantsRequestInput, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
   
+  SearchLogs(argument: _swarm_v1_SearchLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_SearchLogsResponse>;
+  SearchLogs(argument: _swarm_v1_SearchLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_SearchLogsResponse>;
+  searchLogs(argument: _swarm_v1_SearchLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_SearchLogsResponse>;
+  searchLogs(argument: _swarm_v1_SearchLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_SearchLogsResponse>;
+  
   ServiceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   ServiceLogs(argument: _swarm_v1_ServiceLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
@@ -985,6 +992,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RevokeGrants: grpc.handleUnaryCall<_swarm_v1_RevokeGrantsRequest, _swarm_v1_GrantsInput>;
   
+  SearchLogs: grpc.handleServerStreamingCall<_swarm_v1_SearchLogsRequest, _swarm_v1_SearchLogsResponseInput>;
+  
   ServiceLogs: grpc.handleServerStreamingCall<_swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponseInput>;
   
   SetSilence: grpc.handleUnaryCall<_swarm_v1_SetSilenceRequest, _swarm_v1_SilenceInput>;
@@ -1093,6 +1102,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>
   RevokeGrants: MethodDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_RevokeGrantsRequest, _swarm_v1_Grants>
+  SearchLogs: MethodDefinition<_swarm_v1_SearchLogsRequestInput, _swarm_v1_SearchLogsResponseInput, _swarm_v1_SearchLogsRequest, _swarm_v1_SearchLogsResponse>
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
   SetSilence: MethodDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_SetSilenceRequest, _swarm_v1_Silence>
   SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>

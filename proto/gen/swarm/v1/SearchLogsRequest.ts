@@ -10,6 +10,7 @@ export interface SearchLogsRequestInput {
   'newest_first'?: (boolean);
   'limit'?: (number | string | Long);
   'spans'?: (number);
+  'task_limit'?: (number | string | Long);
 }
 
 export interface SearchLogsRequest {
@@ -18,4 +19,5 @@ export interface SearchLogsRequest {
   'newest_first': (boolean);
   'limit': (number);
   'spans': (number);
+  'task_limit': (number);
 }

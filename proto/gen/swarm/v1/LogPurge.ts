@@ -1,0 +1,12 @@
+// Original file: proto/objects.proto
+
+
+export interface LogPurgeInput {
+  'service_name'?: (string);
+  'until'?: (string);
+}
+
+export interface LogPurge {
+  'service_name': (string);
+  'until': (string);
+}
