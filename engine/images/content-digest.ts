@@ -37,17 +37,25 @@ interface ImageConfig {
   rootfs?: { diff_ids?: string[] | null };
 }
 
-/** No engine runs an image with more. */
-const LAYERS_MAX = 128;
+/** The id of what builders make of a step that changes no file: two blocks of zeros. */
+export const EMPTY_LAYER = `sha256:${createHash('sha256')
+  .update(Buffer.alloc(2 * BLOCK))
+  .digest('hex')}`;
+const NO_FILES = createHash('sha256').digest('hex');
 
 /** Returns the digest in hex. `archive`: what `docker save` writes for one image. Throws ARCHIVE_UNREADABLE. */
 export async function contentDigest(archive: AsyncIterable<Buffer>): Promise<string> {
   const [image, ...more] = await readImageArchive(archive, contentReader());
   if (image?.config.text === undefined || more.length > 0)
     throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have the configuration of exactly one image' });
-  const config = JSON.parse(image.config.text) as ImageConfig;
-  const layers = (config.rootfs?.diff_ids ?? []).map((exact, index) => image.layers[index]?.files ?? exact);
-  return digestsOf(config, [layers]).join();
+  return digestOfParts(image.config.text, image.layers);
+}
+
+/** The same from the configuration, and what `contentReader` has made of each layer. */
+export function digestOfParts(configText: string, layers: readonly ContentPart[]): string {
+  const config = JSON.parse(configText) as ImageConfig;
+  const digests = (config.rootfs?.diff_ids ?? []).map((exact, index) => layers[index]?.files ?? exact);
+  return digestsOf(config, [digests]).join();
 }
 
 /**
@@ -55,23 +63,30 @@ export async function contentDigest(archive: AsyncIterable<Buffer>): Promise<str
  * unreadable there. Returns none if an engine could find other content in the archive than we do.
  */
 export function provenDigests(image: SavedImage<ContentPart>): string[] {
-  const config = configIn(image.config.text ?? '');
-  const exacts: unknown = config?.rootfs?.diff_ids ?? [];
-  if (!config || !Array.isArray(exacts) || exacts.length > LAYERS_MAX) return [];
-  const ids = exacts.map(String);
+  const { config, ids } = configIn(image.config.text ?? '') ?? {};
+  if (!config || !ids) return [];
   // An engine that has a layer with this id does not read the file.
   const isTrue = (id: string, index: number): boolean =>
     id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
   if (!ids.every(isTrue)) return [];
-  const withUnread = (count: number): string[] =>
-    ids.map((id, index) => (index < count ? id : (image.layers[index]?.files ?? id)));
-  return digestsOf(config, [...Array(ids.length + 1).keys()].map(withUnread));
+  const read = ids.map((id, index) => (id === EMPTY_LAYER ? NO_FILES : image.layers[index]?.files));
+  // A layer without files was readable there only if it was compressed.
+  const lists = [read, read.map((files) => (files === NO_FILES ? undefined : files))].flatMap((files) =>
+    [...Array(ids.length + 1).keys()].map((unread) => ids.map((id, i) => (i < unread ? id : (files[i] ?? id)))),
+  );
+  return [...new Set(digestsOf(config, lists))];
 }
 
-function configIn(text: string): ImageConfig | undefined {
+/** Returns the ids of the layers that a configuration from anybody names. Undefined: an engine might find others. */
+export const layersIn = (configText: string): string[] | undefined => configIn(configText)?.ids;
+
+function configIn(text: string): { config: ImageConfig; ids: string[] } | undefined {
   try {
     const config = JSON.parse(text) as ImageConfig;
-    return hasOneMeaning(text, config, [config, config.config ?? {}, config.rootfs ?? {}]) ? config : undefined;
+    const ids: unknown = config.rootfs?.diff_ids ?? [];
+    if (!Array.isArray(ids) || ids.length > limits.image_layers_max) return undefined;
+    const structs = [config, config.config ?? {}, config.rootfs ?? {}];
+    return hasOneMeaning(text, config, structs) ? { config, ids: ids.map(String) } : undefined;
   } catch {
     return undefined; // it is no JSON object
   }
@@ -121,17 +136,23 @@ export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
 }
 
 async function readLayer(layer: AsyncIterable<Buffer>): Promise<ContentPart> {
-  const [files, bytes] = [createHash('sha256'), createHash('sha256')];
+  const bytes = createHash('sha256');
   async function* counted(): AsyncGenerator<Buffer> {
     for await (const piece of layer) {
       bytes.update(piece);
       yield piece;
     }
   }
-  for await (const { content, records, ...header } of tarEntries(counted())) {
+  return { files: await filesDigest(counted()), bytes: `sha256:${bytes.digest('hex')}` };
+}
+
+/** `layer`: without compression. Throws ARCHIVE_UNREADABLE. */
+export async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string> {
+  const files = createHash('sha256');
+  for await (const { content, records, ...header } of tarEntries(layer)) {
     const attributes = Object.fromEntries([...records].filter(([key]) => !OF_THE_BUILD.file.test(key)));
     files.update(JSON.stringify([header, attributes], withSortedKeys));
     for await (const piece of content) files.update(piece);
   }
-  return { files: files.digest('hex'), bytes: `sha256:${bytes.digest('hex')}` };
+  return files.digest('hex');
 }

@@ -24,6 +24,8 @@ export const images = {
   image_inspect_ms: 10_000,
   /** Bytes of a node's answer about an image. Real ones have a few thousand. */
   image_answer_bytes_max: 4 * 1024 * 1024,
+  /** Layers of an image. No engine runs one with more. */
+  image_layers_max: 128,
   /** Files in the archive of an image. An image has at most 127 layers, and each has up to three files. */
   image_archive_files_max: 4096,
   /** Images whose content a node remembers, so that a deploy does not make it read them again. */

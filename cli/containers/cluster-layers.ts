@@ -1,0 +1,57 @@
+/** The client of model/image/layers.ts. */
+import type { Readable } from 'node:stream';
+import { EngineFailure, type EngineClient } from '../../engine/client.js';
+import { userHeader } from '../../engine/places.js';
+import { jsonLines } from '../../engine/streams/lines.js';
+import { LAYERS_PATH, type LayersLoad, type LayersQuestion, type NodeLoaded } from '../../model/image/layers.js';
+import type { App } from '../app.js';
+import { userOf } from '../author.js';
+import { dockerClient } from './engine.js';
+
+/** All methods throw EngineFailure for a refusal, and pass on errors of the connection. */
+export class ClusterLayers {
+  readonly #client: EngineClient;
+  readonly #headers: Readonly<Record<string, string>>;
+
+  constructor({ endpoint, io }: Pick<App, 'endpoint' | 'io'>) {
+    this.#client = dockerClient(endpoint);
+    this.#headers = userHeader(userOf(io.env));
+  }
+
+  /** Returns the layers to send, each once. Undefined: the manager has an older version, and takes only whole images. */
+  async missing(body: LayersQuestion): Promise<string[] | undefined> {
+    try {
+      const options = { body, headers: this.#headers };
+      return (await this.#client.post<{ missing: string[] }>(`${LAYERS_PATH}/missing`, options)).missing;
+    } catch (error) {
+      if (isUnknownRequest(error)) return undefined;
+      throw error;
+    }
+  }
+
+  /** The manager keeps the layer once this has resolved. Destroys `gzipped`. */
+  async send(image: string, id: string, gzipped: Readable): Promise<void> {
+    const headers = { ...this.#headers, 'Content-Type': 'application/gzip' };
+    try {
+      const request = { query: { image }, upload: gzipped, headers };
+      (await this.#client.stream('PUT', `${LAYERS_PATH}/${id}`, request)).resume();
+    } finally {
+      gzipped.destroy();
+    }
+  }
+
+  /** Yields each node when it has the image, or has failed. The nodes get it side by side. */
+  async *load(body: LayersLoad): AsyncGenerator<NodeLoaded> {
+    const answer = await this.#client.stream('POST', `${LAYERS_PATH}/load`, { body, headers: this.#headers });
+    yield* jsonLines(answer) as AsyncGenerator<NodeLoaded>;
+  }
+}
+
+/** An older manager passes the request to its engine, or refuses it to a role as it does all that it does not know. */
+const isUnknownRequest = (error: unknown): boolean =>
+  error instanceof EngineFailure &&
+  (error.swarmCode === 'ACCESS_REFUSED' || (error.swarmCode === undefined && error.statusCode === 404));
+
+/** Whether `send` or `load` has failed because the manager cannot keep the layers. Whole images still get through. */
+export const isWithoutRoom = (error: unknown): boolean =>
+  error instanceof EngineFailure && (error.swarmCode === 'LAYERS_NO_ROOM' || error.swarmCode === 'LAYER_MISSING');
