@@ -7,6 +7,7 @@ import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
 import { checkNames } from './tidy/names.js';
 import { checkPages } from './tidy/pages.js';
+import { checkPrinted } from './tidy/printed.js';
 import { projectFiles } from './tidy/project.js';
 import { checkPromises } from './tidy/promises.js';
 import { checkShape } from './tidy/shape.js';
@@ -29,6 +30,7 @@ const checks = [
   checkPages,
   checkNamedFiles,
   checkLinks,
+  checkPrinted,
   checkPromises,
   checkUnused,
   checkGeneratedTypes,
