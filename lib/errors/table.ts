@@ -9,6 +9,7 @@ import { control } from './control.js';
 import { engine } from './engine.js';
 import { general } from './general.js';
 import { hosts } from './hosts.js';
+import { logKeeping } from './log-keeping.js';
 import { members } from './members.js';
 import { moves } from './moves.js';
 import { network } from './network.js';
@@ -38,6 +39,7 @@ export const errorTable = {
   ...sessions,
   ...node,
   ...agent,
+  ...logKeeping,
   ...network,
   ...engine,
   ...backupRuns,

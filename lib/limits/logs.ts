@@ -14,6 +14,9 @@ export const logs = {
    * in the pieces that their engine returns.
    */
   log_publication_bytes_max: 4 * 1024 * 1024,
+  /** Characters of a search's pattern, and the steps that it compiles to. Each byte of a line may visit each step. */
+  log_pattern_length_max: 1000,
+  log_pattern_steps_max: 10_000,
   /** Log requests through one manager at the same time. Each holds the unread part of every task's lines in memory. */
   log_readers_max: 100,
   /** The same for the read-only socket and all workers together, counted apart from those of administrators. */

@@ -143,6 +143,7 @@ const SERVICE: Rules<ServiceSpec> = {
   autoscale: harmless,
   sticky: harmless,
   canary: harmless,
+  keep_logs_off: harmless,
 
   task_template: (template, spec) => findings(TASK, template, spec),
   // Only new routes must keep off the hosts of others, so the store decides on these.

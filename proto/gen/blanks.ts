@@ -1,6 +1,6 @@
 // The values of an empty message.
 export const blanks: Readonly<Record<string, () => object>> = {
-  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null }),
+  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false }),
   "EndpointSpec": () => ({ ports: [], mode: "vip" }),
   "PortConfig": () => ({ name: "", protocol: "tcp", target_port: 0, published_port: 0, publish_mode: "ingress", host_ip: "" }),
   "Endpoint": () => ({ ports: [], virtual_ips: [] }),
@@ -40,7 +40,8 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "NodeStatus": () => ({ state: "unknown", message: "", addr: "", down_since: "", has_left: false, reason_code: "" }),
   "ManagerStatus": () => ({ leader: false, reachability: "unknown", addr: "" }),
   "NodeCertificate": () => ({ role: "worker", certificate: Buffer.alloc(0), not_after: "" }),
-  "ClusterSpec": () => ({ external_cas: [], labels: {}, name: "", heartbeat_period: 0, node_cert_expiry: 0, encryption_config: null, raft: null, force_rotate: 0, exec_off: false, on_loss: "inherit", alert_delay: 0, proxy: null, acme: null }),
+  "ClusterSpec": () => ({ external_cas: [], labels: {}, name: "", heartbeat_period: 0, node_cert_expiry: 0, encryption_config: null, raft: null, force_rotate: 0, exec_off: false, on_loss: "inherit", alert_delay: 0, proxy: null, acme: null, log_retention: null }),
+  "LogRetention": () => ({ max_age: 0, max_bytes: 0, off: false }),
   "RaftConfig": () => ({ snapshot_interval: 0, keep_old_snapshots: 0, log_entries_for_slow_followers: 0, heartbeat_tick: 0, election_tick: 0 }),
   "EncryptionConfig": () => ({ auto_lock_managers: false }),
   "Cluster": () => ({ default_addr_pool: [], unsurveyed_nodes: [], log_purges: [], id: "", version: null, created_at: "", updated_at: "", spec: null, root_ca: null, unlock_key: Buffer.alloc(0), subnet_size: 0, data_path_port: 0, ingress_made: false, api_ca: null, feature_level: 0, recovered_at: "", last_outage: null }),
@@ -319,6 +320,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "StatusAck": () => ({ sequence: 0 }),
   "ManagerList": () => ({ addrs: [], role: "worker", notice: "", roots: Buffer.alloc(0), roots_within: 0, may_read: false }),
   "NetworkCheck": () => ({ ports: [], check_id: "" }),
+  "LogRules": () => ({ unkept_service_ids: [], purges: [], retention: null }),
   "LogRequest": () => ({ task_ids: [], subscription_id: "", options: null }),
   "LogCancel": () => ({ subscription_id: "" }),
   "LogOptions": () => ({ follow: false, tail: 0, since: "", stdout: false, stderr: false }),

@@ -72,6 +72,8 @@ import type { LogOriginInput as _swarm_v1_LogOriginInput, LogOrigin as _swarm_v1
 import type { LogPublicationInput as _swarm_v1_LogPublicationInput, LogPublication as _swarm_v1_LogPublication } from './swarm/v1/LogPublication.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
 import type { LogRequestInput as _swarm_v1_LogRequestInput, LogRequest as _swarm_v1_LogRequest } from './swarm/v1/LogRequest.js';
+import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from './swarm/v1/LogRetention.js';
+import type { LogRulesInput as _swarm_v1_LogRulesInput, LogRules as _swarm_v1_LogRules } from './swarm/v1/LogRules.js';
 import type { LogScopeInput as _swarm_v1_LogScopeInput, LogScope as _swarm_v1_LogScope } from './swarm/v1/LogScope.js';
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from './swarm/v1/ManagerList.js';
 import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessage as _swarm_v1_ManagerMessage } from './swarm/v1/ManagerMessage.js';
@@ -260,6 +262,8 @@ export interface ProtoGrpcType {
       LogPublication: MessageTypeDefinition<_swarm_v1_LogPublicationInput, _swarm_v1_LogPublication>
       LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
       LogRequest: MessageTypeDefinition<_swarm_v1_LogRequestInput, _swarm_v1_LogRequest>
+      LogRetention: MessageTypeDefinition<_swarm_v1_LogRetentionInput, _swarm_v1_LogRetention>
+      LogRules: MessageTypeDefinition<_swarm_v1_LogRulesInput, _swarm_v1_LogRules>
       LogScope: MessageTypeDefinition<_swarm_v1_LogScopeInput, _swarm_v1_LogScope>
       ManagerList: MessageTypeDefinition<_swarm_v1_ManagerListInput, _swarm_v1_ManagerList>
       ManagerMessage: MessageTypeDefinition<_swarm_v1_ManagerMessageInput, _swarm_v1_ManagerMessage>

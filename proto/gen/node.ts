@@ -67,6 +67,7 @@ import type { LocalManagerInput as _swarm_v1_LocalManagerInput, LocalManager as 
 import type { LocalNodeClient as _swarm_v1_LocalNodeClient, LocalNodeDefinition as _swarm_v1_LocalNodeDefinition } from './swarm/v1/LocalNode.js';
 import type { LocalStatusInput as _swarm_v1_LocalStatusInput, LocalStatus as _swarm_v1_LocalStatus } from './swarm/v1/LocalStatus.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
+import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from './swarm/v1/LogRetention.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
 import type { NamedGenericResourceInput as _swarm_v1_NamedGenericResourceInput, NamedGenericResource as _swarm_v1_NamedGenericResource } from './swarm/v1/NamedGenericResource.js';
@@ -221,6 +222,7 @@ export interface ProtoGrpcType {
       LocalNode: SubtypeConstructor<typeof grpc.Client, _swarm_v1_LocalNodeClient> & { service: _swarm_v1_LocalNodeDefinition }
       LocalStatus: MessageTypeDefinition<_swarm_v1_LocalStatusInput, _swarm_v1_LocalStatus>
       LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
+      LogRetention: MessageTypeDefinition<_swarm_v1_LogRetentionInput, _swarm_v1_LogRetention>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
       NamedGenericResource: MessageTypeDefinition<_swarm_v1_NamedGenericResourceInput, _swarm_v1_NamedGenericResource>

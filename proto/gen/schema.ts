@@ -78,6 +78,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "Route",
          "id": 18
+        },
+        "keep_logs_off": {
+         "type": "bool",
+         "id": 19
         }
        }
       },
@@ -1332,6 +1336,26 @@ export const schema: object = {
         "acme": {
          "type": "AcmeSettings",
          "id": 14
+        },
+        "log_retention": {
+         "type": "LogRetention",
+         "id": 15
+        }
+       }
+      },
+      "LogRetention": {
+       "fields": {
+        "max_age": {
+         "type": "int64",
+         "id": 1
+        },
+        "max_bytes": {
+         "type": "uint64",
+         "id": 2
+        },
+        "off": {
+         "type": "bool",
+         "id": 3
         }
        }
       },
@@ -7634,6 +7658,7 @@ export const schema: object = {
           "network_check",
           "tunnel_request",
           "withdrawal_ack",
+          "log_rules",
           "heartbeat"
          ]
         }
@@ -7674,6 +7699,10 @@ export const schema: object = {
         "withdrawal_ack": {
          "type": "WithdrawalAck",
          "id": 10
+        },
+        "log_rules": {
+         "type": "LogRules",
+         "id": 11
         },
         "heartbeat": {
          "type": "Heartbeat",
@@ -8142,6 +8171,24 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 2
+        }
+       }
+      },
+      "LogRules": {
+       "fields": {
+        "retention": {
+         "type": "LogRetention",
+         "id": 1
+        },
+        "unkept_service_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "purges": {
+         "rule": "repeated",
+         "type": "LogPurge",
+         "id": 3
         }
        }
       },

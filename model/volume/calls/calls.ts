@@ -1,16 +1,17 @@
 /**
- * Work on volumes that a manager asks of a node, through a tunnel. A call is `POST /calls/NAME`. The first line of its
+ * Work on volumes and logs that a manager asks of a node, through a tunnel. A call is `POST /calls/NAME`. The first line of its
  * body is the request in JSON, and the rest is its upload, if it has one. The answer has a `CallLine` in each line, and
  * ends with a result or an error. When the connection ends, the node stops the work, so no work outlives the leader
  * that wanted it.
  */
+import type { LogCalls } from '../../logs/calls.js';
 import type { BackupCalls } from './backup.js';
 import type { StagingCalls } from './staging.js';
 import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
 /** Each member has the types `request` and `result`. */
-export type NodeCalls = SurveyCalls & StagingCalls & TransferCalls & BackupCalls;
+export type NodeCalls = SurveyCalls & StagingCalls & TransferCalls & BackupCalls & LogCalls;
 
 export type CallName = keyof NodeCalls;
 export type RequestOf<Name extends CallName> = NodeCalls[Name]['request'];

@@ -38,7 +38,8 @@ export class NodeCalls {
   constructor(cluster: Cluster, around: Surroundings, observer: DiskObserver) {
     this.#cluster = cluster;
     this.#around = around;
-    this.#handlers = { ...volumeCalls(around, observer), ...transferCalls, ...backupCalls(new Vault(around.clock)) };
+    const vault = new Vault(around.clock);
+    this.#handlers = { ...volumeCalls(around, observer), ...transferCalls, ...backupCalls(vault), ...logCalls };
   }
 
   /** Returns the calls of one manager. One that breaks may have done its work. */
@@ -61,6 +62,9 @@ export class NodeCalls {
     };
   }
 }
+
+/** Simulated tasks write no lines. */
+const logCalls = { 'logs-search': () => ({}), 'logs-purge': () => ({}) };
 
 const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
   ({

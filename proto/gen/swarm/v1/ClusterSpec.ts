@@ -6,6 +6,7 @@ import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm
 import type { _swarm_v1_VolumePolicy_OnLossInput, _swarm_v1_VolumePolicy_OnLoss } from '../../swarm/v1/VolumePolicy.js';
 import type { ProxySettingsInput as _swarm_v1_ProxySettingsInput, ProxySettings as _swarm_v1_ProxySettings } from '../../swarm/v1/ProxySettings.js';
 import type { AcmeSettingsInput as _swarm_v1_AcmeSettingsInput, AcmeSettings as _swarm_v1_AcmeSettings } from '../../swarm/v1/AcmeSettings.js';
+import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from '../../swarm/v1/LogRetention.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ClusterSpecInput {
@@ -23,6 +24,7 @@ export interface ClusterSpecInput {
   'alert_delay'?: (number | string | Long);
   'proxy'?: (_swarm_v1_ProxySettingsInput | null);
   'acme'?: (_swarm_v1_AcmeSettingsInput | null);
+  'log_retention'?: (_swarm_v1_LogRetentionInput | null);
   '_task_history_retention_limit'?: "task_history_retention_limit";
 }
 
@@ -41,4 +43,5 @@ export interface ClusterSpec {
   'alert_delay': (number);
   'proxy': (_swarm_v1_ProxySettings | null);
   'acme': (_swarm_v1_AcmeSettings | null);
+  'log_retention': (_swarm_v1_LogRetention | null);
 }

@@ -10,6 +10,7 @@ import type { NetworkCheckInput as _swarm_v1_NetworkCheckInput, NetworkCheck as 
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from '../../swarm/v1/Heartbeat.js';
 import type { TunnelRequestInput as _swarm_v1_TunnelRequestInput, TunnelRequest as _swarm_v1_TunnelRequest } from '../../swarm/v1/TunnelRequest.js';
 import type { WithdrawalAckInput as _swarm_v1_WithdrawalAckInput, WithdrawalAck as _swarm_v1_WithdrawalAck } from '../../swarm/v1/WithdrawalAck.js';
+import type { LogRulesInput as _swarm_v1_LogRulesInput, LogRules as _swarm_v1_LogRules } from '../../swarm/v1/LogRules.js';
 
 export interface ManagerMessageInput {
   'welcome'?: (_swarm_v1_WelcomeInput | null);
@@ -22,7 +23,8 @@ export interface ManagerMessageInput {
   'heartbeat'?: (_swarm_v1_HeartbeatInput | null);
   'tunnel_request'?: (_swarm_v1_TunnelRequestInput | null);
   'withdrawal_ack'?: (_swarm_v1_WithdrawalAckInput | null);
-  'message'?: "welcome"|"assignments"|"status_ack"|"log_request"|"log_cancel"|"managers"|"network_check"|"tunnel_request"|"withdrawal_ack"|"heartbeat";
+  'log_rules'?: (_swarm_v1_LogRulesInput | null);
+  'message'?: "welcome"|"assignments"|"status_ack"|"log_request"|"log_cancel"|"managers"|"network_check"|"tunnel_request"|"withdrawal_ack"|"log_rules"|"heartbeat";
 }
 
 export interface ManagerMessage {
@@ -36,4 +38,5 @@ export interface ManagerMessage {
   'heartbeat'?: (_swarm_v1_Heartbeat | null);
   'tunnel_request'?: (_swarm_v1_TunnelRequest | null);
   'withdrawal_ack'?: (_swarm_v1_WithdrawalAck | null);
+  'log_rules'?: (_swarm_v1_LogRules | null);
 }

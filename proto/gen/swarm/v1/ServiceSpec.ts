@@ -29,6 +29,7 @@ export interface ServiceSpecInput {
   'volumes'?: (_swarm_v1_VolumePolicyInput)[];
   'canary'?: (_swarm_v1_CanaryInput | null);
   'routes'?: (_swarm_v1_RouteInput)[];
+  'keep_logs_off'?: (boolean);
 }
 
 export interface ServiceSpec {
@@ -49,4 +50,5 @@ export interface ServiceSpec {
   'volumes': (_swarm_v1_VolumePolicy)[];
   'canary': (_swarm_v1_Canary | null);
   'routes': (_swarm_v1_Route)[];
+  'keep_logs_off': (boolean);
 }

@@ -1,0 +1,38 @@
+/** The calls about the lines that a node keeps. model/volume/calls/calls.ts describes their transport. */
+import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
+import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponse, SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import { codec } from '../../proto/messages.js';
+
+export interface LogCalls {
+  /** The download has the responses: see `searchAnswers`. Throws LOG_PATTERN_INVALID, LOG_PATTERN_SLOW. */
+  'logs-search': { request: SearchLogsRequest; result: object };
+  /** Ends when the lines are gone from the node's disk. The node's session brings it the same records. */
+  'logs-purge': { request: { purges: LogPurge[] }; result: object };
+}
+
+const responses = codec<SearchLogsResponseInput, SearchLogsResponse>('SearchLogsResponse');
+const LENGTH_BYTES = 4;
+
+/** Returns a response as a part of the download of 'logs-search'. */
+export function encodeAnswer(response: SearchLogsResponseInput): Buffer {
+  const body = responses.encode(response);
+  const length = Buffer.alloc(LENGTH_BYTES);
+  length.writeUInt32BE(body.length);
+  return Buffer.concat([length, body]);
+}
+
+/** Returns the `download` for a call of 'logs-search'. The node waits while `take` does. */
+export function searchAnswers(take: (response: SearchLogsResponse) => Promise<void>): (piece: Buffer) => Promise<void> {
+  let rest: Buffer = Buffer.alloc(0);
+  return async (piece) => {
+    rest = rest.length > 0 ? Buffer.concat([rest, piece]) : piece;
+    while (rest.length >= LENGTH_BYTES) {
+      const end = LENGTH_BYTES + rest.readUInt32BE(0);
+      if (rest.length < end) return;
+      const response = responses.decode(rest.subarray(LENGTH_BYTES, end));
+      rest = rest.subarray(end);
+      await take(response);
+    }
+  };
+}

@@ -1,0 +1,36 @@
+/** The patterns of searches in logs: regular expressions of RE2, which take linear time. */
+import { messageOf, swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
+
+export type PatternText = Pick<LogFilter, 'pattern' | 'ignore_case'>;
+
+/** Whether a line matches. A long line and a large pattern can take seconds together. */
+export type Pattern = (line: Buffer) => boolean;
+
+/** Returns the text that a pattern stands for, or undefined if it has operators. */
+export function literalOf(pattern: string): string | undefined {
+  const isPlain = /^(?:[^\\.+*?()|[\]{}^$\n]|\\[!-/:-@[-^`{-~ ])*$/.test(pattern);
+  return isPlain ? pattern.replace(/\\(.)/g, '$1') : undefined;
+}
+
+/** Throws LOG_PATTERN_INVALID. Only a pattern that needs the library loads it. */
+export async function compilePattern({ pattern, ignore_case }: PatternText): Promise<Pattern> {
+  const invalid = (why: string): Error => swarmError('LOG_PATTERN_INVALID', { why });
+  if (pattern.length > limits.log_pattern_length_max)
+    throw invalid(`it has more than ${limits.log_pattern_length_max} characters`);
+  const literal = ignore_case && pattern !== '' ? undefined : literalOf(pattern);
+  if (literal !== undefined) {
+    const bytes = Buffer.from(literal);
+    return (line) => line.includes(bytes);
+  }
+  const { RE2JS } = await import('re2js');
+  let compiled: InstanceType<typeof RE2JS>;
+  try {
+    compiled = RE2JS.compile(pattern, ignore_case ? RE2JS.CASE_INSENSITIVE : 0);
+  } catch (error) {
+    throw invalid(messageOf(error).replace(/^error parsing regexp: /, ''));
+  }
+  if (compiled.programSize() > limits.log_pattern_steps_max) throw invalid('its repetitions make it too large');
+  return (line) => compiled.test(line.toString());
+}

@@ -1,0 +1,20 @@
+import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+
+/** The time of a log line: RFC 3339 in UTC, with nine digits after the point. So stamps sort as text. */
+export type Stamp = string;
+
+const EXACT = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$/;
+
+export const FIRST_STAMP: Stamp = '1970-01-01T00:00:00.000000000Z';
+export const LAST_STAMP: Stamp = '9999-12-31T23:59:59.999999999Z';
+
+export const stampAt = (at: Millis): Stamp => `${rfc3339(at).slice(0, -1)}000000Z`;
+
+/** Converts any RFC 3339 time. Returns undefined for other text. */
+export function stampOf(time: string): Stamp | undefined {
+  if (EXACT.test(time)) return time;
+  const at = /^\d{4}-/.test(time) ? parseTime(time) : NaN;
+  if (Number.isNaN(at)) return undefined;
+  const fraction = /\.(\d+)/.exec(time)?.[1] ?? '';
+  return `${rfc3339(at).slice(0, -4)}${fraction.padEnd(9, '0').slice(0, 9)}Z`;
+}
