@@ -267,6 +267,7 @@ export class Agent {
     const proxy = this.#options.proxy?.({
       onStatus: () => this.#describe(),
       onOpenRequests: (taskIds) => talk.openRequests(taskIds),
+      onRequests: () => undefined,
     });
     const talk: NetworkTalk = new NetworkTalk({ networks, proxy, clock, send });
     const withdrawal = new Withdrawal({ worker, reporter, send, clock, log });

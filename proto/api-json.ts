@@ -67,6 +67,7 @@ const OMITTED_AT_ZERO = new Set([
   'extension',
   'from_label',
   'idle_timeout',
+  'log_requests',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 

@@ -123,7 +123,8 @@ export class Configuration {
     const { version, source, proxy } = this.#records;
     if (this.#wanted?.version === version && this.#wanted.certificates === certificates) return this.#wanted;
     const hasIpv6 = existsSync('/proc/net/if_inet6');
-    const settings = settingsFile({ source, trustedNetworks: proxy?.trusted_networks ?? [], hasIpv6 });
+    const { logsRequests } = this.#records;
+    const settings = settingsFile({ source, trustedNetworks: proxy?.trusted_networks ?? [], hasIpv6, logsRequests });
     return (this.#wanted = { version, certificates, setup: plan(this.#records, certificates), settings });
   }
 

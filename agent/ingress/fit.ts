@@ -1,5 +1,5 @@
 /** What a running worker can serve of a setup, although it cannot get new backends. Pure. */
-import { isAnswer, type Scheme, type Servers, type Setup } from './setup.js';
+import { backendIn, isAnswer, type Scheme, type Servers, type Setup } from './setup.js';
 
 export const needsBackends = (present: Setup, wanted: Setup): boolean =>
   [...wanted.backends.keys()].some((name) => !present.backends.has(name));
@@ -14,12 +14,13 @@ export function fit(wanted: Setup, present: Setup): Setup {
   const fitRoutes = (scheme: Scheme): Map<string, string> => {
     const routes = new Map<string, string>();
     for (const [key, destination] of wanted.routes[scheme]) {
-      const isPossible = present.backends.has(destination) || isAnswer(destination);
+      const isPossible = present.backends.has(backendIn(destination)) || isAnswer(destination);
       const chosen = isPossible ? destination : present.routes[scheme].get(key);
       if (chosen === undefined) continue;
       routes.set(key, chosen);
-      if (!isPossible)
-        successors.set(chosen, (successors.get(chosen) ?? destination) === destination ? destination : '');
+      if (isPossible) continue;
+      const [former, next] = [backendIn(chosen), backendIn(destination)];
+      successors.set(former, (successors.get(former) ?? next) === next ? next : '');
     }
     return routes;
   };

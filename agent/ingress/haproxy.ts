@@ -55,7 +55,14 @@ export class Haproxy implements LoadedProxy {
     this.#records = records;
     this.#events = events;
     this.#folder = new ProxyFolder(host.proxyDir);
-    this.#steering = new Steering({ ...host, records, folder: this.#folder, signal, onRound: () => this.#steered() });
+    this.#steering = new Steering({
+      ...host,
+      onRequests: events.onRequests,
+      records,
+      folder: this.#folder,
+      signal,
+      onRound: () => this.#steered(),
+    });
     this.#containers = new Containers(host, this.#folder, this.#steering, () => this.#lookAtContainers());
     this.#containerRounds = new Rounds(() => this.#keepContainers(), host.clock, signal);
     this.#backoff = new Backoff({ ...RETRY, random: host.random });

@@ -22,6 +22,9 @@ export const WORKER_SOCKET = 'worker.sock';
 /** The newest worker's too. Old workers pass their requests on there. */
 export const relayFile = (scheme: Scheme): string => `${scheme}.sock`;
 
+/** The agent listens there for the requests that workers log. */
+export const REQUESTS_SOCKET = 'requests.sock';
+
 /** The socket of a container's master is renamed when the container is told to stop. */
 export interface MasterSocket {
   number: number;

@@ -98,3 +98,15 @@ test('proxy plan: gRPC may be quiet for an hour under the name that older agents
     'backend web:80:http:turns',
   ]);
 });
+
+test('proxy plan: a route begins to log by commands, and keeps its backend', () => {
+  const withLog = (log: boolean): Setup =>
+    setupOf({
+      update_routes: [service('web', `a.test:80,tls=none,log=${log}`, `b.test,redirect=a.test,tls=none,log=${log}`)],
+    });
+  assert.ok(!needsBackends(withLog(false), withLog(true)));
+  assert.deepEqual(commands(withLog(false), withLog(true)), [
+    'set map /run/proxy/http.map a.test/ web:80:http:turns||web',
+    'set map /run/proxy/http.map b.test/ redirect|https://a.test|web',
+  ]);
+});

@@ -5,7 +5,7 @@ import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { Route } from '../../proto/types.js';
 import type { ProxyRecords } from './records.js';
-import { answer, backendName, serverName, type Servers, type Setup } from './setup.js';
+import { answer, backendName, logged, serverName, type Servers, type Setup } from './setup.js';
 import { weigh } from './weights.js';
 
 /** RFC 8555, section 8.3. */
@@ -42,9 +42,10 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
       const root = `${host}/`;
       if (!http.has(root)) http.set(root, isPlain ? answer('unknown') : overHttp);
       if (!https.has(root)) https.set(root, answer('unknown'));
-      http.set(`${host}${path}/`, overHttp);
+      const marked = (to: string): string => (route.log_requests ? logged(to, service.key) : to);
+      http.set(`${host}${path}/`, marked(overHttp));
       if (isPlain) continue;
-      https.set(`${host}${path}/`, destination);
+      https.set(`${host}${path}/`, marked(destination));
       http.set(`${host}${CHALLENGE_PATH}`, challenge);
     }
   }

@@ -1,4 +1,6 @@
 /** What the agent needs from the node's proxy. */
+import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
+import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
@@ -27,6 +29,11 @@ export interface ProxyEvents {
   onStatus: () => void;
   /** Called when they have changed. See the message OpenRequests. */
   onOpenRequests: (taskIds: readonly string[]) => void;
+  /** Called with the requests that the routes of a service have logged. Their timestamps only rise. */
+  onRequests: (
+    service: Pick<LogOrigin, 'service_id' | 'service_name' | 'stack'>,
+    lines: Pick<LogLine, 'timestamp' | 'data'>[],
+  ) => void;
 }
 
 export type CreateProxy = (events: ProxyEvents) => Proxy;

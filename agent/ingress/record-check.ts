@@ -22,6 +22,7 @@ export const thumbprintCheck = rule('a thumbprint in base64url', (text: string) 
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,
   name: anything,
+  stack: anything,
   routes: anything,
   sticky: anything,
   canary_percent: optional(whole(0, 100)),

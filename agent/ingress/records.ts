@@ -83,6 +83,10 @@ export class ProxyRecords {
   get targets(): ReadonlyMap<string, RouteTarget> {
     return this.#targets;
   }
+  /** Whether any route does. */
+  get logsRequests(): boolean {
+    return [...this.#services.values()].some(({ routes }) => routes.some((route) => route.log_requests));
+  }
   /** By host. */
   get certificates(): ReadonlyMap<string, Certificate> {
     return this.#certificates;

@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
-import { CERTIFICATES_FILE, inside, relayFile, routesFile, WORKER_SOCKET } from './paths.js';
+import { CERTIFICATES_FILE, inside, relayFile, REQUESTS_SOCKET, routesFile, WORKER_SOCKET } from './paths.js';
 import { CHALLENGE_PATH } from './plan.js';
+import { REPORT_BYTES_MAX, REPORT_FORMAT } from './request-line.js';
 import { ANSWERS, SCHEMES, type Answer, type Scheme, type Settings } from './setup.js';
 
 export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
@@ -21,6 +22,7 @@ export interface SettingsFile {
 
 export function settingsFile(settings: Settings): SettingsFile {
   const rest = [
+    ...(settings.logsRequests ? [section('ring requests', RING)] : []),
     section('defaults common', DEFAULTS),
     ...SCHEMES.flatMap((scheme) => [
       section(`frontend ${scheme}`, frontend(scheme, settings)),
@@ -74,6 +76,27 @@ const DEFAULTS = [
   'option idle-close-on-response',
 ];
 
+/** A worker never waits for its ring. If that is full, lines are lost. */
+const RING = [
+  'format raw',
+  `maxlen ${REPORT_BYTES_MAX}`,
+  `size ${limits.request_log_buffer_bytes}`,
+  'timeout connect 1s',
+  'timeout server 24d',
+  `server agent unix@${inside(REQUESTS_SOCKET)}`,
+];
+
+/** Broken connections have the level `info`, and so are left out. HAProxy builds no line for a silent request. */
+const logging = (condition = ''): string[] => [
+  `log ring@requests len ${REPORT_BYTES_MAX} local0 notice`,
+  `log-format "${REPORT_FORMAT}"`,
+  'acl logged var(txn.to),field(3,|) -m len gt 0',
+  'http-request set-log-level silent',
+  `http-request set-log-level notice if logged${condition}`,
+  `http-request set-var(txn.host) ${HOST} if logged`,
+  'http-request set-var(txn.method) method if logged',
+];
+
 /** The backends of services follow in the next file. */
 const forServices = ({ source }: Settings): string[] => [
   // Every node has the same gateway address, so a task's answer to that would stay on the task's node.
@@ -90,7 +113,7 @@ const HOST = 'req.fhdr(host),field(1,:/),lower,rtrim(.)';
 const UNLESS_FOUND = ' unless { var(txn.to) -m found }';
 
 function frontend(scheme: Scheme, settings: Settings): string[] {
-  const { hasIpv6, trustedNetworks } = settings;
+  const { hasIpv6, trustedNetworks, logsRequests } = settings;
   const tls = scheme === 'https' ? ` ssl crt-list ${inside(CERTIFICATES_FILE)} alpn h2,http/1.1` : '';
   return [
     `bind 0.0.0.0:${PORTS[scheme]}${tls}`,
@@ -99,6 +122,8 @@ function frontend(scheme: Scheme, settings: Settings): string[] {
     `http-request ${text(200, 'ok')} if { var(txn.path) -m str ${HEALTH_PATH} }`,
     ...(trustedNetworks.length > 0 ? behindBalancers(scheme, trustedNetworks) : forwarding(scheme)),
     ...routing(scheme, settings),
+    // The newest worker logs what is passed to it.
+    ...(logsRequests ? logging(` !{ var(${HANDED_OVER}) -m found }`) : []),
     `use_backend to_newest_${scheme} if { var(${HANDED_OVER}) -m found }`,
     ...TO_DESTINATION,
   ];
@@ -117,10 +142,12 @@ const fromOld = (scheme: Scheme, settings: Settings): string[] => [
   `bind unix@${inside(relayFile(scheme))} mode 666 accept-proxy`,
   'http-request set-var(txn.path) path',
   ...routing(scheme, settings),
+  ...(settings.logsRequests ? logging() : []),
   ...TO_DESTINATION,
 ];
 
-const TO_DESTINATION = ['use_backend %[var(txn.to),field(1,|)]', `default_backend ${'unknown' satisfies Answer}`];
+const BACKEND = 'var(txn.to),field(1,|)';
+const TO_DESTINATION = [`use_backend %[${BACKEND}]`, `default_backend ${'unknown' satisfies Answer}`];
 
 const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
   ...lookUp(scheme),
@@ -135,7 +162,7 @@ const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
 const CLIENT_TIMEOUTS = [
   '.if version_atleast(2.9)',
   `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,
-  'http-request set-timeout client var(txn.to),field(5,:) if { var(txn.to),field(5,:) -m int gt 0 }',
+  `http-request set-timeout client ${BACKEND},field(5,:) if { ${BACKEND},field(5,:) -m int gt 0 }`,
   '.endif',
 ];
 
@@ -177,7 +204,7 @@ function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] 
 
 /** A balancer that ends TLS itself would pass a redirect to a client that uses HTTPS already. */
 const AFTER_BALANCERS_TLS = [
-  `acl wants_tls var(txn.to) -m str ${(['to_https', 'uncertified'] satisfies Answer[]).join(' ')}`,
+  `acl wants_tls ${BACKEND} -m str ${(['to_https', 'uncertified'] satisfies Answer[]).join(' ')}`,
   'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',
   ...lookUp('https', UNLESS_FOUND),
 ];

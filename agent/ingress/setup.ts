@@ -15,8 +15,8 @@ export interface Setup {
   /** By name. Only a reload adds one. */
   backends: ReadonlyMap<string, Servers>;
   /**
-   * From "host/path/" to the name of a backend, or to an answer of the proxy itself. The final slash keeps "/api" from
-   * matching "/apix".
+   * From "host/path/" to a destination: the name of a backend, or an answer of the proxy itself. The final slash keeps
+   * "/api" from matching "/apix".
    */
   routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
 }
@@ -27,6 +27,8 @@ export interface Settings {
   source: string;
   trustedNetworks: readonly string[];
   hasIpv6: boolean;
+  /** Whether any route does. */
+  logsRequests: boolean;
 }
 
 /** The proxy's own answers. In a route, `redirect` and `challenge` are followed by "|" and an argument. */
@@ -34,7 +36,14 @@ export const ANSWERS = ['unknown', 'uncertified', 'to_https', 'redirect', 'chall
 export type Answer = (typeof ANSWERS)[number];
 
 export const answer = (kind: Answer, argument?: string): string => (argument ? `${kind}|${argument}` : kind);
-export const isAnswer = (destination: string): boolean => ANSWERS.some((kind) => kind === destination.split('|')[0]);
+export const isAnswer = (destination: string): boolean => ANSWERS.some((kind) => kind === backendIn(destination));
+export const backendIn = (destination: string): string => destination.split('|')[0] ?? '';
+
+/** A third field names the service under which requests are logged. It is no part of a backend, which must drain. */
+export function logged(destination: string, serviceId: string): string {
+  const [backend, argument = ''] = destination.split('|');
+  return [backend, argument, serviceId].join('|');
+}
 
 type Protocol = Route['protocol'];
 

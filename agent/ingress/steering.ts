@@ -13,8 +13,10 @@ import type { Processes } from './containers.js';
 import { fallbackPem } from './fallback-certificate.js';
 import type { ProxyFolder } from './folder.js';
 import { WORKER_SOCKET } from './paths.js';
+import type { ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
 import { RequestCounts } from './request-counts.js';
+import { RequestLog } from './request-log.js';
 import { Rounds } from './rounds.js';
 import { whileConnected } from './socket.js';
 import { Workers } from './workers.js';
@@ -26,6 +28,7 @@ const LOOK_EVERY: Millis = 1_000;
 export interface SteeringOptions {
   records: ProxyRecords;
   folder: ProxyFolder;
+  onRequests: ProxyEvents['onRequests'];
   /** Called when anything that the getters return may have changed. */
   onRound: () => void;
   signal: AbortSignal;
@@ -39,6 +42,7 @@ export class Steering implements Processes {
   readonly #workers: Workers;
   readonly #configuration: Configuration;
   readonly #counts: RequestCounts;
+  readonly #requestLog: RequestLog;
   readonly #rounds: Rounds;
   /** Samples must not pile up behind a worker that hangs. */
   readonly #counting = new SingleFlight(() => this.#turns.take(() => this.#count()));
@@ -52,6 +56,7 @@ export class Steering implements Processes {
     this.#workers = new Workers(folder, options);
     this.#configuration = new Configuration(records, folder, this.#workers, clock);
     this.#counts = new RequestCounts(records, clock.monotonic());
+    this.#requestLog = new RequestLog(options);
     this.#rounds = new Rounds(() => this.#turns.take(() => this.#round()), clock, signal);
   }
 
@@ -63,7 +68,7 @@ export class Steering implements Processes {
     return this.#isLoading && this.#workers.all.length === 0;
   }
   get problems(): string[] {
-    return [this.#failure, ...this.#configuration.problems];
+    return [this.#failure, ...this.#configuration.problems, this.#requestLog.problem];
   }
 
   /** Resolves when all workers have what they can take of the records. A reload may follow. */
@@ -130,6 +135,7 @@ export class Steering implements Processes {
     const { records, clock, onRound } = this.#options;
     let pause: Millis | undefined = LOOK_EVERY;
     try {
+      await this.#requestLog.follow();
       await this.#look();
       // Without a record, the workers end with the setup that they have.
       if (!records.proxy) pause = undefined;

@@ -10,8 +10,9 @@ import { replaceBy, without, type Edit, type Missed } from './edit.js';
 export const routeEdit: Edit = {
   name: 'route',
   takes: 'host[:port][/path]',
-  says: 'Serve the tasks by HTTPS on every node. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=',
-  addSays: 'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=',
+  says: 'Serve the tasks by HTTPS on every node. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=',
+  addSays:
+    'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=',
   rmTakes: 'host[/path]',
   rmSays: 'Remove a route',
   add: ({ spec }, values) => {

@@ -80,7 +80,8 @@ export class HostNetworks {
   }
 }
 
-export const nodeIdOf = (host: string): string => `node-${host}`;
+/** Like a real id, it has only letters and digits. The proxy knows its containers by that. */
+export const nodeIdOf = (host: string): string => `node${host}`;
 
 /** The data that a manager would store for a few hosts and send to each of them. */
 export class Cluster {

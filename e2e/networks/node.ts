@@ -41,6 +41,9 @@ export type Request =
   /** Answers with a ProxyState. */
   | { do: 'proxy' }
   | { do: 'sample' }
+  | { do: 'pid' }
+  /** Answers with the logged requests since the last time, each after the name of its service. */
+  | { do: 'requests' }
   | { do: 'close' }
   | { do: 'remove-all' };
 
@@ -73,9 +76,15 @@ const networks = new Networks({
   log,
 });
 let open: readonly string[] = [];
+const logged: string[] = [];
 const proxy = new ProxyOnDemand(
   { nodeId, proxyDir: '/run/proxy', engine, commands, clock, random, log },
-  { onStatus: () => undefined, onOpenRequests: (taskIds) => (open = taskIds) },
+  {
+    onStatus: () => undefined,
+    onOpenRequests: (taskIds) => (open = taskIds),
+    onRequests: ({ service_name }, lines) =>
+      logged.push(...lines.map(({ data }) => `${service_name} ${data.toString()}`)),
+  },
 );
 const runners = new Map<string, TaskRunner>();
 const info = await engine.info();
@@ -121,6 +130,10 @@ async function answer(request: Request): Promise<unknown> {
       return { status: proxy.status, open } satisfies ProxyState;
     case 'sample':
       return proxy.sample();
+    case 'pid':
+      return process.pid;
+    case 'requests':
+      return logged.splice(0);
     case 'facts':
       return networks.facts();
     case 'check':

@@ -184,7 +184,9 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     const newest = (await it.workers()).at(-1);
     for (const name of names) it.tasks(name, 'b');
     await it.tellUntil('https://many999.test/');
-    assert.deepEqual([await visitor.certificate('many59.test'), await it.problem()], ['many', '']);
+    // Certificates are installed a few at a time, after the routes.
+    await until('it has the last certificate', async () => (await visitor.certificate('many59.test')) === 'many');
+    assert.equal(await it.problem(), '');
     assert.equal((await it.workers()).at(-1), newest);
     for (const name of names) {
       it.tasks(name);

@@ -4,6 +4,7 @@ import { haproxyImage, type HaproxyRelease } from '../images/haproxy.js';
 import { available } from '../scenarios/available.js';
 import { changeTests } from './changes.js';
 import { limitTests } from './limits.js';
+import { logTests } from './request-log.js';
 import { requestTests } from './requests.js';
 import { ProxyStage } from './stage.js';
 
@@ -15,5 +16,6 @@ export async function proxySuite(t: TestContext, release: HaproxyRelease): Promi
   t.after(() => it.down());
   await requestTests(t, it);
   await limitTests(t, it, { hasClientTimeouts: release !== 'bookworm' });
+  await logTests(t, it);
   await changeTests(t, it);
 }

@@ -14,6 +14,10 @@ export const routes = {
   route_header_bytes: 32 * 1024,
   /** The number of such headers. */
   route_headers: 200,
+  /** Bytes of a path that the request log keeps. */
+  request_log_path_bytes_max: 1024,
+  /** Bytes of logged requests that a proxy holds while swarmd is busy or away: about 10,000 requests. */
+  request_log_buffer_bytes: 2 * 1024 * 1024,
   /** Milliseconds that an ACME authority has for one answer. */
   acme_request_ms: 60_000,
   /** Bytes of one such answer. */

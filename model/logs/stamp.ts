@@ -18,3 +18,10 @@ export function stampOf(time: string): Stamp | undefined {
   const fraction = /\.(\d+)/.exec(time)?.[1] ?? '';
   return `${rfc3339(at).slice(0, -4)}${fraction.padEnd(9, '0').slice(0, 9)}Z`;
 }
+
+/** Returns the stamp one nanosecond later. */
+export function stampAfter(stamp: Stamp): Stamp {
+  const nanos = Number(stamp.slice(20, 29)) + 1;
+  if (nanos === 1e9) return stampAt(parseTime(`${stamp.slice(0, 19)}Z`) + 1_000);
+  return `${stamp.slice(0, 20)}${String(nanos).padStart(9, '0')}Z`;
+}

@@ -24,6 +24,9 @@ test('routes: the ways to write one have one normal form', () => {
     'a.example:80,timeout=600s': 'a.example:80,timeout=10m',
     'a.example:80,timeout=24h': 'a.example:80,timeout=24h',
     'a.example:80,timeout=1.5m': 'a.example:80,timeout=1m30s',
+    'a.example:80, log=Yes': 'a.example:80,log=true',
+    'a.example:80,log=false': 'a.example:80',
+    'a.example:80,log=': 'a.example:80',
   };
   for (const [written, normal] of Object.entries(cases)) assert.equal(formatRoute(parseRoute(written)), normal);
 });
@@ -125,4 +128,9 @@ test('routes: a redirect is followed as the proxy would', () => {
   assert.match(loopOf('*.lan,redirect=www.lan') ?? '', /circle/);
   for (const fine of ['a,redirect=a/app a:1/app', '*.lan,redirect=www.lan www.lan:1', 'a,redirect=a:8443'])
     assert.equal(loopOf(fine), undefined, fine);
+});
+
+test('routes: the option "log" is true or false', () => {
+  assert.throws(() => parseRoute('a.example:80,log=errors'), /"log" is true or false/);
+  assert.throws(() => parseRoute('a.example:80,log'), /write "log=true"/);
 });

@@ -22,9 +22,12 @@ export interface WrittenRoute {
   certificate?: string;
   tls?: string;
   timeout?: string;
+  log?: string | boolean;
 }
 
-const KEYS = ['host', 'path', 'port', 'protocol', 'redirect', 'certificate', 'tls', 'timeout'];
+const KEYS = ['host', 'path', 'port', 'protocol', 'redirect', 'certificate', 'tls', 'timeout', 'log'];
+/** As in stack files. */
+const [YES, NO] = [/^(true|y|yes|on)$/i, /^(false|n|no|off)$/i];
 const SHOWN_BYTES_MAX = 300;
 
 export const invalidRoute = (route: string, why: string): SwarmError =>
@@ -48,8 +51,7 @@ export function splitRoute(text: string): WrittenRoute {
   const fields = new Map<string, string>();
   for (const [at, part] of text.split(',').entries()) {
     const [, key = 'host', value = ''] = /^(?:([a-z]+)\s*=)?(.*)$/s.exec(part.trim()) ?? [];
-    if (at > 0 && !part.includes('='))
-      throw invalidRoute(text, 'a comma begins an option, such as tls=internal. Write each host as a route of its own');
+    if (at > 0 && !part.includes('=')) throw invalidRoute(text, whyNoOption(part.trim()));
     if (!KEYS.includes(key))
       throw invalidRoute(text, `unknown option "${key}"${suggestion(key, KEYS) || `: use one of ${KEYS.join(', ')}`}`);
     if (fields.has(key)) throw invalidRoute(text, `"${key}" is given twice`);
@@ -61,6 +63,11 @@ export function splitRoute(text: string): WrittenRoute {
   if (port !== undefined && !/^\d+$/.test(port)) throw invalidRoute(text, `"${port}" is not a port`);
   return { host, ...(port !== undefined && { port: Number(port) }), ...rest };
 }
+
+const whyNoOption = (part: string): string =>
+  part === 'log'
+    ? 'write "log=true"'
+    : 'a comma begins an option, such as tls=internal. Write each host as a route of its own';
 
 /** The port may also follow the path. */
 const ADDRESS = /^(?:(?<scheme>https?):\/\/)?(?<host>[^:/]*)(?::(?<port>\d+))?(?<path>\/[^:]*)?(?::(?<late>\d+))?$/i;
@@ -84,6 +91,8 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
   const inAddress = only('port', address.port, address.late);
   const port = only('port', inAddress === undefined ? undefined : Number(inAddress), written.port);
   const { certificate = '', redirect, timeout } = written;
+  const log = String(written.log ?? false);
+  if (!YES.test(log) && !NO.test(log)) refuse('"log" is true or false');
   const tls = word('tls', TLS_WORDS) ?? usualTls(host, certificate);
   if (address.scheme && (address.scheme.toLowerCase() === 'http') !== (tls === 'none'))
     refuse(`leave out "${address.scheme}://". A route is served by HTTPS, unless "tls" is none`);
@@ -93,6 +102,7 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
     port: port ?? 0,
     redirect: redirect === undefined ? '' : normalRedirect(redirect),
     idle_timeout: parseDuration(timeout ?? '') ?? 0,
+    log_requests: YES.test(log),
   };
   const isOpen = port === undefined && redirect === undefined;
   const why =
@@ -130,7 +140,8 @@ function normalRedirect(text: string): string {
 }
 
 /** Returns the short form, without what goes without saying. */
-export function formatRoute({ host, port, path, protocol, redirect, tls, secret_name, idle_timeout }: Route): string {
+export function formatRoute(route: Route): string {
+  const { host, port, path, protocol, redirect, tls, secret_name, idle_timeout, log_requests } = route;
   return [
     `${host}${port === 0 ? '' : `:${port}`}${path}`,
     ...(protocol === 'http' ? [] : [`protocol=${protocol}`]),
@@ -138,5 +149,6 @@ export function formatRoute({ host, port, path, protocol, redirect, tls, secret_
     ...(secret_name === '' ? [] : [`certificate=${secret_name}`]),
     ...(tls === usualTls(host, secret_name) ? [] : [`tls=${tls}`]),
     ...(idle_timeout === 0 ? [] : [`timeout=${formatDuration(idle_timeout).replace(/(?<=[hm])(0[ms])+$/, '')}`]),
+    ...(log_requests ? ['log=true'] : []),
   ].join(',');
 }

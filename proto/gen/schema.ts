@@ -2360,6 +2360,10 @@ export const schema: object = {
         "idle_timeout": {
          "type": "int64",
          "id": 10
+        },
+        "log_requests": {
+         "type": "bool",
+         "id": 11
         }
        },
        "nested": {
@@ -2734,6 +2738,10 @@ export const schema: object = {
          "options": {
           "proto3_optional": true
          }
+        },
+        "stack": {
+         "type": "string",
+         "id": 6
         }
        }
       },

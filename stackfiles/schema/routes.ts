@@ -3,7 +3,7 @@ import { messageOf } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_WORDS } from '../../model/route/check.js';
 import { routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
 import { either, listOf, scalar } from './form.js';
-import { accepting, field, invalid, list, missing, oneOf, placed, record, required } from './read.js';
+import { accepting, field, flag, invalid, list, missing, oneOf, placed, record, required } from './read.js';
 import { text, whole, withZero, wrong, type Reader } from './read.js';
 
 const keys = record({
@@ -21,6 +21,7 @@ const keys = record({
     text,
     'How long a request or a WebSocket may be quiet, such as `15m`. Default: 5 minutes for an answer, and an hour for WebSockets and `h2c`.',
   ),
+  log: field(flag, 'Keeps a line for each request, without its query, with the logs of the service. Default: false.'),
 });
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');

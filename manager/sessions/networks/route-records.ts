@@ -1,4 +1,5 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
+import { STACK_LABEL } from '../../../model/labels.js';
 import { formerSite, siteInSecret } from '../../../model/route/former-certificate.js';
 import { routesAt } from '../../../model/route/hosts.js';
 import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
@@ -20,11 +21,12 @@ export function proxyRecord(view: StoreView): ProjectedRecord {
 }
 
 export function routeRecords(service: Service): ProjectedRecord[] {
-  const { name, routes, sticky } = service.spec;
+  const { name, labels, routes, sticky } = service.spec;
   if (routes.length === 0) return [];
   const percent = canaryPercent(service);
   const share = percent === undefined ? {} : { canary_percent: percent };
-  return [{ group: PROXY, kind: 'routes', value: { key: service.id, name, routes, sticky, ...share } }];
+  const stack = routes.some((route) => route.log_requests) ? (labels[STACK_LABEL] ?? '') : '';
+  return [{ group: PROXY, kind: 'routes', value: { key: service.id, name, stack, routes, sticky, ...share } }];
 }
 
 export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {

@@ -49,6 +49,7 @@ export interface RouteInput {
   'secret_name'?: (string);
   'from_label'?: (boolean);
   'idle_timeout'?: (number | string | Long);
+  'log_requests'?: (boolean);
 }
 
 export interface Route {
@@ -62,4 +63,5 @@ export interface Route {
   'secret_name': (string);
   'from_label': (boolean);
   'idle_timeout': (number);
+  'log_requests': (boolean);
 }

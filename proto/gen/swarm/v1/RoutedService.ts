@@ -8,6 +8,7 @@ export interface RoutedServiceInput {
   'routes'?: (_swarm_v1_RouteInput)[];
   'sticky'?: (boolean);
   'canary_percent'?: (number);
+  'stack'?: (string);
   '_canary_percent'?: "canary_percent";
 }
 
@@ -17,4 +18,5 @@ export interface RoutedService {
   'routes': (_swarm_v1_Route)[];
   'sticky': (boolean);
   'canary_percent'?: (number);
+  'stack': (string);
 }

@@ -1,0 +1,110 @@
+/**
+ * Takes the requests that HAProxy's workers report, and passes them on to be kept. It listens only while a route logs.
+ *
+ * Never: makes a request wait. Workers hold their reports in a ring, and drop what does not fit.
+ */
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { chmod, rm } from 'node:fs/promises';
+import { createServer, type Server, type Socket } from 'node:net';
+import { dirname } from 'node:path';
+import { nextTurn, type Millis } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
+import type { Log } from '../../lib/log.js';
+import { FIRST_STAMP, stampAfter, stampAt, type Stamp } from '../../model/logs/stamp.js';
+import type { ProxyFolder } from './folder.js';
+import { REQUESTS_SOCKET } from './paths.js';
+import type { ProxyEvents } from './proxy.js';
+import type { ProxyRecords } from './records.js';
+import { readRequest, REPORT_BYTES_MAX, type LoggedRequest } from './request-line.js';
+
+const DISORDER_MAX: Millis = 5_000;
+
+export interface RequestLogOptions {
+  records: Pick<ProxyRecords, 'version' | 'services' | 'logsRequests'>;
+  folder: Pick<ProxyFolder, 'pathOf'>;
+  onRequests: ProxyEvents['onRequests'];
+  signal: AbortSignal;
+  log: Log;
+}
+
+export class RequestLog {
+  readonly #options: RequestLogOptions;
+  readonly #connections = new Set<Socket>();
+  #server: Server | undefined;
+  #wanted = { version: -1, isOn: false };
+  #problem = '';
+  #last = FIRST_STAMP;
+
+  constructor(options: RequestLogOptions) {
+    this.#options = options;
+    options.signal.addEventListener('abort', () => this.#close());
+  }
+
+  /** "": none. */
+  get problem(): string {
+    return this.#problem;
+  }
+
+  /** Starts or stops listening, as the records and the folder allow. Never rejects. Calls must not overlap. */
+  async follow(): Promise<void> {
+    const { records, folder, signal } = this.#options;
+    if (this.#wanted.version !== records.version)
+      this.#wanted = { version: records.version, isOn: records.logsRequests };
+    this.#problem = '';
+    if (!this.#wanted.isOn) return this.#close();
+    const path = folder.pathOf(REQUESTS_SOCKET);
+    if ((this.#server && existsSync(path)) || !existsSync(dirname(path))) return;
+    this.#close();
+    try {
+      await rm(path, { force: true });
+      this.#server = createServer((socket) => void this.#read(socket)).listen(path);
+      await once(this.#server, 'listening');
+      await chmod(path, 0o666); // for the workers. No user of the host can enter the folder
+    } catch (error) {
+      this.#problem = `requests cannot be logged: ${messageOf(error)}`;
+    }
+    if (this.#problem !== '' || signal.aborted) this.#close();
+  }
+
+  async #read(socket: Socket): Promise<void> {
+    this.#connections.add(socket);
+    let rest = '';
+    try {
+      for await (const chunk of socket.setEncoding('latin1')) {
+        const reports = `${rest}${String(chunk)}`.split('\n');
+        rest = reports.pop()?.slice(0, REPORT_BYTES_MAX) ?? '';
+        this.#keep(reports.flatMap((report) => readRequest(report) ?? []));
+        await nextTurn(); // a flood leaves the other work its turns
+      }
+    } catch (error) {
+      this.#options.log.debug({ err: messageOf(error) }, 'a request log of the proxy has ended');
+    } finally {
+      this.#connections.delete(socket);
+    }
+  }
+
+  #keep(requests: readonly LoggedRequest[]): void {
+    const { records, onRequests } = this.#options;
+    for (const [serviceId, own] of groupBy(requests, (request) => request.serviceId)) {
+      const service = records.services.get(serviceId);
+      if (!service) continue;
+      const lines = own.map(({ at, text }) => ({ timestamp: this.#stampFor(at), data: Buffer.from(text) }));
+      onRequests({ service_id: serviceId, service_name: service.name, stack: service.stack }, lines);
+    }
+  }
+
+  /** Readers continue after the last time that they have. But HAProxy's threads report in any order. */
+  #stampFor(at: Millis): Stamp {
+    const stamp = stampAt(at);
+    const isClockSetBack = stampAt(at + DISORDER_MAX) < this.#last;
+    return (this.#last = stamp > this.#last || isClockSetBack ? stamp : stampAfter(this.#last));
+  }
+
+  #close(): void {
+    this.#server?.close();
+    this.#server = undefined;
+    for (const socket of this.#connections) socket.destroy();
+  }
+}
