@@ -13,10 +13,13 @@ export interface ManagerDisk {
   raftLog(): LogStorage;
   /** `onLost` is called when the content is gone. */
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
+  /** For the layers of images. It is made when the first arrives. */
+  layersFolder: string;
 }
 
 /** Sealed LevelDBs in one folder, so that the histories are removed together with the raft log. */
 export const levelDisk = (options: { dir: string; cipher: Cipher; clock: Clock; log: Log }): ManagerDisk => ({
   raftLog: () => new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher }),
   history: (name, onLost) => new SealedDb({ ...options, dir: join(options.dir, name), onLost }),
+  layersFolder: join(options.dir, 'layers'),
 });

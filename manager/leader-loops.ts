@@ -20,6 +20,7 @@ import { TakenOver } from './dispatcher/taken-over.js';
 import type { Foundation } from './foundation.js';
 import { ImageDistributor } from './images/distributor.js';
 import { imageEngines } from './images/engines.js';
+import type { LayerSupply } from './images/supply.js';
 import type { LoopOptions } from './keyed-loop.js';
 import type { LeaderTerm } from './leadership.js';
 import { MembersLoop } from './members/members-loop.js';
@@ -37,6 +38,7 @@ interface Parts {
   asLeader: LoopOptions;
   term: LeaderTerm;
   callNode: CallNode;
+  supply: LayerSupply;
   contact: Contact;
   seen: Sightings;
   backup: () => Promise<Pieces>;
@@ -45,7 +47,7 @@ interface Parts {
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, contact, seen, backup } = parts;
+  const { foundation, agents, asLeader, term, callNode, supply, contact, seen, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
@@ -55,7 +57,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     ...decidingLoops({ ...asLeader, answers: recentUse.requests }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
-    new ImageDistributor({ ...asLeader, engines: imageEngines(dial, (load) => agents.visits.noteLoad(load)) }),
+    new ImageDistributor({ ...asLeader, engines: imageEngines(supply, (load) => agents.visits.noteLoad(load)) }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),

@@ -30,6 +30,9 @@ import { controlHandlers } from './control/grpc.js';
 import { LeaderLink } from './control/leader-link.js';
 import { checkReadable } from './features/levels.js';
 import { openFoundation, type Foundation } from './foundation.js';
+import { LayerStore } from './images/layer-store.js';
+import { LayerSupply } from './images/supply.js';
+import { LayerUploads } from './images/uploads.js';
 import { leaderLoops } from './leader-loops.js';
 import { Leadership, LeaderTerm, WRITES_FIRST } from './leadership.js';
 import { MergedLogs } from './logs/merged-logs.js';
@@ -76,6 +79,7 @@ export class Manager {
   readonly #autolock: Autolock;
   readonly #noLeader: NoLeaderAlert;
   readonly #contact: Contact;
+  readonly #layers: LayerStore;
   readonly #logs: MergedLogs;
   readonly #leaderLink: LeaderLink;
   #unwatch: Cancel = () => undefined;
@@ -120,7 +124,10 @@ export class Manager {
     const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
     const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();
-    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, contact, seen, backup });
+    const layers = new LayerStore({ folder: disk.layersFolder, clock, log });
+    const supply = new LayerSupply({ layers, dial, callNode, nodeId: identity.current.nodeId, log });
+    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, supply, contact, seen, backup });
+    this.#layers = layers;
     this.#contact = contact;
     this.#options = options;
     this.#foundation = foundation;
@@ -137,6 +144,7 @@ export class Manager {
     this.api = clusterApi({
       ...{ ...ca, registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
+      uploads: new LayerUploads({ supply, holders: () => this.api.holders, clock }),
       leaderLink: this.#leaderLink,
       timeline: timeline.stream(barrier),
       getUsage: usage.getUsage,
@@ -204,6 +212,7 @@ export class Manager {
     await this.#handOver();
     await this.#leadership.stop();
     this.#logs.close();
+    this.#layers.stop();
     this.#agents.close();
     await raftTransport.close();
     await server.close({ graceMs: CLOSE_GRACE_MS });
@@ -223,6 +232,7 @@ export class Manager {
     this.#autolock.start();
     this.#noLeader.start();
     this.#contact.start();
+    this.#layers.start();
     void this.usage.catchUp();
     this.#followCluster();
     group.onLeadership((leading) => this.#leadership.set(leading));

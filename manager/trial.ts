@@ -71,6 +71,7 @@ export async function startTrialManager({
     timeline: unavailable,
     getUsage: unavailable,
     callNode: unavailable,
+    uploads: { missing: unavailable, receive: unavailable, load: unavailable },
     visits: { announce: unavailable, onAuditEvent: unavailable, noteLoad: unavailable },
     questions: { verifyNetworks: unavailable, findListeners: unavailable },
   });

@@ -34,6 +34,7 @@ import type {
   Task,
   Volume,
 } from '../proto/types.js';
+import type { LayersLoad, LayersQuestion, NodeLoaded } from './image/layers.js';
 
 export interface Call {
   caller: Caller;
@@ -103,6 +104,15 @@ export interface TaskContainers {
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
   /** Adds it to the timeline, in the background. */
   noteLoad(load: ImageLoad): void;
+}
+
+/** A manager's side of image/layers.ts. All methods throw STACK_REFUSED and UNCONFINED for the name of an image. */
+export interface ImageUploads {
+  missing(question: LayersQuestion, call: Call): Promise<string[]>;
+  /** Throws LAYER_NOT_AS_NAMED, ARCHIVE_UNREADABLE, LAYERS_NO_ROOM. */
+  receive(layer: { image: string; id: string }, gzipped: AsyncIterable<Buffer>, call: Call): Promise<void>;
+  /** Throws LAYER_MISSING, IMAGE_NOT_AS_NAMED or ARCHIVE_UNREADABLE before any node gets the image. */
+  load(load: LayersLoad, call: Call, onNode: (end: NodeLoaded) => void): Promise<void>;
 }
 
 /** Who has access, for the servers that identify their own clients. */
@@ -191,6 +201,7 @@ export type ClusterMethods = {
 export interface ClusterApi extends ClusterMethods {
   containers: TaskContainers;
   holders: Holders;
+  uploads: ImageUploads;
 }
 
 /** Any method, for code that treats all calls alike. Only a stream has a sink. */

@@ -25,6 +25,7 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
       'narrow-path',
       'repairs',
       'images.e2e',
+      'layer-protocol',
     ],
   },
   {

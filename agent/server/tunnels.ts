@@ -15,6 +15,7 @@ import { DriverOptions } from '../volumes/driver-options.js';
 import { Staging } from '../volumes/staging.js';
 import { surveyCalls } from '../volumes/survey.js';
 import { CallServer } from './calls.js';
+import { layerCalls } from './held-layers.js';
 import { NodeServer } from './node-server.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { Volumes } from '../volumes/volumes.js';
@@ -69,6 +70,7 @@ export class NodeTunnels {
       ...this.#sender.calls,
       ...receiverCalls(this.#staging, work.engine, options.clock),
       ...imageCalls(this.#engine.client, options.pullImage),
+      ...layerCalls(this.#engine.client),
       ...this.#backups.calls,
     };
     const calls = new CallServer(handlers, options);

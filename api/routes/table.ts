@@ -3,6 +3,7 @@ import type { Route } from '../exchange.js';
 import { createContainer, locateContainers, startContainer } from './containers.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
 import { streamEvents } from './events.js';
+import * as layers from './layers.js';
 import { serviceLogs, taskLogs } from './logs.js';
 import * as networks from './networks.js';
 import * as nodes from './nodes.js';
@@ -30,6 +31,10 @@ const ROWS: readonly Row[] = [
   ['POST', '/swarm/update', swarm.updateSwarm],
   ['GET', '/swarm/unlockkey', swarm.unlockKey],
   ['POST', '/swarm/unlock', swarm.unlockSwarm],
+
+  ['POST', '/swarm/layers/missing', layers.missingLayers],
+  ['PUT', '/swarm/layers/{id}', layers.receiveLayer],
+  ['POST', '/swarm/layers/load', layers.loadLayers],
 
   ['GET', '/nodes', nodes.listNodes],
   ['GET', '/nodes/{id}', nodes.inspectNode],

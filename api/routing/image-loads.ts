@@ -3,10 +3,12 @@ import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import type { SavedImage } from '../../engine/images/archive.js';
 import { confineArchive } from '../../engine/images/confined-archive.js';
-import { contentReader, provenDigests, type ContentPart } from '../../engine/images/content-digest.js';
+import { contentReader, layersIn, provenDigests, type ContentPart } from '../../engine/images/content-digest.js';
+import { provingReader } from '../../engine/images/layer-digests.js';
 import { watchedArchive } from '../../engine/images/watched-archive.js';
 import type { EngineProxy } from '../../engine/proxy/proxy.js';
 import { pass } from '../../engine/proxy/translated.js';
+import { swarmError } from '../../lib/errors.js';
 import type { Holders } from '../../model/cluster-api.js';
 import { checkBuiltName } from '../../model/image/built.js';
 import type { Holder } from '../../proto/rpc/caller.js';
@@ -65,12 +67,20 @@ export async function confinedLoad(
 function checked(archive: Readable, { asked, record }: Load, isTrusted: boolean): Readable {
   const variants = asked.target.query.get('variants');
   const accept = (images: SavedImage<ContentPart>[]): void => {
-    for (const image of images)
+    for (const image of images) {
+      if (!isTrusted) checkLayersSent(image);
       for (const name of image.names)
         checkBuiltName(name, { digests: () => provenDigests(image), variants, isTrusted });
+    }
     record(namesOf(images));
   };
-  return watchedArchive(archive, { read: contentReader(), accept, isLenient: isTrusted });
+  return watchedArchive(archive, { read: isTrusted ? contentReader() : provingReader(), accept, isLenient: isTrusted });
+}
+
+/** An engine that has a layer does not read its file. So any file would do to get the layer of another stack. */
+function checkLayersSent({ names, config, layers }: SavedImage<ContentPart>): void {
+  if (layersIn(config.text ?? '')?.some((_, index) => layers[index]?.bytes === undefined))
+    throw swarmError('LAYER_UNCHECKED', { image: names[0] ?? '' });
 }
 
 const namesOf = (images: readonly SavedImage<unknown>[]): string[] => images.flatMap(({ names }) => names);

@@ -63,6 +63,10 @@ export function buildsOf({ Os, Architecture, Variant, RootFS, Manifests }: Inspe
   return listed.length > 0 ? listed : [{ platform: shown, isDefault: true, isPacked: false }];
 }
 
+/** Whether the engine has the image's name, but not all of its layers. Only one with containerd accepts that. */
+export const isIncomplete = ({ Manifests }: InspectedImage): boolean =>
+  Manifests?.length ? !Manifests.some(({ Available }) => Available) : false;
+
 /** The answer may come from a worker, which can send anything. */
 function platformOf({ os, architecture, variant }: Partial<Record<keyof ImagePlatform, unknown>>): ImagePlatform {
   const word = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -3,11 +3,9 @@
  * Engines take names from manifest.json, index.json or repositories, and each parses them in its own way. So nothing of
  * these is passed on: the engine gets layers and configurations as plain files, and last a manifest of our own.
  */
-import { PassThrough, type Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
-import { pack, type Pack } from 'tar-stream';
+import type { Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
-import type { TarEntry } from '../archives/tar-entries.js';
+import { textFile, writeTar } from '../archives/write-tar.js';
 import { MANIFEST, readImageArchive } from './archive.js';
 
 /**
@@ -29,38 +27,14 @@ export const renameArchive = (archive: Readable, name: string): Readable => rewr
 /** Returns the names of an image in the new archive, from those in the old one. */
 type Naming = (names: string[]) => string[];
 
-function rewritten(archive: Readable, naming: Naming): Readable {
-  const packing = pack();
-  const result = packing.pipe(new PassThrough()); // it breaks on an error, while `packing` only closes
-  result.once('close', () => packing.destroy());
-  rewrite(archive, packing, naming).catch((error: Error) => result.destroy(error));
-  return result;
-}
-
-async function rewrite(archive: Readable, packing: Pack, naming: Naming): Promise<void> {
-  const pieces = archive.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
-  const images = await readImageArchive(pieces, (file) => copy(file, packing));
-  const manifest = images.map(({ names, config, layers }) => ({
-    Config: config,
-    RepoTags: naming(names),
-    Layers: layers,
-  }));
-  packing.entry({ name: MANIFEST, mtime: NO_TIME }, JSON.stringify(manifest));
-  packing.finalize();
-}
-
-const NO_TIME = new Date(0);
-/** tar-stream would cut a larger size down to this one, and the engine would take the rest of the file for headers. */
-const PLAIN_SIZE_MAX = 0o77777777777;
-
-/** Resolves to the file's name. */
-async function copy({ name, size, content }: TarEntry, packing: Pack): Promise<string> {
-  const header = { name, size, mtime: NO_TIME, pax: size > PLAIN_SIZE_MAX ? { size: String(size) } : undefined };
-  await new Promise<void>((resolve, reject) => {
-    const writing = packing.entry(header, (error) => {
-      if (!error) resolve(); // otherwise the pipeline has the cause
-    });
-    pipeline(content, writing).catch(reject);
+const rewritten = (archive: Readable, naming: Naming): Readable =>
+  writeTar(async (add) => {
+    const pieces = archive.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+    const images = await readImageArchive(pieces, (file) => add(file).then(() => file.name));
+    const manifest = images.map(({ names, config, layers }) => ({
+      Config: config,
+      RepoTags: naming(names),
+      Layers: layers,
+    }));
+    await add(textFile(MANIFEST, JSON.stringify(manifest)));
   });
-  return name;
-}

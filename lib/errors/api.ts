@@ -15,6 +15,13 @@ export const api = {
     'the name {image} does not stand for the content of this image. Send it with "swarm stack deploy --build", of 0.10.0 or later',
     'INVALID_ARGUMENT',
   ),
+  LAYER_NOT_AS_NAMED: row('what has arrived as the layer {layer} has the digest {found}: send it again', 'INVALID_ARGUMENT'),
+  LAYER_MISSING: row('the manager does not have the layer {layer} for this stack: send it first', 'FAILED_PRECONDITION'),
+  LAYER_UNCHECKED: row(
+    'a layer of {image} is neither a tar file nor in gzip, so its digest cannot be checked. Build on an image without zstd, or let an administrator deploy',
+    'PERMISSION_DENIED',
+  ),
+  LAYERS_NO_ROOM: row("the manager's disk has no room for more layers: send the whole image", 'RESOURCE_EXHAUSTED'),
   VERSION_REFUSED: row('client version {asked} is too {how}', 'INVALID_ARGUMENT'),
   WEB_PAGE_REFUSED: row(
     'web pages of other sites cannot use this API: the request comes from {origin}',

@@ -34,8 +34,29 @@ export const images = {
   image_manifest_bytes_max: 1024 * 1024,
   /** Bytes of the extended headers of one entry in a tar file. Engines allow as many. */
   tar_header_bytes_max: 1024 * 1024,
-  /** Images that the leader copies to nodes at once. They share its network with raft and the agents' sessions. */
-  image_copies_max: 2,
+  /** Bytes of a configuration that a manager keeps in memory, for as many images. Real ones have up to 30,000. */
+  image_config_kept_bytes_max: 256 * 1024,
+  /** Names that one image gets in one request: one for each service with the same build. */
+  image_names_max: 500,
+  /** Nodes that get an image in one request. */
+  image_load_nodes_max: 10_000,
+  /**
+   * A manager's store of layers takes this share of its disk at most, and leaves as much free. On a large disk, the
+   * bytes count: they hold some dozen large images, and leave room for any raft log.
+   */
+  layers_disk_share: 0.1,
+  layers_bytes_max: 20e9,
+  layers_free_bytes: 5e9,
+  /** Layers in that store. A manager lists them when it starts. */
+  layers_max: 2_000,
+  /** Milliseconds after its last use for which a layer is kept. A stack that rests longer is read from the engine. */
+  layers_keep_ms: 30 * 86_400_000,
+  /** Milliseconds after its last use in which a layer does not give way to a new one: the time of a slow upload. */
+  layers_in_use_ms: 1_800_000,
+  /** Milliseconds between looks at the free space while the store has layers. */
+  layers_clean_ms: 60_000,
+  /** Nodes that get an image from a manager at once. They share its network with raft and the agents' sessions. */
+  image_copies_max: 4,
   /** Milliseconds for one such copy: enough for 20 GB at 50 Mbit/s. */
   image_copy_ms: 3_600_000,
   /** Milliseconds before a failed copy is repeated. The pause doubles, since a full disk stays full for a while. */

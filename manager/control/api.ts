@@ -75,6 +75,7 @@ interface Options extends LeaderOptions, HealthOptions {
   visits: Pick<TaskContainers, 'announce' | 'onAuditEvent' | 'noteLoad'>;
   dial: TaskContainers['dial'];
   callNode: CallNode;
+  uploads: ClusterApi['uploads'];
   group: GroupMember;
   timeline: ClusterApi['timeline'];
   getUsage: ClusterApi['getUsage'];
@@ -98,7 +99,7 @@ export function clusterApi(options: Options): ClusterApi {
     const holder = limitedHolder(call.caller);
     return holder ? guarded(options, { name: row.method, holder, request, sink }, serve) : serve(options.store);
   });
-  return { ...methods, containers: containersOn(options), holders: new StoredGrants(options) };
+  return { ...methods, containers: containersOn(options), holders: new StoredGrants(options), uploads: options.uploads };
 }
 
 /**

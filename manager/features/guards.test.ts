@@ -75,6 +75,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     timeline: unused,
     getUsage: unused,
     callNode: unused,
+    uploads: { missing: unused, receive: unused, load: unused },
     visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
     questions: { verifyNetworks: unused, findListeners: unused },
   });

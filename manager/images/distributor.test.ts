@@ -164,12 +164,12 @@ test("images: managers and nodes that may run the service get the newest build, 
 });
 
 test('images: only a few copies run at once, and a loop that stops ends them', async (t) => {
-  const workers = Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((id) => [id, 'missing' as const]));
+  const workers = Object.fromEntries([...'abcdefghi'].map((id) => [id, 'missing' as const]));
   const { clock, create, distributor, copies } = await setUp(t, { m: built(), ...workers });
   await create(1);
   assert.equal(copies.length, limits.image_copies_max);
   await clock.advance(COPYING);
-  assert.deepEqual(copies, ['m>a', 'm>b', 'm>c', 'm>d']);
+  assert.deepEqual(copies, [...'abcdefgh'].map((id) => `m>${id}`));
   await distributor.stop();
 });
 

@@ -1,13 +1,11 @@
-/** Inspects and copies the images of nodes, over the same connections as `swarm image push`. */
-import type { IncomingMessage } from 'node:http';
+/** What the distributor asks of the nodes. */
+import { buildsOf, exportQuery } from '../../engine/images/answers.js';
+import { hasCode, messageOf } from '../../lib/errors.js';
 import type { TaskContainers } from '../../model/cluster-api.js';
-import { EngineFailure, type EngineClient } from '../../engine/client.js';
-import { buildsOf, checkLoaded, exportQuery, type InspectedImage } from '../../engine/images/answers.js';
-import { swarmError } from '../../lib/errors.js';
-import { limits } from '../../lib/limits.js';
 import { withTag } from '../../model/image/reference.js';
-import { nodeEngine } from '../tunnels/node-engine.js';
 import type { Copy, Finding } from './decide.js';
+import type { NodeImages } from './node-images.js';
+import { stackOf, type LayerSupply, type StoredImage } from './supply.js';
 
 /** Both calls reject with any error of a node or of the way to it, and when `signal` is aborted. */
 export interface ImageEngines {
@@ -16,53 +14,51 @@ export interface ImageEngines {
   copy(copy: Copy, signal: AbortSignal): Promise<void>;
 }
 
-export function imageEngines(dial: TaskContainers['dial'], onCopied: TaskContainers['noteLoad']): ImageEngines {
-  async function on<T>(nodeId: string, signal: AbortSignal, use: (engine: EngineClient) => Promise<T>): Promise<T> {
-    const { engine, close } = nodeEngine(() => dial(nodeId, signal));
-    return use(engine).finally(close);
+/** The store has no room, or cannot take a layer, such as one in zstd. */
+const ONLY_WHOLE = ['LAYERS_NO_ROOM', 'LAYER_MISSING', 'ARCHIVE_UNREADABLE'] as const;
+
+export function imageEngines(supply: LayerSupply, onCopied: TaskContainers['noteLoad']): ImageEngines {
+  const { nodeId: ownId, log } = supply.options;
+  /** By stack and id of the image. Nodes that get an image at the same time wait for one reading of it. */
+  const fetches = new Map<string, Promise<void>>();
+
+  /** Returns undefined for an image with several platforms, which a copy should keep. */
+  async function stored(source: NodeImages, name: string, signal: AbortSignal): Promise<StoredImage | undefined> {
+    const inspected = await source.inspect(name);
+    if (!inspected?.Id || buildsOf(inspected).length > 1) return undefined;
+    const [id, stack] = [inspected.Id, stackOf(name)];
+    const lacking = supply.lacking(stack, inspected.RootFS?.Layers ?? []);
+    if (lacking.length > 0 || supply.configOf(id) === undefined) {
+      const key = `${stack} ${id}`;
+      // This manager's own engine spares the network an image without compression.
+      const fetch = () =>
+        supply.on(ownId, signal, async (own) => supply.fetch((await own.inspect(id)) ? own : source, id, stack, lacking));
+      if (!fetches.has(key)) fetches.set(key, fetch());
+      await fetches.get(key)?.finally(() => fetches.delete(key));
+    }
+    return supply.assemble([{ name }], supply.configOf(id) ?? '', { isTrusted: true });
   }
+
   return {
     inspect: (nodeId, images, signal) =>
-      on(nodeId, signal, async (engine) => {
+      supply.on(nodeId, signal, async (node) => {
         const findings: Finding[] = [];
-        for (const image of images) findings.push(await inspect(engine, image, signal));
+        for (const image of images) {
+          const found = await node.inspect(image);
+          findings.push(found ? { created: Date.parse(found.Created ?? '') || 0, builds: buildsOf(found) } : 'missing');
+        }
         return findings;
       }),
     copy: ({ image, build, from, to }, signal) =>
-      on(from, signal, async (source) => {
-        // Without a tag, the engine would send the images of all tags.
-        const path = `${pathOf(withTag(image))}/get`;
-        const upload = await source.stream('GET', path, { query: exportQuery(build), signal });
-        await on(to, signal, async (target) => {
-          const request = { query: { quiet: 1 }, headers: { 'Content-Type': 'application/x-tar' }, upload, signal };
-          checkLoaded(await textOf(await target.stream('POST', '/images/load', request)));
-          if ((await inspect(target, image, signal)) === 'missing')
-            throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the engine does not have it after loading it' });
-          onCopied({ images: [image], nodeId: to, author: '' });
+      supply.on(from, signal, async (source) => {
+        const name = withTag(image);
+        const layered = await stored(source, name, signal).catch((error: unknown) => {
+          if (!ONLY_WHOLE.some((code) => hasCode(error, code))) throw error;
+          return void log.info({ image, reason: messageOf(error) }, 'an image is copied whole');
         });
+        if (layered) await supply.load(to, layered, signal);
+        else await supply.on(to, signal, async (node) => node.load(name, await source.save(name, exportQuery(build))));
+        onCopied({ images: [image], nodeId: to, author: '' });
       }),
   };
-}
-
-const pathOf = (image: string): string => `/images/${encodeURIComponent(image)}`;
-
-async function inspect(engine: EngineClient, image: string, signal: AbortSignal): Promise<Finding> {
-  try {
-    const answer = await engine.stream('GET', `${pathOf(image)}/json`, { query: { manifests: 1 }, signal });
-    const inspected = JSON.parse(await textOf(answer)) as InspectedImage;
-    return { created: Date.parse(inspected.Created ?? '') || 0, builds: buildsOf(inspected) };
-  } catch (error) {
-    if (error instanceof EngineFailure && error.statusCode === 404) return 'missing';
-    throw error;
-  }
-}
-
-async function textOf(answer: IncomingMessage): Promise<string> {
-  let text = '';
-  for await (const piece of answer.setEncoding('utf8')) {
-    text += String(piece);
-    if (text.length > limits.image_answer_bytes_max)
-      throw swarmError('ENGINE_REFUSED', { action: 'reading the answer of the node', detail: 'it is too long' });
-  }
-  return text;
 }

@@ -182,6 +182,9 @@ export const DOCKER_REQUESTS = {
 
   'GET /images/{image}/json': 'deploy',
   'POST /images/load': 'deploy',
+  'POST /swarm/layers/missing': 'deploy',
+  'PUT /swarm/layers/{id}': 'deploy',
+  'POST /swarm/layers/load': 'deploy',
 } as const satisfies Record<string, Role>;
 
 export type DockerRequest = keyof typeof DOCKER_REQUESTS;

@@ -43,3 +43,10 @@ export function registryOf(image: string): string {
   const isHost = first === 'localhost' || /[.:]/.test(first) || first !== first.toLowerCase();
   return !isHost || first === 'docker.io' || first === 'index.docker.io' ? HUB : first;
 }
+
+/** Returns the name with its registry and its tag: "docker.io/library/nginx:latest" for "nginx". */
+export function fullName(image: string): string {
+  if (registryOf(image) !== HUB) return withTag(image);
+  const path = withTag(image.replace(/^(?:index\.)?docker\.io\//, ''));
+  return `docker.io/${path.includes('/') ? '' : 'library/'}${path}`;
+}

@@ -47,4 +47,12 @@ export interface TransferCalls {
   'transfer-close': { request: Transfer; result: object };
   /** Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. */
   'image-prepare': { request: { image: string; login: string; neverPull: boolean }; result: object };
+  /**
+   * Returns how many of these layers the engine has, from the lowest on, and the id of an image with them. `stacks`: only
+   * the built images of these count.
+   */
+  'image-layers': {
+    request: { layers: readonly string[]; stacks?: readonly string[] };
+    result: { held: number; image: string };
+  };
 }

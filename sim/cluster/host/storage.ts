@@ -18,7 +18,8 @@ export class RaftFolder {
   readonly #histories = { timeline: history(), usage: history(), contact: history() };
 
   openedBy(process: Process): ManagerDisk {
-    return { raftLog: () => process.reach(this.log), history: (name) => this.#histories[name] };
+    // No image is sent here, so the folder for layers is never made.
+    return { raftLog: () => process.reach(this.log), history: (name) => this.#histories[name], layersFolder: '' };
   }
 }
 

@@ -1,0 +1,37 @@
+/** Finds the layers of an image that this node's engine has. */
+import type { EngineClient } from '../../engine/client.js';
+import type { InspectedImage } from '../../engine/images/answers.js';
+import { isBuiltFor } from '../../model/image/built.js';
+import type { ResultOf } from '../../model/volume/calls/calls.js';
+import type { CallHandlers } from './calls.js';
+
+interface ListedImage {
+  Id: string;
+  RepoTags?: string[] | null;
+}
+
+export function layerCalls(engine: Pick<EngineClient, 'find'>): CallHandlers<'image-layers'> {
+  /** By the ids of images, whose layers never change. */
+  const known = new Map<string, readonly string[]>();
+  const layersOf = async (id: string, signal: AbortSignal): Promise<readonly string[]> => {
+    const layers = known.get(id) ?? (await engine.find<InspectedImage>(`/images/${id}/json`, { signal }))?.RootFS?.Layers;
+    if (layers) known.set(id, layers);
+    return layers ?? [];
+  };
+  return {
+    'image-layers': async ({ layers, stacks }, { signal }) => {
+      const images = (await engine.find<ListedImage[]>('/images/json', { signal })) ?? [];
+      const ids = new Set(images.map(({ Id }) => Id));
+      for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
+      let best: ResultOf<'image-layers'> = { held: 0, image: '' };
+      for (const { Id: image, RepoTags: names } of images) {
+        if (stacks && !names?.some((name) => stacks.some((stack) => isBuiltFor(stack, name)))) continue;
+        const own = await layersOf(image, signal);
+        const differs = layers.findIndex((id, index) => id !== own[index]);
+        if (differs < 0) return { held: layers.length, image };
+        if (differs > best.held) best = { held: differs, image };
+      }
+      return best;
+    },
+  };
+}
