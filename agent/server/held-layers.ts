@@ -14,7 +14,8 @@ export function layerCalls(engine: Pick<EngineClient, 'find'>): CallHandlers<'im
   /** By the ids of images, whose layers never change. */
   const known = new Map<string, readonly string[]>();
   const layersOf = async (id: string, signal: AbortSignal): Promise<readonly string[]> => {
-    const layers = known.get(id) ?? (await engine.find<InspectedImage>(`/images/${id}/json`, { signal }))?.RootFS?.Layers;
+    const layers =
+      known.get(id) ?? (await engine.find<InspectedImage>(`/images/${id}/json`, { signal }))?.RootFS?.Layers;
     if (layers) known.set(id, layers);
     return layers ?? [];
   };

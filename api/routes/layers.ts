@@ -37,7 +37,8 @@ export const loadLayers: Route = async (exchange) => {
   const { uploads, containers } = exchange.cluster();
   const images = names.map(({ name }) => name);
   const onNode = (end: NodeLoaded): void => {
-    if (end.error === undefined) new Auditor(events, log).recordLoad(exchange, { images, nodeId: end.node }, containers);
+    if (end.error === undefined)
+      new Auditor(events, log).recordLoad(exchange, { images, nodeId: end.node }, containers);
     response.write(`${JSON.stringify(end)}\n`);
   };
   await uploads.load({ names, config, nodes }, call, onNode).finally(keepAlive(exchange));

@@ -35,7 +35,11 @@ export class Auditor {
   }
 
   /** `containers`: undefined on a host that is no manager, and so cannot write to the timeline. */
-  recordLoad({ request, call }: Pick<Asked, 'request' | 'call'>, load: Omit<ImageLoad, 'author'>, containers: TaskContainers | undefined): void {
+  recordLoad(
+    { request, call }: Pick<Asked, 'request' | 'call'>,
+    load: Omit<ImageLoad, 'author'>,
+    containers: TaskContainers | undefined,
+  ): void {
     const author = userOf(request, call);
     this.#log.info({ user: author, node: load.nodeId, image: load.images[0] }, 'somebody loads an image');
     containers?.noteLoad({ ...load, author });

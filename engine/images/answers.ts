@@ -46,12 +46,13 @@ export interface Build {
   platform: ImagePlatform;
   /** The engine shows and exports this one unless it is asked for another. */
   isDefault: boolean;
-  /** Its layers are not unpacked. The engine has not needed them yet, or has failed at it. */
+  /** Its layers are not unpacked. The engine has not needed them yet, has failed at it, or lacks some. */
   isPacked: boolean;
 }
 
 /** Returns the builds that the engine has. */
-export function buildsOf({ Os, Architecture, Variant, RootFS, Manifests }: InspectedImage): Build[] {
+export function buildsOf(image: InspectedImage): Build[] {
+  const { Os, Architecture, Variant, RootFS, Manifests } = image;
   const shown = platformOf({ os: Os, architecture: Architecture, variant: Variant });
   const hasLayers = (RootFS?.Layers ?? []).length > 0;
   const listed = (Manifests ?? []).flatMap(({ Available, ImageData }) => {
@@ -60,7 +61,7 @@ export function buildsOf({ Os, Architecture, Variant, RootFS, Manifests }: Inspe
     const isDefault = platform.architecture === shown.architecture;
     return [{ platform, isDefault, isPacked: hasLayers && ImageData.Size?.Unpacked === 0 }];
   });
-  return listed.length > 0 ? listed : [{ platform: shown, isDefault: true, isPacked: false }];
+  return listed.length > 0 ? listed : [{ platform: shown, isDefault: true, isPacked: isIncomplete(image) }];
 }
 
 /** Whether the engine has the image's name, but not all of its layers. Only one with containerd accepts that. */

@@ -46,10 +46,10 @@ const manifestOf = ({ config, layers }: LayeredImage): string =>
 export const idsOf = (image: LayeredImage): string[] =>
   [image.config, manifestOf(image)].map((text) => blobOf(text).digest);
 
-/** Leaves out the lowest `held` layers. The archive breaks with an error of what `read` returns. */
+/** `sent`: the layers that it contains. It breaks with an error of what `read` returns. */
 export function layeredArchive<Layer extends Blob>(
   image: LayeredImage<Layer>,
-  held: number,
+  sent: readonly Layer[],
   read: (layer: Layer) => AsyncIterable<Buffer>,
 ): Readable {
   const { names, config, layers } = image;
@@ -60,10 +60,10 @@ export function layeredArchive<Layer extends Blob>(
     platform: { os, architecture, variant },
     annotations: { 'io.containerd.image.name': name },
   }));
-  const sent = new Map(layers.slice(held).map((layer) => [pathOf(layer), layer]));
+  const files = new Map(sent.map((layer) => [pathOf(layer), layer]));
   const listed = { Config: pathOf(blobOf(config)), RepoTags: names, Layers: layers.map(pathOf) };
   return writeTar(async (add) => {
-    for (const [name, layer] of sent) await add({ name, size: layer.size, content: read(layer) });
+    for (const [name, layer] of files) await add({ name, size: layer.size, content: read(layer) });
     for (const text of [config, manifest]) await add(textFile(pathOf(blobOf(text)), text));
     await add(textFile('oci-layout', JSON.stringify({ imageLayoutVersion: '1.0.0' })));
     await add(textFile('index.json', JSON.stringify({ schemaVersion: 2, manifests })));

@@ -15,8 +15,14 @@ export const api = {
     'the name {image} does not stand for the content of this image. Send it with "swarm stack deploy --build", of 0.10.0 or later',
     'INVALID_ARGUMENT',
   ),
-  LAYER_NOT_AS_NAMED: row('what has arrived as the layer {layer} has the digest {found}: send it again', 'INVALID_ARGUMENT'),
-  LAYER_MISSING: row('the manager does not have the layer {layer} for this stack: send it first', 'FAILED_PRECONDITION'),
+  LAYER_NOT_AS_NAMED: row(
+    'what has arrived as the layer {layer} has the digest {found}: send it again',
+    'INVALID_ARGUMENT',
+  ),
+  LAYER_MISSING: row(
+    'the manager does not have the layer {layer} for this stack: send it first',
+    'FAILED_PRECONDITION',
+  ),
   LAYER_UNCHECKED: row(
     'a layer of {image} is neither a tar file nor in gzip, so its digest cannot be checked. Build on an image without zstd, or let an administrator deploy',
     'PERMISSION_DENIED',

@@ -99,7 +99,12 @@ export function clusterApi(options: Options): ClusterApi {
     const holder = limitedHolder(call.caller);
     return holder ? guarded(options, { name: row.method, holder, request, sink }, serve) : serve(options.store);
   });
-  return { ...methods, containers: containersOn(options), holders: new StoredGrants(options), uploads: options.uploads };
+  return {
+    ...methods,
+    containers: containersOn(options),
+    holders: new StoredGrants(options),
+    uploads: options.uploads,
+  };
 }
 
 /**

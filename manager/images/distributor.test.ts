@@ -169,7 +169,10 @@ test('images: only a few copies run at once, and a loop that stops ends them', a
   await create(1);
   assert.equal(copies.length, limits.image_copies_max);
   await clock.advance(COPYING);
-  assert.deepEqual(copies, [...'abcdefgh'].map((id) => `m>${id}`));
+  assert.deepEqual(
+    copies,
+    [...'abcdefgh'].map((id) => `m>${id}`),
+  );
   await distributor.stop();
 });
 

@@ -32,7 +32,9 @@ export function imageEngines(supply: LayerSupply, onCopied: TaskContainers['note
       const key = `${stack} ${id}`;
       // This manager's own engine spares the network an image without compression.
       const fetch = () =>
-        supply.on(ownId, signal, async (own) => supply.fetch((await own.inspect(id)) ? own : source, id, stack, lacking));
+        supply.on(ownId, signal, async (own) =>
+          supply.fetch((await own.inspect(id)) ? own : source, id, stack, lacking),
+        );
       if (!fetches.has(key)) fetches.set(key, fetch());
       await fetches.get(key)?.finally(() => fetches.delete(key));
     }

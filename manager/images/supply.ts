@@ -95,18 +95,21 @@ export class LayerSupply {
     const { layers, log } = this.options;
     const [name = ''] = image.names;
     return this.on(nodeId, signal, async (node) => {
-      const archive = (held: number) => layeredArchive(image, held, (layer) => layers.read(layer));
-      const { held } = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
-      if (held > 0) {
-        // containerd knows a layer by its compressed bytes, so it may have it in another form than ours.
-        const reason = await node.load(name, archive(held)).then(
-          (loaded) => (isIncomplete(loaded) ? 'the image is incomplete' : undefined),
-          (error: unknown) => (isRefusal(error) ? messageOf(error) : Promise.reject(error as Error)),
+      const send = (sent: readonly StoredLayer[]) =>
+        node.load(
+          name,
+          layeredArchive(image, sent, (layer) => layers.read(layer)),
         );
-        if (reason === undefined) return;
-        log.info({ image: name, node: nodeId, reason }, 'an engine needs all layers of an image');
+      const { held } = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
+      try {
+        if (!isIncomplete(await send(image.layers.slice(held)))) return;
+        // containerd knows a layer by its compressed bytes. It has the lower ones in another form, as from a registry.
+        if (!isIncomplete(await send(image.layers.slice(0, held)))) return;
+      } catch (error) {
+        if (held === 0 || !isRefusal(error)) throw error;
+        log.info({ image: name, node: nodeId, reason: messageOf(error) }, 'an engine needs all layers of an image');
       }
-      await node.load(name, archive(0));
+      await send(image.layers);
     });
   }
 

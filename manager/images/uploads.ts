@@ -40,7 +40,11 @@ export class LayerUploads implements ImageUploads {
     return supply.lacking(stack, layers);
   }
 
-  async receive({ image, id }: { image: string; id: string }, gzipped: AsyncIterable<Buffer>, call: Call): Promise<void> {
+  async receive(
+    { image, id }: { image: string; id: string },
+    gzipped: AsyncIterable<Buffer>,
+    call: Call,
+  ): Promise<void> {
     const { layers } = this.#options.supply.options;
     const found = await layers.add(this.#checkedStack(image, call), gzipped, (found) => found === id);
     if (found !== id) throw swarmError('LAYER_NOT_AS_NAMED', { layer: id, found });

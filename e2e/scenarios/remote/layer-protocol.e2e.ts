@@ -49,7 +49,15 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
     const ask = (method: string, path: string, body: object): Promise<string> => {
       writeFileSync(join(dir, 'body'), Buffer.isBuffer(body) ? body : JSON.stringify(body));
       const sent = ['-X', method, '-H', 'Content-Type: application/json', '--data-binary', `@${join(dir, 'body')}`];
-      return lab.must('h1', ['curl', '-sS', '--noproxy', '*', ...tls, ...sent, `https://${lab.address('h1')}:2376${path}`]);
+      return lab.must('h1', [
+        'curl',
+        '-sS',
+        '--noproxy',
+        '*',
+        ...tls,
+        ...sent,
+        `https://${lab.address('h1')}:2376${path}`,
+      ]);
     };
     const missing = async ({ name: image, layers }: Image): Promise<unknown> =>
       JSON.parse(await ask('POST', '/swarm/layers/missing', { image, layers: layers.map(idOf) }));
@@ -105,7 +113,7 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
     assert.ok(whole > 5 * MB && whole < 8 * MB && changed < 0.2 * MB, `${whole}, ${changed}`);
     for (const host of ['h1', 'h2']) {
       assert.equal(await read(host, second, '/version'), '2');
-      await lab.must(host, ['docker', 'save', '-o', '/dev/null', second.name]); // no layer is only borrowed
+      await lab.must(host, ['docker', 'save', '-o', '/run/saved.tar', second.name]); // no layer is only borrowed
     }
     assert.match(await cluster.swarm('timeline', 'shop'), new RegExp(`ci sent the image ${second.name} to h2`));
   });
@@ -133,7 +141,10 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
       tarOf([
         { name: file, content: 'no layer' },
         { name: Config, content: bank.config },
-        { name: 'manifest.json', content: JSON.stringify([{ Config, RepoTags: [name], Layers: bank.layers.map(() => file) }]) },
+        {
+          name: 'manifest.json',
+          content: JSON.stringify([{ Config, RepoTags: [name], Layers: bank.layers.map(() => file) }]),
+        },
       ]);
     const name = `swarm.internal/shop/web:${contentTag(await contentDigest(inPieces(await archiveOf('any:1'))))}`;
     assert.match(await ci.ask('POST', '/images/load', await archiveOf(name)), /cannot be checked/);
