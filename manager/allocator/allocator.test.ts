@@ -20,7 +20,9 @@ test('tasks get their addresses and can then be placed, and another leader assig
   await until('the mesh is made', async () => (await unary(a.control, 'ListNetworks', {})).networks.length === 1);
   await unary(a.control, 'CreateNetwork', { spec: { name: 'front' } });
   const create = (host: TestHost, name: string): Promise<unknown> => {
-    const task_template = { container_spec: { image: 'i' }, networks: [{ target: 'front' }] };
+    // These nodes have no agents, so they go down, and tasks on them would be replaced by more tasks.
+    const placement = { constraints: ['node.id==none'] };
+    const task_template = { container_spec: { image: 'i' }, networks: [{ target: 'front' }], placement };
     const mode = { replicated: { replicas: 2 } };
     return unary(host.control, 'CreateService', { spec: { name, mode, task_template } });
   };
