@@ -29,7 +29,7 @@ test('access: every request of the Docker API, and every call about the host, wi
   const forView =
     /^(GET|HEAD) \/(_ping|version|info|swarm|volumes|containers\/where|(nodes|services|tasks|secrets|configs|networks)(\/\{id\}(\/logs)?)?)$|stats$|control$/;
   const forDeploy =
-    /^(POST|DELETE) \/((services|secrets|configs)\/.*|networks\/(create|\{id\}))$|\{(task|exec|image)\}|load$|containers\/\{id\}\/json/;
+    /^(POST|DELETE) \/((services|secrets|configs)\/.*|networks\/(create|\{id\}))$|\{(task|exec|image)\}|load$|layers\/|containers\/\{id\}\/json/;
   const skipped = ['GET /events', 'POST /swarm/leave', 'POST /swarm/init']; // for admin, they do not end, or end all
   for (const role of ['view', 'deploy', 'admin'] as const)
     for (const line of new Set(lines)) {
