@@ -1,19 +1,45 @@
 /** Points in time as users write them, in flags and in the page's address. */
 import { DAY, parseTime, type Millis } from './clock.js';
+import { momentsOf, ownZone, reachedAt, type Zone } from './time-zone.js';
 import { parseDuration } from './units.js';
 
-export const MOMENT_FORMS = 'a time such as 2026-01-02T15:04:05Z, or a duration such as 10m or 1h30m before now';
+export const MOMENT_FORMS =
+  'a time such as 22:00, "yesterday 22:00" or 2026-01-02T15:04:05Z, or a duration such as 10m, 2h or 3d before now';
 
-/** Parses a time, seconds since 1970 as in Docker, or a duration before now. Returns undefined for invalid text. */
-export function momentOf(text: string, now: Millis): Millis | undefined {
-  const at = new Date(unchecked(text, now)).getTime(); // NaN beyond the calendar, too
+const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
+
+/**
+ * Parses a time, seconds since 1970 as in Docker, or a duration before now. Returns undefined for invalid text.
+ * "today" and "yesterday" begin at midnight in `zone`, and a time without a day is the last one that has passed there.
+ */
+export function momentOf(text: string, now: Millis, zone: Zone = ownZone): Millis | undefined {
+  const at = new Date(unchecked(text.trim(), now, zone)).getTime(); // NaN beyond the calendar, too
   return Number.isNaN(at) ? undefined : at;
 }
 
-function unchecked(text: string, now: Millis): Millis {
+export const isTimeOfDay = (text: string): boolean => TIME_OF_DAY.test(text.trim());
+
+function unchecked(text: string, now: Millis, zone: Zone): Millis {
   if (/^\d{4}-/.test(text)) return parseWrittenTime(text);
   if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;
-  return now - (spanOf(text) ?? NaN);
+  const words = text.toLowerCase();
+  if (words === 'now') return now;
+  const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
+  if (isTimeOfDay(words)) return lastPassed(midnight + sinceMidnight(words), now, zone);
+  const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(words) ?? [];
+  if (day === undefined) return now - (spanOf(words.replace(/\s+ago$/, '')) ?? NaN);
+  return isTimeOfDay(time) ? reachedAt(zone, midnight - (day === 'today' ? 0 : DAY) + sinceMidnight(time)) : NaN;
+}
+
+function sinceMidnight(time: string): Millis {
+  const [hours = 0, minutes = 0, seconds = 0] = time.split(':').map(Number);
+  return ((hours * 60 + minutes) * 60 + seconds) * 1000;
+}
+
+/** `today`: that time on the zone's clocks. They may show it twice on a day, or skip it. */
+function lastPassed(today: Millis, now: Millis, zone: Zone): Millis {
+  const moments = [today - DAY, today].flatMap((local) => [reachedAt(zone, local), ...momentsOf(zone, local)]);
+  return Math.max(...moments.filter((at) => at <= now));
 }
 
 /** Parses a duration that may begin with days, and is not negative. Returns undefined for invalid text. */

@@ -7,6 +7,9 @@ import { DAY, type Millis } from './clock.js';
 /** Returns how far the clocks of a zone are ahead of UTC at a moment. */
 export type Zone = (at: Millis) => Millis;
 
+/** The zone of this process, or of this browser. */
+export const ownZone: Zone = (at) => -new Date(at).getTimezoneOffset() * 60_000;
+
 const OFFSET = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?$/;
 /** By names in lower case, of which there are a few hundred. A format is expensive to create. */
 const known = new Map<string, Zone>([['utc', () => 0]]);

@@ -136,7 +136,7 @@ export class Manager {
     this.#autolock = new Autolock({ store, keys, reseal: () => storage.reseal(), log, onFatal });
     const ask = askOutage(view, dialer);
     this.#noLeader = new NoLeaderAlert({ ...asLeader, store, send: sender(clock), group: raft, ask });
-    this.#logs = new MergedLogs({ store, clock, lines });
+    this.#logs = new MergedLogs({ store, clock, lines, callNode });
     this.#leaderLink = new LeaderLink(dialer);
     raft.onLeader(() => this.#leaderLink.hangUp());
 

@@ -66,7 +66,7 @@ export async function startTrialManager({
       readBarrier: barrier,
     },
     registry: { distribution: unavailable },
-    logs: new MergedLogs({ store, clock, lines: { read: unavailable } }),
+    logs: new MergedLogs({ store, clock, lines: { read: unavailable }, callNode: unavailable }),
     dial: unavailable,
     timeline: unavailable,
     getUsage: unavailable,

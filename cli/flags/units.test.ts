@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../../lib/clock.js';
 import {
   parseBool,
   parseBytes,
@@ -8,7 +7,6 @@ import {
   parseCpus,
   parseDuration,
   parseMemory,
-  parseMoment,
   parseRatio,
   parseWord,
 } from './units.js';
@@ -118,9 +116,4 @@ test('words are written with dashes', () => {
   assert.throws(() => parseWord('--restart-condition', 'on_failure', ['any', 'none', 'on_failure']), {
     message: 'invalid --restart-condition "on_failure": one of any, none, on-failure',
   });
-});
-
-test('a time beyond the calendar is refused with its flag', () => {
-  for (const time of ['999999999999999', '99999999999999999999h'])
-    assert.throws(() => parseMoment('--since', time, new SimClock()), { code: 'INVALID_FIELD', message: /--since/ });
 });

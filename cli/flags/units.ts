@@ -1,6 +1,6 @@
-import { DAY, rfc3339, type Clock, type Millis, type Nanos } from '../../lib/clock.js';
+import { DAY, type Millis, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { MOMENT_FORMS, momentOf, spanOf } from '../../lib/moment.js';
+import { spanOf } from '../../lib/moment.js';
 import * as units from '../../lib/units.js';
 
 /**
@@ -78,13 +78,6 @@ export function parseWord<W extends string>(flag: string, text: string, words: r
   if (found !== undefined) return found;
   const expected = words.map((word) => word.replaceAll('_', '-')).join(', ');
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: `one of ${expected}` });
-}
-
-/** Parses a point in time, or a duration before now. */
-export function parseMoment(flag: string, text: string, clock: Clock): string {
-  const at = momentOf(text, clock.now());
-  if (at !== undefined) return rfc3339(at);
-  throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: MOMENT_FORMS });
 }
 
 /** Parses a duration that may begin with days. It is above zero, and its nanoseconds fit into a field of 64 bits. */

@@ -14,7 +14,7 @@ export interface LogFormat {
 /** Where a line comes from. Without `task`, only its id is known. */
 export interface LineOrigin {
   id: string;
-  task: Task | undefined;
+  task: Pick<Task, 'service_name' | 'slot' | 'node_id'> | undefined;
   node: string;
 }
 

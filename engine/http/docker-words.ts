@@ -22,7 +22,7 @@ const shared: Readonly<Record<string, string>> = {
   'node update': 'detach deadline force move-volumes wait',
   'service create': `${ofServices} depends-on timeout`,
   'service inspect': '',
-  'service logs': '',
+  'service logs': 'force grep ignore-case purge requests until',
   'service ls': '',
   'service ps': '',
   'service rm': '',

@@ -51,6 +51,10 @@ export const cli = {
     'swarmd on this host is too old to have a timeline: upgrade swarm-ts on all managers, and run "swarm restart-daemon" on each. Until then, "swarm events" shows the last changes',
     'UNIMPLEMENTED',
   ),
+  NO_KEPT_LOGS: row(
+    'this manager is too old for {what}: upgrade swarm-ts on all nodes with "swarm upgrade"',
+    'UNIMPLEMENTED',
+  ),
   NODE_TOO_OLD: row('{node} runs an older version of swarm-ts: update it', 'UNIMPLEMENTED'),
   NODE_LOST: row('{why}: when "swarm node ls" shows {node} as Ready, run this command again', 'UNAVAILABLE'),
   DAEMON_LOST: row('swarmd has ended: when "swarm node ls" works again, run this command again', 'UNAVAILABLE'),

@@ -6,4 +6,8 @@ export const logKeeping = {
     'the pattern is invalid: {why}. It is a regular expression of RE2: to find one of ( ) [ ] . * + ? | ^ $, put a backslash before it',
     'INVALID_ARGUMENT',
   ),
+  LOG_PATTERN_SLOW: row(
+    'the pattern took more than {seconds} s for a few lines. Use a simpler one, with fewer repetitions',
+    'DEADLINE_EXCEEDED',
+  ),
 };

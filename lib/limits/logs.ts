@@ -17,6 +17,20 @@ export const logs = {
   /** Characters of a search's pattern, and the steps that it compiles to. Each byte of a line may visit each step. */
   log_pattern_length_max: 1000,
   log_pattern_steps_max: 10_000,
+  /** Services and tasks that a search names, and the spans that it counts in. */
+  log_search_names_max: 5000,
+  log_search_spans_max: 1000,
+  /** Tasks in one node's answer. A task that fails every five seconds makes half as many in two weeks. */
+  log_search_tasks_max: 500_000,
+  /** How long a search waits for the next match of a node that is still at work. The lines of all others wait too. */
+  log_search_wait_ms: 10 * 60_000,
+  /** For nodes of an older version, the manager matches lines itself, and holds the newest of each task. */
+  log_match_on_manager_ms: 250,
+  log_reversed_bytes_max: 4 * 1024 * 1024,
+  /** Records of purged services. They are part of the cluster's object, which every node gets. */
+  log_purges_max: 1000,
+  /** How long a purge waits for a node to confirm it. */
+  log_purge_wait_ms: 60_000,
   /** Log requests through one manager at the same time. Each holds the unread part of every task's lines in memory. */
   log_readers_max: 100,
   /** The same for the read-only socket and all workers together, counted apart from those of administrators. */

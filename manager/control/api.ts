@@ -42,13 +42,14 @@ import { whileAllowed, whyRefused, type Audience } from './callers.js';
 import { GrantApi } from './grants.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { resolveImage } from './images.js';
+import { purgeLogs } from './log-purges.js';
 import { NetworkApi } from './networks.js';
 import { NodeApi } from './nodes.js';
 import { configApi, secretApi } from './payload-api.js';
 import { previewOf } from './preview.js';
 import { onlyRoots, shownTask } from './redact.js';
 import { listRoutes } from './routes.js';
-import { forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
+import { clientsOf, forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
 import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
 import { SilenceApi } from './silences.js';
@@ -248,6 +249,8 @@ function handlers(options: Options): Handlers {
     removeVolumeCopy: (request, { signal }) => volumes.removeCopy(request, signal),
     moveVolume: (request) => moveVolume(options, request),
     cancelVolumeOperation: ({ ref }) => volumes.cancel(ref),
+
+    purgeLogs: (request, { signal }) => purgeLogs(options, request, signal),
   };
 }
 
@@ -273,13 +276,10 @@ function specialMethods(options: Options): SpecialMethods {
     },
     timeline: options.timeline,
     getUsage: options.getUsage,
-    searchLogs: async (_, call, sink) => {
+    searchLogs: async (request, call, sink) => {
       await upToDate(options, call, 'readers');
-      const missing = [...store.view.nodes.values()].map(({ id }) => ({
-        node_id: id,
-        message: `node ${id} keeps no logs`,
-      }));
-      sink.write({ origins: [], lines: [], gaps: [], counts: [], missing });
+      const clients = clientsOf(store.view, call.caller);
+      await whileAllowed(store, call, (signal) => options.logs.search(request, sink, signal, clients));
     },
     serviceLogs: async (request, call, sink) => {
       await upToDate(options, call, 'readers');

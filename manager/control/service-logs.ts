@@ -8,7 +8,8 @@ import { Control } from '../../proto/load.js';
 import type { Caller } from '../../proto/rpc/caller.js';
 import { relay } from '../../proto/rpc/client.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
-import type { LogClients, MergedLogs } from '../logs/merged-logs.js';
+import type { MergedLogs } from '../logs/merged-logs.js';
+import type { LogClients } from '../logs/readers.js';
 import type { Store, StoreView } from '../store/types.js';
 import { resolveService, resolveTask } from '../resolve.js';
 import { findContainer } from '../tunnels/containers.js';
@@ -32,7 +33,7 @@ export function serveLogs(
 }
 
 /** A manager that forwards a request does so for its administrators. */
-function clientsOf(view: StoreView, caller: Caller): LogClients {
+export function clientsOf(view: StoreView, caller: Caller): LogClients {
   if (caller.kind === 'user') return limitedHolder(caller) ? 'readers' : 'administrators';
   const isReader = caller.kind === 'local' ? caller.isReader : whyRefused(view, caller, 'managers') !== undefined;
   return isReader ? 'readers' : 'administrators';

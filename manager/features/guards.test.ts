@@ -70,7 +70,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
       readBarrier: barrier,
     },
     registry: { distribution: unused },
-    logs: new MergedLogs({ store, clock, lines: { read: unused } }),
+    logs: new MergedLogs({ store, clock, lines: { read: unused }, callNode: unused }),
     dial: unused,
     timeline: unused,
     getUsage: unused,

@@ -13,7 +13,8 @@ import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import { storeWith } from '../testing/store.js';
 import type { StoreChange } from '../store/types.js';
-import { MergedLogs, type LogClients } from './merged-logs.js';
+import { MergedLogs } from './merged-logs.js';
+import type { LogClients } from './readers.js';
 import type { LogSelector } from './selector.js';
 import type { TaskLines } from './task-lines.js';
 
@@ -85,7 +86,7 @@ async function cluster(...tasks: StoreChange[]) {
     ...tasks,
   ]);
   const nodes = new Nodes();
-  const logs = new MergedLogs({ store, clock, lines: nodes });
+  const logs = new MergedLogs({ store, clock, lines: nodes, callNode: () => assert.fail('no search') });
   /** Starts a reader. `takes`: whether it accepts more after a message. */
   const read = (selector: LogSelector, options: LogOptions, clients?: LogClients) => {
     const stop = new AbortController();

@@ -1,6 +1,8 @@
 import type { TaskContainers } from '../../model/cluster-api.js';
 import { EngineFailure } from '../../engine/client.js';
 import { readLogs, type EngineLogLine } from '../../engine/streams/logs.js';
+import type { Clock, Millis } from '../../lib/clock.js';
+import { isAtLeast } from '../../model/task/state.js';
 import { swarmError, SwarmError } from '../../lib/errors.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { Task } from '../../proto/types.js';
@@ -18,6 +20,14 @@ export interface TaskLines {
   read(task: Task, options: LogOptions, signal: AbortSignal): AsyncIterable<EngineLogLine[]>;
 }
 
+export interface LineSource {
+  store: Store;
+  clock: Clock;
+  lines: TaskLines;
+}
+
+/** Without follow, a node that sends nothing for this long is skipped. */
+const SILENCE_MAX: Millis = 30_000;
 const NOT_FOUND = 404;
 /** The node cannot reach its engine. */
 const UNAVAILABLE = 503;
@@ -59,6 +69,42 @@ export class EngineLines implements TaskLines {
     const task = this.#store.view.tasks.get(id);
     return task !== undefined && task.desired_state !== 'remove';
   }
+}
+
+/** Reads the lines that exist, in parts. The node must send something from time to time. */
+export async function* pastLines(
+  { clock, lines, store }: LineSource,
+  task: Task,
+  options: LogOptions,
+  signal: AbortSignal,
+): AsyncGenerator<EngineLogLine[]> {
+  const silent = new AbortController();
+  const late = (): void => silent.abort(away(store.view, task.node_id, 'no answer'));
+  const parts = lines.read(task, options, AbortSignal.any([signal, silent.signal]))[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      const cancel = clock.after(SILENCE_MAX, late);
+      const next = await parts.next().finally(cancel);
+      silent.signal.throwIfAborted();
+      if (next.done) return;
+      yield next.value;
+    }
+  } catch (error) {
+    throw silent.signal.aborted ? silent.signal.reason : error;
+  } finally {
+    await parts.return?.();
+  }
+}
+
+/** A container whose health check has not passed yet runs, but its task is still `starting`. */
+export const mayHaveLines = ({ status: { state, container_status: container } }: Task): boolean =>
+  isAtLeast(state, 'running') || (state === 'starting' && container !== null);
+
+/** Returns why it is useless to call a node, by the store. `name`: its name, in case it was removed. */
+export function whyAway(view: StoreView, nodeId: string, name = nodeId): SwarmError | undefined {
+  const node = view.nodes.get(nodeId);
+  if (!node) return swarmError('NODE_AWAY', { node: name, why: 'it has been removed' });
+  return node.status.state === 'down' ? away(view, nodeId, 'it is down') : undefined;
 }
 
 export function away(view: StoreView, nodeId: string, why: string): SwarmError {

@@ -46,7 +46,7 @@ async function served(t: TestContext) {
   });
   const { sessions, dispatcher } = agents;
   const lines = new PublishedLines({ store, agents, random });
-  const logs = new MergedLogs({ store, clock, lines });
+  const logs = new MergedLogs({ store, clock, lines, callNode: () => assert.fail('no search') });
   sessions.start();
   dispatcher.start();
 

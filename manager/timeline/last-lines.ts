@@ -8,6 +8,7 @@ import { cut } from '../../lib/cut.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { areLastLinesOff } from '../../model/labels.js';
+import { purgedUntil } from '../../model/logs/filter.js';
 import type { Task } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { TaskLines } from '../logs/task-lines.js';
@@ -16,6 +17,11 @@ import type { Watches } from '../store/watches.js';
 import { aboutTask } from './derive/told.js';
 
 const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
+
+interface Line {
+  timestamp: string;
+  text: string;
+}
 
 /** The keys are ids of tasks. */
 export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
@@ -47,9 +53,10 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     const task = store.view.tasks.get(id);
     if (!task) return;
     try {
-      const log_lines = lastPart(
-        await this.jobs.inTime(limits.last_lines_within_ms, (signal) => this.#read(task, signal)),
-      );
+      const lines = await this.jobs.inTime(limits.last_lines_within_ms, (signal) => this.#read(task, signal));
+      // The container still has what was purged.
+      const purged = purgedUntil(store.view.cluster()?.log_purges ?? [], task.service_name);
+      const log_lines = lastPart(lines.filter(({ timestamp }) => timestamp >= purged).map(({ text }) => text));
       if (log_lines.length === 0) return;
       await writeNotes(store, { type: 'task.last_lines', ...aboutTask(store.view, task), log_lines });
     } catch (error) {
@@ -63,10 +70,13 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     return keepsOrigins(view) && owners.every((owner) => owner && !areLastLinesOff(owner.spec.labels));
   }
 
-  async #read(task: Task, signal: AbortSignal): Promise<string[]> {
-    let texts: string[] = [];
+  async #read(task: Task, signal: AbortSignal): Promise<Line[]> {
+    let texts: Line[] = [];
     for await (const part of this.options.lines.read(task, QUERY, signal)) {
-      const more = part.map(({ data }) => cut(data.toString(), limits.last_lines_bytes_max / 4));
+      const more = part.map(({ timestamp, data }) => ({
+        timestamp,
+        text: cut(data.toString(), limits.last_lines_bytes_max / 4),
+      }));
       texts = [...texts, ...more].slice(-limits.last_lines_max);
     }
     signal.throwIfAborted(); // the lines so far are not the last ones

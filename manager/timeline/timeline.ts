@@ -12,6 +12,7 @@ import { resolvesWithin } from '../../lib/within.js';
 import type { Call, ClusterApi } from '../../model/cluster-api.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import { whileAllowed, whyRefused } from '../control/callers.js';
+import { isPurged } from '../logs/purges.js';
 import type { Commit, Store } from '../store/types.js';
 import { Archive, type ArchiveOptions } from './archive.js';
 import { entriesOf } from './derive/commit.js';
@@ -123,7 +124,7 @@ export class Timeline {
     const { view } = this.#options.store;
     const refusal = whyRefused(view, caller, onlyEvents ? 'readers' : 'managers');
     if (refusal) throw refusal;
-    return whyRefused(view, caller, 'managers') ? forReader : (entry) => [entry];
+    return whyRefused(view, caller, 'managers') ? forReader : (entry) => (isPurged(view, entry) ? [] : [entry]);
   }
 
   #failFollowers(error: Error): void {

@@ -101,6 +101,7 @@ export const CLUSTER_CALLS = {
   watch: 'view',
   serviceLogs: 'view',
   searchLogs: 'view',
+  purgeLogs: 'admin',
   timeline: 'view',
   getUsage: 'view',
 } as const satisfies Record<ClusterMethod, Role>;

@@ -92,3 +92,5 @@ export const FAULTS_LEVEL = 9;
 export const CONFINEMENT_LEVEL = 9;
 /** From this level on, the store records whether workers have got the password of a backup target. */
 export const PASSWORDS_LEVEL = 9;
+/** From this level on, a node keeps the lines of its tasks, and searches them. */
+export const KEPT_LOGS_LEVEL = 9;

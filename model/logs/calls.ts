@@ -1,4 +1,5 @@
 /** The calls about the lines that a node keeps. model/volume/calls/calls.ts describes their transport. */
+import { limits } from '../../lib/limits.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse, SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
@@ -29,6 +30,7 @@ export function searchAnswers(take: (response: SearchLogsResponse) => Promise<vo
     rest = rest.length > 0 ? Buffer.concat([rest, piece]) : piece;
     while (rest.length >= LENGTH_BYTES) {
       const end = LENGTH_BYTES + rest.readUInt32BE(0);
+      if (end > limits.log_publication_bytes_max) throw new Error('a part of its answer is too large');
       if (rest.length < end) return;
       const response = responses.decode(rest.subarray(LENGTH_BYTES, end));
       rest = rest.subarray(end);

@@ -25,7 +25,7 @@ export const hasService = (
 
 export const hasOrigin = (scope: LogScope, origin: LogOrigin): boolean =>
   hasService(scope, origin) &&
-  (scope.task_ids.length === 0 || scope.task_ids.includes(origin.task_id)) &&
+  (scope.task_ids.length === 0 || scope.task_ids.some((id) => origin.task_id.startsWith(id))) &&
   (scope.slot === 0 || scope.slot === origin.slot);
 
 /** Returns the moment before which the lines of a service are purged. */

@@ -8,6 +8,8 @@ const EXACT = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$/;
 export const FIRST_STAMP: Stamp = '1970-01-01T00:00:00.000000000Z';
 export const LAST_STAMP: Stamp = '9999-12-31T23:59:59.999999999Z';
 
+export const isStamp = (text: string): boolean => EXACT.test(text);
+
 export const stampAt = (at: Millis): Stamp => `${rfc3339(at).slice(0, -1)}000000Z`;
 
 /** Converts any RFC 3339 time. Returns undefined for other text. */

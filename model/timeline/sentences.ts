@@ -119,6 +119,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'managers_backup.succeeded': (e) => `the managers' state was backed up to ${name(e)}`,
   'managers_backup.failed': (e) => `the backup of the managers' state to ${name(e)} failed${why(e)}`,
 
+  'logs.purged': (e) => did(e, 'purged', `the log of ${e.service}`),
   'cluster.created': (e) => did(e, 'created', 'the swarm'),
   'cluster.updated': (e) => did(e, 'updated', 'the swarm'),
   'cluster.rotated': (e) => did(e, 'replaced', ROTATED[fact(e, 'what')] ?? fact(e, 'what')),

@@ -16,6 +16,7 @@ type Change =
   | 'service.stopped'
   | 'service.started'
   | 'service.removed'
+  | 'logs.purged' // the subject is the service, which may have been removed
   | 'update.completed' // the subject of an update and of canaries is the service
   | 'update.paused' // message, reason
   | 'update.rollback_started' // message, reason

@@ -84,6 +84,7 @@ export interface ControlCalls {
   Watch: { request: import("./swarm/v1/WatchRequest.js").WatchRequest; answer: import("./swarm/v1/WatchEvent.js").WatchEvent; answerName: "WatchEvent"; isStream: true };
   ServiceLogs: { request: import("./swarm/v1/ServiceLogsRequest.js").ServiceLogsRequest; answer: import("./swarm/v1/ServiceLogsResponse.js").ServiceLogsResponse; answerName: "ServiceLogsResponse"; isStream: true };
   SearchLogs: { request: import("./swarm/v1/SearchLogsRequest.js").SearchLogsRequest; answer: import("./swarm/v1/SearchLogsResponse.js").SearchLogsResponse; answerName: "SearchLogsResponse"; isStream: true };
+  PurgeLogs: { request: import("./swarm/v1/PurgeLogsRequest.js").PurgeLogsRequest; answer: import("./swarm/v1/PurgeLogsResponse.js").PurgeLogsResponse; answerName: "PurgeLogsResponse"; isStream: false };
   Timeline: { request: import("./swarm/v1/TimelineRequest.js").TimelineRequest; answer: import("./swarm/v1/TimelineResponse.js").TimelineResponse; answerName: "TimelineResponse"; isStream: true };
   GetUsage: { request: import("./swarm/v1/GetUsageRequest.js").GetUsageRequest; answer: import("./swarm/v1/GetUsageResponse.js").GetUsageResponse; answerName: "GetUsageResponse"; isStream: false };
 }

@@ -6326,6 +6326,10 @@ export const schema: object = {
          "responseType": "SearchLogsResponse",
          "responseStream": true
         },
+        "PurgeLogs": {
+         "requestType": "PurgeLogsRequest",
+         "responseType": "PurgeLogsResponse"
+        },
         "Timeline": {
          "requestType": "TimelineRequest",
          "responseType": "TimelineResponse",
@@ -8673,6 +8677,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "uint64",
          "id": 5
+        },
+        "notes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 6
         }
        }
       },
@@ -8747,6 +8756,24 @@ export const schema: object = {
         "message": {
          "type": "string",
          "id": 2
+        }
+       }
+      },
+      "PurgeLogsRequest": {
+       "fields": {
+        "service_names": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "PurgeLogsResponse": {
+       "fields": {
+        "pending": {
+         "rule": "repeated",
+         "type": "MissingLogs",
+         "id": 1
         }
        }
       },

@@ -125,6 +125,7 @@ const table: Record<string, Record<string, Row>> = {
     Watch: reads(READERS),
     ServiceLogs: reads(READERS),
     SearchLogs: reads(READERS),
+    PurgeLogs: acts(USERS),
     Timeline: reads(READERS),
     GetUsage: reads(USERS),
   },

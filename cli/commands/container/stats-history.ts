@@ -3,7 +3,8 @@ import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { parseMoment, parseWord } from '../../flags/units.js';
+import { parsePeriod, zoneOf } from '../../flags/period.js';
+import { parseWord } from '../../flags/units.js';
 import { chartPoints } from '../../render/usage/chart.js';
 import { SUMMARY_MEASURES, summaryPoints } from '../../render/usage/summary.js';
 import { renderCharts, renderSummary, usageJson } from '../../render/usage/usage.js';
@@ -30,7 +31,7 @@ export async function showHistory(app: App, refs: readonly string[], options: Hi
   const size = io.terminalSize && (await io.terminal()).size();
   const screen = {
     width: size?.columns || WIDTH_DEFAULT,
-    zone: (at: number) => -new Date(at).getTimezoneOffset() * 60_000,
+    zone: zoneOf(io),
   };
   if (request.ref === '') {
     const summary = { ...request, points: summaryPoints(screen.width), measures: [...SUMMARY_MEASURES] };
@@ -49,10 +50,9 @@ function refOf(refs: readonly string[], { node }: HistoryOptions): string {
   return refs[0] ?? '';
 }
 
-function timesOf({ io: { clock } }: App, options: HistoryOptions): { since: string; until: string } {
+function timesOf({ io }: App, options: HistoryOptions): { since: string; until: string } {
   if (options.since === undefined) throw swarmError('FLAG_ALONE', { flag: '--until', other: '--since' });
-  const since = parseMoment('--since', options.since, clock);
-  const until = options.until === undefined ? '' : parseMoment('--until', options.until, clock);
+  const { since, until } = parsePeriod(io, options);
   if (until !== '' && parseTime(since) >= parseTime(until))
     throw swarmError('INVALID_FIELD', { field: '--since', value: options.since, expected: 'a time before --until' });
   return { since, until };

@@ -1,10 +1,15 @@
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { hasSuggestion } from '../../../lib/suggestion.js';
+import { hasSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
 import { jobSize } from '../../../model/service/mode.js';
-import type { ServiceSpec, Task } from '../../../proto/types.js';
+import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { serviceMarker } from '../../render/log-line.js';
-import { addLogOptions, LOGS_HELP, printLogs, type LogFlags, type LogSource } from '../print-logs.js';
+import { addLogOptions, LOGS_HELP, parseLogQuery, type LogFlags } from '../logs/flags.js';
+import { printLogs } from '../logs/print.js';
+import type { LogSource } from '../logs/printer.js';
+import { purgeLogs } from '../logs/purge.js';
+import { anyOrigin, removedHint, removedServices, scopeOf } from '../logs/removed.js';
 import { getService, getTask, listRequest, listTasks, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -12,51 +17,109 @@ export const addCommand: AddCommand = (command, app) => {
   addLogOptions(command.argument('<service|task>', 'name, id or the beginning of an id'))
     .addHelpText(
       'after',
-      `\n${LOGS_HELP}\n\nExamples:\n  ${called} -f --tail 20 web\n  ${called} --since 10m --raw web`,
+      `
+${LOGS_HELP}
+
+Examples:
+  ${called} -f --tail 20 web
+  ${called} --since 10m --raw web
+  ${called} --since "yesterday 22:00" --until 06:00 -i --grep "error|timeout" web`,
     )
     .action(
-      app.action<LogFlags>(async ([ref = ''], options) => {
-        const { id, tty, tasks, slotMax } = await findTarget(app, ref);
-        if (tty && !options.raw)
+      app.action<LogFlags>(async ([ref = ''], flags) => {
+        const query = await parseLogQuery(app.io, flags);
+        const { scope, live, tty, slotMax } = await findTarget(app, ref, { isKept: query.isKept, called });
+        const isOfTask = scope.task_ids.length > 0 || scope.slot > 0;
+        if (isOfTask && (flags.purge || flags.requests)) {
+          const flag = flags.purge ? '--purge' : '--requests';
+          throw swarmError('USAGE', { why: `${flag} is for whole services: name ${scope.service_names.join()}` });
+        }
+        if (flags.purge)
+          return purgeLogs(app, { names: scope.service_names, tasks: live?.tasks ?? [], force: flags.force === true });
+        if (tty && !flags.raw && !flags.requests)
           throw swarmError('USAGE', {
             why: `tty service logs only supported with --raw: run "${called} --raw ${ref}"`,
           });
-        const source: LogSource = {
-          selector: { ref: id },
-          tasks,
-          listTasks: () => listTasks(app, listRequest({}, { service: [id] })),
-          marker: (format) => serviceMarker(slotMax, format),
-        };
-        return printLogs(app, source, options);
+        return printLogs(app, { scope, live, marker: (format) => serviceMarker(slotMax, format) }, query, flags);
       }),
     );
 };
 
-interface Target {
-  id: string;
+interface Target extends Omit<LogSource, 'marker'> {
   tty: boolean;
-  tasks: Task[];
   slotMax: number;
 }
 
-async function findTarget(app: App, ref: string): Promise<Target> {
-  let notAService: unknown;
-  try {
-    const { id, spec } = await getService(app, ref);
-    const tasks = await listTasks(app, listRequest({}, { service: [id] }));
-    return { id, tty: spec.task_template.container_spec.tty, tasks, slotMax: slotMaxOf(spec) };
-  } catch (error) {
+interface Asked {
+  isKept: boolean;
+  /** The command. */
+  called: string;
+}
+
+async function findTarget(app: App, ref: string, asked: Asked): Promise<Target> {
+  const errors: unknown[] = [];
+  const absent = (error: unknown): undefined => {
     if (!hasCode(error, 'NOT_FOUND')) throw error;
-    notAService = error;
+    errors.push(error);
+  };
+  const service = await getService(app, ref).catch(absent);
+  if (service) return ofService(app, service);
+  const task = await getTask(app, ref).catch(absent);
+  return task ? ofTask(task, ref) : findRemoved(app, ref, asked, errors);
+}
+
+async function ofService(app: App, { id, spec }: Service): Promise<Target> {
+  const list = (): Promise<Task[]> => listTasks(app, listRequest({}, { service: [id] }));
+  return {
+    scope: scopeOf({ service_names: [spec.name] }),
+    live: { selector: { ref: id }, tasks: await list(), listTasks: list },
+    tty: spec.task_template.container_spec.tty,
+    slotMax: slotMaxOf(spec),
+  };
+}
+
+/** A search in "web.2" also covers the tasks that had this name before. */
+function ofTask(task: Task, ref: string): Target {
+  const { id, service_name, slot } = task;
+  const which = slot > 0 && ref === `${service_name}.${slot}` ? { slot } : { task_ids: [id] };
+  return {
+    scope: scopeOf({ service_names: [service_name], ...which }),
+    live: { selector: { ref: id }, tasks: [task], listTasks: () => Promise.resolve([task]) },
+    tty: task.spec.container_spec.tty,
+    slotMax: slot,
+  };
+}
+
+/** `errors`: why it is neither a service nor a task. Throws NOT_FOUND. */
+async function findRemoved(app: App, ref: string, { isKept, called }: Asked, errors: unknown[]): Promise<Target> {
+  const removed = await removedServices(app);
+  const [name = '', ...rest] = ref.split('.');
+  const known =
+    removed.find((each) => each.name === name) ?? removed.find(({ id }) => ID.test(ref) && id.startsWith(ref));
+  const notFound = (suggestion: string): Error =>
+    swarmError('NOT_FOUND', { kind: 'task or service', ref }, { suggestion });
+  if (known && !isKept) throw notFound(removedHint(app, known, (flag) => `${called} ${flag} ${ref}`));
+  const target = (scope: LogScope): Target => ({ scope, live: undefined, tty: false, slotMax: 1 });
+  if (known && rest.length === 0) return target(scopeOf({ service_names: [known.name] }));
+  for (const scope of isKept ? meaningsOf(ref) : []) {
+    const origin = await anyOrigin(app, scope);
+    if (origin) return target({ ...scope, service_names: [origin.service_name] });
   }
-  try {
-    const task = await getTask(app, ref);
-    return { id: task.id, tty: task.spec.container_spec.tty, tasks: [task], slotMax: task.slot };
-  } catch (error) {
-    if (!hasCode(error, 'NOT_FOUND')) throw error;
-    for (const missing of [notAService, error]) if (hasSuggestion(messageOf(missing))) throw missing;
-    throw swarmError('NOT_FOUND', { kind: 'task or service', ref });
-  }
+  for (const missing of errors) if (hasSuggestion(messageOf(missing))) throw missing;
+  const others = removed.map((each) => each.name).filter((other) => other !== name);
+  throw notFound(nameSuggestion(name, others));
+}
+
+/** An id, or as much of it as the commands show. */
+const ID = /^[0-9a-z]{12,25}$/;
+
+/** "web", "web.2", "web.2.q1w2e3r4t5y6" as before each line, or the id of a task. */
+function meaningsOf(ref: string): LogScope[] {
+  const [name = '', slot, task] = ref.split('.');
+  const service_names = [name];
+  if (task) return [scopeOf({ service_names, task_ids: [task] })];
+  if (slot !== undefined) return /^[1-9]\d{0,8}$/.test(slot) ? [scopeOf({ service_names, slot: Number(slot) })] : [];
+  return [scopeOf({ service_names }), ...(ID.test(ref) ? [scopeOf({ task_ids: [ref] })] : [])];
 }
 
 function slotMaxOf(spec: ServiceSpec): number {

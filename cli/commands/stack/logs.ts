@@ -1,13 +1,17 @@
 import { swarmError } from '../../../lib/errors.js';
 import { suggestion } from '../../../lib/suggestion.js';
 import { shortName } from '../../../model/labels.js';
+import { checkStackName } from '../../../model/stack/name.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { stackMarker } from '../../render/log-line.js';
-import { addLogOptions, LOGS_HELP, printLogs, type LogFlags, type LogSource } from '../print-logs.js';
+import { addLogOptions, LOGS_HELP, parseLogQuery, type LogFlags } from '../logs/flags.js';
+import { printLogs } from '../logs/print.js';
+import type { LogSource } from '../logs/printer.js';
+import { purgeLogs } from '../logs/purge.js';
+import { anyOrigin, removedHint, removedServices, scopeOf, type RemovedService } from '../logs/removed.js';
 import { listRequest, listTasks, type AddCommand } from '../shared.js';
-import { checkStackName } from '../../../model/stack/name.js';
-import { existingStack, stackServices } from './load.js';
+import { stackServices, stackSuggestion } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack>').argument('[service...]', 'only these, named as in the stack file or in full');
@@ -15,40 +19,101 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-${LOGS_HELP} --follow also shows services that a deploy adds later.
-On a terminal, each service has a colour, unless NO_COLOR is set.
+${LOGS_HELP} --follow also shows services that
+a deploy adds later. On a terminal, each service has a colour, unless NO_COLOR is set.
 
 Examples:
   swarm stack logs -f --tail 20 shop
-  swarm stack logs --since 10m --no-task-ids shop web worker`,
+  swarm stack logs --since 10m --no-task-ids shop web worker
+  swarm stack logs --since yesterday --grep "order 4711" shop`,
     )
     .action(
-      app.action<LogFlags>(async ([operand = '', ...asked], options) => {
+      app.action<LogFlags>(async ([operand = '', ...asked], flags) => {
+        const query = await parseLogQuery(app.io, flags);
         const stack = checkStackName(operand);
-        const services = await existingStack(app, stack);
-        const names = asked.map((name) => fullName(stack, name, services));
-        const source: LogSource = {
+        const services = await stackServices(app, stack);
+        const members = new Members(app, stack, services, query.isKept);
+        if (services.length === 0) await members.checkRemoved();
+        const names: string[] = [];
+        for (const name of asked) names.push(await members.fullName(name));
+        const tasks = await tasksOf(app, services, names);
+        if (flags.purge) {
+          const all = names.length > 0 ? names : await members.all();
+          return purgeLogs(app, { names: all, tasks, force: flags.force === true });
+        }
+        const live = {
           selector: { stack: { name: stack, service_names: names } },
-          tasks: await tasksOf(app, services, names),
+          tasks,
           listTasks: async () => tasksOf(app, await stackServices(app, stack), names),
+        };
+        const source: LogSource = {
+          scope: scopeOf({ stack, service_names: names }),
+          live: services.length > 0 ? live : undefined,
           marker: (format, known) => stackMarker(stack, known, format, app.io.hasColours === true),
         };
-        return printLogs(app, source, options);
+        return printLogs(app, source, query, flags);
       }),
     );
 };
 
-/** Throws NOT_FOUND. */
-function fullName(stack: string, asked: string, services: readonly Service[]): string {
-  const names = services.map(({ spec }) => spec.name);
-  const found = [`${stack}_${asked}`, asked].find((name) => names.includes(name));
-  if (found !== undefined) return found;
-  const short = shortName(stack, asked);
-  const similar = suggestion(
-    short,
-    names.map((name) => shortName(stack, name)),
-  );
-  throw swarmError('NOT_FOUND', { kind: 'service', ref: `${stack}_${short}` }, { suggestion: similar });
+/** The services that a stack has, and those that it had. It only asks for the latter if it must. */
+class Members {
+  readonly #app: App;
+  readonly #stack: string;
+  readonly #present: readonly string[];
+  /** Whether removed services count. */
+  readonly #isKept: boolean;
+  #removed: Promise<RemovedService[]> | undefined;
+
+  constructor(app: App, stack: string, services: readonly Service[], isKept: boolean) {
+    this.#app = app;
+    this.#stack = stack;
+    this.#present = services.map(({ spec }) => spec.name);
+    this.#isKept = isKept;
+  }
+
+  async all(): Promise<string[]> {
+    return [...new Set([...this.#present, ...(await this.#former()).map(({ name }) => name)])].sort();
+  }
+
+  /** Throws USAGE, unless the stack was there and its kept lines are wanted. */
+  async checkRemoved(): Promise<void> {
+    const [app, stack] = [this.#app, this.#stack];
+    const [last] = await this.#former();
+    if (this.#isKept && (last ?? (await anyOrigin(app, scopeOf({ stack }))))) return;
+    const formerStacks = (await this.#allRemoved()).map((each) => each.stack);
+    const hint = last
+      ? removedHint(app, last, (flag) => `swarm stack logs ${flag} ${stack}`)
+      : (await stackSuggestion(app, stack)) || suggestion(stack, formerStacks);
+    throw swarmError('USAGE', { why: `nothing found in stack: ${stack}` }, { suggestion: hint });
+  }
+
+  /** Throws NOT_FOUND. */
+  async fullName(asked: string): Promise<string> {
+    const [app, stack] = [this.#app, this.#stack];
+    const meanings = [`${stack}_${asked}`, asked];
+    const present = meanings.find((name) => this.#present.includes(name));
+    if (present !== undefined) return present;
+    const former = (await this.#former()).find(({ name }) => meanings.includes(name));
+    if (this.#isKept) {
+      const name = former?.name ?? (await anyOrigin(app, scopeOf({ stack, service_names: meanings })))?.service_name;
+      if (name !== undefined) return name;
+    }
+    const short = shortName(stack, asked);
+    const known = (await this.all()).map((name) => shortName(stack, name));
+    const hint = former
+      ? removedHint(app, former, (flag) => `swarm stack logs ${flag} ${stack} ${short}`)
+      : suggestion(short, known);
+    throw swarmError('NOT_FOUND', { kind: 'service', ref: `${stack}_${short}` }, { suggestion: hint });
+  }
+
+  async #former(): Promise<RemovedService[]> {
+    return (await this.#allRemoved()).filter(({ stack }) => stack === this.#stack);
+  }
+
+  #allRemoved(): Promise<RemovedService[]> {
+    return (this.#removed ??= removedServices(this.#app));
+  }
 }
 
 async function tasksOf(app: App, services: readonly Service[], names: readonly string[]): Promise<Task[]> {

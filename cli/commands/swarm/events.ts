@@ -7,7 +7,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { swarmError } from '../../../lib/errors.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
-import { parseMoment } from '../../flags/units.js';
+import { parsePeriod } from '../../flags/period.js';
 import { parseTemplate } from '../../render/template.js';
 import { exact, onOneLine } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
@@ -49,7 +49,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(app.action<Options>((_, options) => follow(app, options)));
 };
 
-async function follow(app: App, { filter = [], format = '', since, until }: Options): Promise<ExitCode> {
+async function follow(app: App, { filter = [], format = '', ...times }: Options): Promise<ExitCode> {
   const given = parseFilters(filter);
   const unknown = Object.keys(given).find((key) => !KEYS.includes(key));
   if (unknown !== undefined) throw swarmError('INVALID_FILTER', { filter: unknown, known: KEYS.join(', ') });
@@ -67,15 +67,14 @@ async function follow(app: App, { filter = [], format = '', since, until }: Opti
       values,
     ]),
   );
-  const moment = (flag: string, text: string | undefined): string | undefined =>
-    text === undefined ? undefined : parseMoment(flag, text, app.io.clock);
+  const { since, until } = parsePeriod(app.io, times);
   // On a host without a manager, the stream would stay open and empty. GetCluster fails there with the reason.
   const { manager } = await unary(app.local, 'GetStatus', {});
   if (!manager) await unary(app.control, 'GetCluster', {});
   const answer = await new NodeEngine(app).streamOfSwarm('/events', {
     filters,
-    since: moment('--since', since),
-    until: moment('--until', until),
+    since: since || undefined,
+    until: until || undefined,
   });
   let interrupted = false;
   const forget = app.io.onInterrupt(() => {

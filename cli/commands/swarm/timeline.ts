@@ -1,7 +1,6 @@
 import { DAY, parseTime, rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
-import { zoneNamed, type Zone } from '../../../lib/time-zone.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { KINDS, typesOf } from '../../../model/timeline/kinds.js';
@@ -14,7 +13,8 @@ import type { App, Io } from '../../app.js';
 import { unary } from '../../call.js';
 import { streamError } from '../../clients.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { parseMoment, parseWord } from '../../flags/units.js';
+import { parsePeriod, TIMES_HELP, zoneOf } from '../../flags/period.js';
+import { parseWord } from '../../flags/units.js';
 import { parseTemplate } from '../../render/template.js';
 import { localTime, timelineRow, TimelineText } from '../../render/timeline.js';
 import { asLines, exact } from '../../render/visible.js';
@@ -35,7 +35,7 @@ type Request = Partial<TimelineRequest>;
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[name...]')
-    .option('--since <time>', 'Begin at a time (e.g. "2026-01-31T22:00:00Z") or a while ago (e.g. "12h", "7d")')
+    .option('--since <time>', 'Begin at a time (e.g. "22:00", "yesterday") or a while ago (e.g. "12h", "7d")')
     .option('--until <time>', 'End at a time, or a while ago')
     .option('--kind <kind>', `Only one kind of entries: ${KINDS.join(', ')}`)
     .option('--problems', 'Only what went wrong, and when it was over')
@@ -47,6 +47,8 @@ export const addCommand: AddCommand = (command, app) => {
       `
 A name is that of a service, a stack, a node or another object, also of one that has been removed. Without
 --since, it shows 24 hours. Times are local. "!" marks what went wrong, and "+" what has ended well.
+
+${TIMES_HELP}
 
 Examples:
   swarm timeline --since 12h
@@ -86,14 +88,9 @@ async function tell(app: App, subjects: string[], options: Options): Promise<Exi
   return interrupted.signal.aborted ? exitCodes.interrupted : exitCodes.done;
 }
 
-function periodOf({ clock }: Io, options: Options): { since: string; until: string } {
-  const until = options.until === undefined ? '' : parseMoment('--until', options.until, clock);
-  if (options.since === undefined)
-    return { since: rfc3339(Math.min(clock.now(), until ? parseTime(until) : Infinity) - DAY), until };
-  const since = parseMoment('--since', options.since, clock);
-  if (until !== '' && parseTime(until) < parseTime(since))
-    throw swarmError('USAGE', { why: `--since ${options.since} is later than --until ${options.until}` });
-  return { since, until };
+function periodOf(io: Io, options: Options): { since: string; until: string } {
+  const { since, until } = parsePeriod(io, options);
+  return { since: since || rfc3339(Math.min(io.clock.now(), until ? parseTime(until) : Infinity) - DAY), until };
 }
 
 /** Ends without an error when `signal` is aborted. */
@@ -134,9 +131,6 @@ function forPrograms(io: Io, format: string): Printer {
   const show = format === 'json' ? JSON.stringify : parseTemplate(format);
   return { add: (entry) => io.out(exact(`${show(timelineRow(entry))}\n`)), flush: () => undefined };
 }
-
-const zoneOf = ({ env }: Io): Zone =>
-  (env['TZ'] ? zoneNamed(env['TZ']) : undefined) ?? ((at) => -new Date(at).getTimezoneOffset() * 60_000);
 
 /** A gap has none. */
 const namesIn = ({ stack, service, node, subject, affected }: TimelineEntry): string[] =>

@@ -51,6 +51,9 @@ export function ofCluster(event: EventOf<'cluster'>, { view }: Context): Told[] 
     const { from, to } = now.last_outage;
     told.push({ subject, type: 'cluster.outage', facts: { from, to }, affected: allNames(view) });
   }
+  const purges = new Map(old.log_purges.map(({ service_name, until }) => [service_name, until]));
+  for (const { service_name, until } of now.log_purges)
+    if (purges.get(service_name) !== until) told.push(purged(view, service_name));
   const changed = differences(settings, settingsOf(old), settingsOf(now));
   if (changed.length > 0) told.push({ subject, type: 'cluster.updated', differences: changed });
   for (const [what, valueOf] of Object.entries(ROTATED)) {
@@ -59,6 +62,12 @@ export function ofCluster(event: EventOf<'cluster'>, { view }: Context): Told[] 
       told.push({ subject, type: 'cluster.rotated', facts: { what } });
   }
   return told;
+}
+
+function purged({ services }: StoreView, name: string): Told {
+  const service = services.byName(name);
+  const subject = { kind: 'service', id: service?.id ?? '', name };
+  return { subject, type: 'logs.purged', service: name, stack: service?.spec.labels[STACK_LABEL] ?? '' };
 }
 
 function allNames({ services, nodes }: StoreView): string[] {

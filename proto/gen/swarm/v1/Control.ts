@@ -75,6 +75,8 @@ import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewReque
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from '../../swarm/v1/PreviewResponse.js';
 import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from '../../swarm/v1/PromoteRequest.js';
 import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from '../../swarm/v1/PromoteResponse.js';
+import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLogsRequest as _swarm_v1_PurgeLogsRequest } from '../../swarm/v1/PurgeLogsRequest.js';
+import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from '../../swarm/v1/PurgeLogsResponse.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from '../../swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from '../../swarm/v1/RebalanceResponse.js';
 import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from '../../swarm/v1/RemoveAlertChannelResponse.js';
@@ -602,6 +604,15 @@ export interface ControlClient extends grpc.Client {
   promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   promote(argument: _swarm_v1_PromoteRequestInput, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   
+  PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  purgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  purgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  purgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  purgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
+  
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
@@ -968,6 +979,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
   
+  PurgeLogs: grpc.handleUnaryCall<_swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponseInput>;
+  
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
   
   RemoveAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponseInput>;
@@ -1090,6 +1103,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
+  PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
   RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>
   RemoveBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponse>

@@ -12,6 +12,7 @@ export interface SearchLogsResponseInput {
   'gaps'?: (_swarm_v1_LogGapInput)[];
   'missing'?: (_swarm_v1_MissingLogsInput)[];
   'counts'?: (number | string | Long)[];
+  'notes'?: (string)[];
 }
 
 export interface SearchLogsResponse {
@@ -20,4 +21,5 @@ export interface SearchLogsResponse {
   'gaps': (_swarm_v1_LogGap)[];
   'missing': (_swarm_v1_MissingLogs)[];
   'counts': (number)[];
+  'notes': (string)[];
 }

@@ -1,0 +1,84 @@
+/** The flags that `logs`, `service logs` and `stack logs` share. */
+import type { Command } from 'commander';
+import { swarmError } from '../../../lib/errors.js';
+import { compilePattern, type Pattern } from '../../../model/logs/pattern.js';
+import type { LogFilter } from '../../../proto/gen/swarm/v1/LogFilter.js';
+import type { Io } from '../../app.js';
+import { collect } from '../../flags/define.js';
+import { parsePeriod, TIMES_HELP } from '../../flags/period.js';
+import { parseCount } from '../../flags/units.js';
+
+export interface LogFlags {
+  follow?: boolean;
+  tail: string;
+  since?: string;
+  until?: string;
+  grep?: string[];
+  ignoreCase?: boolean;
+  requests?: boolean;
+  timestamps?: boolean;
+  trunc: boolean;
+  taskIds: boolean;
+  resolve: boolean;
+  raw?: boolean;
+  purge?: boolean;
+  force?: boolean;
+}
+
+export function addLogOptions(command: Command): Command {
+  return command
+    .option('-f, --follow', 'Follow log output')
+    .option('-n, --tail <lines>', 'Number of lines to show from the end of the logs', 'all')
+    .option('--since <time>', 'Show logs since a time (e.g. "22:00", "yesterday") or a while ago (e.g. "42m", "3d")')
+    .option('--until <time>', 'Show logs before a time, or a while ago')
+    .option('--grep <pattern>', 'Only lines that match a regular expression (RE2). Repeat it for alternatives', collect)
+    .option('-i, --ignore-case', 'Ignore letter case in --grep')
+    .option('--requests', 'Show the requests that routes have logged, instead of the output of tasks')
+    .option('-t, --timestamps', 'Show timestamps')
+    .option('--no-trunc', 'Do not truncate output')
+    .option('--no-task-ids', 'Do not include task IDs in output')
+    .option('--no-resolve', 'Do not map IDs to Names in output')
+    .option('--raw', 'Print log lines as they are')
+    .option('--purge', 'Delete the lines that the nodes keep, as after a leaked password')
+    .option('--force', 'Do not ask before --purge');
+}
+
+export const LOGS_HELP = `--since, --until and --grep search the lines that the nodes keep, also those of removed tasks and services. Without
+them, the command shows what the containers still have.
+
+${TIMES_HELP}
+
+--tail counts the matching lines of each task; of tasks that start later, --follow shows all lines. Without --follow, the
+lines are sorted by time, and the exit code is 1 if some could not be read.`;
+
+export interface LogQuery {
+  follow: boolean;
+  /** -1: all. */
+  tail: number;
+  filter: LogFilter;
+  matches: Pattern;
+  /** Whether it is about the lines that the nodes keep. */
+  isKept: boolean;
+}
+
+/** Flags that choose lines, by their names in `LogFlags`. */
+const CHOOSING = ['since', 'until', 'grep', 'requests'] as const;
+
+/** Throws INVALID_FIELD, LOG_PATTERN_INVALID, and errors for flags that do not go together. */
+export async function parseLogQuery(io: Io, flags: LogFlags): Promise<LogQuery> {
+  const { grep = [], follow = false, ignoreCase = false, requests = false, purge = false } = flags;
+  if (ignoreCase && grep.length === 0) throw swarmError('FLAG_ALONE', { flag: '--ignore-case', other: '--grep' });
+  if (flags.force && !purge) throw swarmError('FLAG_ALONE', { flag: '--force', other: '--purge' });
+  const choice = CHOOSING.find((name) => flags[name] !== undefined);
+  const other = choice ?? (follow ? 'follow' : flags.tail === 'all' ? undefined : 'tail');
+  if (purge && other !== undefined) {
+    const instead = 'a purge deletes all lines of a service up to now';
+    throw swarmError('FLAG_OUT_OF_PLACE', { flag: `--${other}`, other: '--purge', instead });
+  }
+  // Each by itself first, since "(a" and "b)" would be valid together.
+  for (const pattern of grep.length > 1 ? grep : []) await compilePattern({ pattern, ignore_case: false });
+  const pattern = grep.length > 1 ? grep.map((each) => `(?:${each})`).join('|') : (grep[0] ?? '');
+  const filter = { ...parsePeriod(io, flags), pattern, ignore_case: ignoreCase, stdout: true, stderr: true, requests };
+  const tail = flags.tail === 'all' ? -1 : parseCount('--tail', flags.tail);
+  return { follow, tail, filter, matches: await compilePattern(filter), isKept: purge || choice !== undefined };
+}

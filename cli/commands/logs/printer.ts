@@ -1,0 +1,93 @@
+import type { Millis } from '../../../lib/clock.js';
+import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
+import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
+import type { ServiceLogsRequestInput } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
+import type { Task } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { waitingFor } from '../../progress/waiting.js';
+import { renderLogLine, type LineOrigin, type LogFormat, type Marker } from '../../render/log-line.js';
+import { asLines } from '../../render/visible.js';
+import { nodeNames } from '../shared.js';
+import type { LogFlags } from './flags.js';
+
+/** Whose lines a command shows. */
+export interface LogSource {
+  scope: LogScope;
+  /** Undefined if it has been removed. */
+  live:
+    | undefined
+    | {
+        selector: Pick<ServiceLogsRequestInput, 'ref' | 'stack'>;
+        /** The tasks that it has at the beginning. */
+        tasks: readonly Task[];
+        /** Returns the tasks that it has by now. */
+        listTasks: () => Promise<Task[]>;
+      };
+  marker: (format: LogFormat, known: readonly LineOrigin[]) => Marker;
+}
+
+export interface Printer {
+  /** Looks up tasks that started later when their first line arrives. */
+  print(lines: readonly LogLine[]): Promise<void>;
+  /** Learns the names of tasks that the cluster may have forgotten. */
+  learn(origins: readonly LogOrigin[]): void;
+  /** Says why lines are missing. */
+  lack(reason: string): void;
+  nodeName(id: string): string;
+  /** False after `lack`. */
+  readonly isWhole: boolean;
+}
+
+/** How long to wait after a failed lookup of a task. */
+const LOOK_PAUSE: Millis = 10_000;
+
+export async function printerFor(app: App, { live, marker: markerFor }: LogSource, flags: LogFlags): Promise<Printer> {
+  const { io } = app;
+  const nodes = await nodeNames(app, flags.resolve);
+  const nodeName = (id: string): string => nodes.get(id) ?? id;
+  const known = live?.tasks ?? [];
+  const tasks = new Map<string, LineOrigin['task']>(known.map((task) => [task.id, task]));
+  const { timestamps = false, raw = false, trunc } = flags;
+  // The requests of a node's proxy belong to no task.
+  const format: LogFormat = { timestamps, raw, trunc, taskIds: flags.taskIds && !flags.requests };
+  const originOf = (id: string, nodeId: string): LineOrigin => ({ id, task: tasks.get(id), node: nodeName(nodeId) });
+  const marker = markerFor(
+    format,
+    known.map(({ id, node_id }) => originOf(id, node_id)),
+  );
+  let lookFrom = -Infinity;
+  /** Without its name, the lines of a task show its id. */
+  const lookUp = async (): Promise<void> => {
+    if (!live || io.clock.monotonic() < lookFrom) return;
+    try {
+      for (const task of await live.listTasks()) tasks.set(task.id, task);
+    } catch (error) {
+      if (waitingFor(error) === undefined) throw error;
+      lookFrom = io.clock.monotonic() + LOOK_PAUSE;
+    }
+  };
+  let isWhole = true;
+  return {
+    async print(lines) {
+      for (const line of lines) {
+        if (!raw && !tasks.has(line.task_id)) await lookUp();
+        const text = renderLogLine(line, originOf(line.task_id, line.node_id), marker, format);
+        if (line.stream === 'stderr') io.err(text);
+        else io.out(text);
+      }
+      await io.drained();
+    },
+    learn(origins) {
+      for (const origin of origins) if (!tasks.has(origin.task_id)) tasks.set(origin.task_id, origin);
+    },
+    lack(reason) {
+      io.err(asLines([reason]));
+      isWhole = false;
+    },
+    nodeName,
+    get isWhole() {
+      return isWhole;
+    },
+  };
+}

@@ -1,0 +1,44 @@
+/** `--purge`: deletes what the nodes keep of services, and says what remains. */
+import { someOf } from '../../../lib/some-of.js';
+import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
+import type { Task } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { asLines } from '../../render/visible.js';
+import { confirm } from '../shared.js';
+import { limits } from '../../../lib/limits.js';
+
+/** `tasks`: those that the services still have. */
+export async function purgeLogs(
+  app: App,
+  { names, tasks, force }: { names: string[]; tasks: readonly Task[]; force: boolean },
+): Promise<ExitCode> {
+  const { io } = app;
+  const whose = someOf(names, 10);
+  if (
+    !force &&
+    !(await confirm(app, `This deletes all lines and requests that the nodes keep of ${whose}. Continue?`))
+  ) {
+    io.err('Nothing was purged. In a script, add --force.\n');
+    return exitCodes.failed;
+  }
+  const timeoutMs = 2 * limits.log_purge_wait_ms;
+  const { pending } = await unary(app.control, 'PurgeLogs', { service_names: names }, { timeoutMs });
+  const withContainers = new Set(tasks.filter((task) => task.status.container_status).map((task) => task.service_name));
+  io.out(
+    asLines([
+      `Purged the logs of ${whose} on ${pending.length === 0 ? 'all nodes' : 'the nodes that have answered'}.`,
+      "The timeline hides the last lines of failed tasks from now on. The managers' disks have them until they expire.",
+      ...[...withContainers].sort().flatMap(howToRemove),
+    ]),
+  );
+  for (const { message } of pending) io.err(asLines([`Warning: ${message}. It purges its lines when it is back.`]));
+  return pending.length === 0 ? exitCodes.done : exitCodes.failed;
+}
+
+const howToRemove = (name: string): string[] => [
+  `The containers of ${name} still have their own logs, which "swarm logs ${name}" shows. To remove these too, run:`,
+  `  swarm service update --force ${name}`,
+  `  docker container prune --force --filter label=${SERVICE_NAME_LABEL}=${name}    # on each node`,
+];

@@ -1,0 +1,67 @@
+/** Finds what the cluster no longer has: by the timeline, or else by the lines that it has left. */
+import { DAY, parseTime } from '../../../lib/clock.js';
+import { hasCode } from '../../../lib/errors.js';
+import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
+import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
+import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
+import type { App } from '../../app.js';
+import { streamError } from '../../clients.js';
+import { zoneOf } from '../../flags/period.js';
+import { localTime } from '../../render/timeline.js';
+import { asLines } from '../../render/visible.js';
+import { searchStream } from './search.js';
+
+export interface RemovedService {
+  id: string;
+  name: string;
+  stack: string;
+  time: string;
+}
+
+export const scopeOf = (some: Partial<LogScope>): LogScope => ({
+  ...{ stack: '', service_names: [], task_ids: [], slot: 0 },
+  ...some,
+});
+
+const REMOVED_MAX = 1000;
+/** A worker may not read the timeline, and a manager may have none. */
+const NO_TIMELINE = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
+
+/** Returns the latest first. */
+export async function removedServices({ control }: App): Promise<RemovedService[]> {
+  const found: RemovedService[] = [];
+  const call: AsyncIterable<TimelineResponse> = control.Timeline({ types: ['service.removed'], limit: REMOVED_MAX });
+  try {
+    for await (const { entries } of call)
+      for (const { subject, service, stack, time } of entries)
+        if (subject) found.push({ id: subject.id, name: service, stack, time }); // a gap has no subject
+  } catch (error) {
+    const cause = streamError(control, 'Control.Timeline', error as Error);
+    if (!NO_TIMELINE.some((code) => hasCode(cause, code))) throw cause;
+  }
+  return found.reverse();
+}
+
+/** Returns a task of the scope of which a node has a line. If there is none, it names the nodes that did not answer. */
+export async function anyOrigin(app: App, scope: LogScope): Promise<LogOrigin | undefined> {
+  const request = { scope, filter: { stdout: true, stderr: true }, newest_first: true, limit: 1 };
+  const origins: LogOrigin[] = [];
+  const lacking: string[] = [];
+  try {
+    for await (const response of searchStream(app, request)) {
+      origins.push(...response.origins);
+      lacking.push(...response.missing.map(({ message }) => message));
+    }
+  } catch (error) {
+    if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+  }
+  if (origins.length === 0 && lacking.length > 0) app.io.err(asLines(lacking));
+  return origins[0];
+}
+
+/** Returns the end of an error's message. `command` makes the command from its flag. */
+export function removedHint({ io }: App, { time }: RemovedService, command: (flag: string) => string): string {
+  const at = parseTime(time);
+  const days = Math.max(0, Math.round((io.clock.now() - at) / DAY)) + 1;
+  return `: it was removed at ${localTime(at, zoneOf(io))}. For the lines that it has left, run "${command(`--since ${days}d`)}"`;
+}

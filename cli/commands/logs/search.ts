@@ -1,0 +1,105 @@
+/** Prints the lines that the nodes keep. */
+import { parseTime } from '../../../lib/clock.js';
+import type { Zone } from '../../../lib/time-zone.js';
+import type { Stamp } from '../../../model/logs/stamp.js';
+import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
+import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
+import type { SearchLogsRequestInput } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import type { App } from '../../app.js';
+import { streamError } from '../../clients.js';
+import { zoneOf } from '../../flags/period.js';
+import { localTime } from '../../render/timeline.js';
+import { asLines } from '../../render/visible.js';
+import type { LogQuery } from './flags.js';
+import type { Printer } from './printer.js';
+
+/** Ends when `signal` is aborted. Throws as `streamError` says: UNIMPLEMENTED if the manager is too old. */
+export async function* searchStream(
+  { control }: App,
+  request: SearchLogsRequestInput,
+  signal?: AbortSignal,
+): AsyncGenerator<SearchLogsResponse> {
+  if (signal?.aborted) return;
+  const call = control.SearchLogs(request);
+  const cancel = (): void => call.cancel();
+  signal?.addEventListener('abort', cancel);
+  try {
+    yield* call as AsyncIterable<SearchLogsResponse>;
+  } catch (error) {
+    if (!signal?.aborted) throw streamError(control, 'Control.SearchLogs', error as Error);
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+  }
+}
+
+/** It can search again and again, and prints each line and each remark once. */
+export class KeptLines {
+  readonly #app: App;
+  readonly #scope: LogScope;
+  readonly #printer: Printer;
+  /** The time of the last line that was printed of each task. */
+  readonly #last = new Map<string, Stamp>();
+  readonly #said = new Set<string>();
+
+  constructor(app: App, scope: LogScope, printer: Printer) {
+    this.#app = app;
+    this.#scope = scope;
+    this.#printer = printer;
+  }
+
+  get hasFound(): boolean {
+    return this.#last.size > 0;
+  }
+
+  /** Returns a test for the lines that come after those that were printed up to now. */
+  laterLines(): (line: LogLine) => boolean {
+    const last = new Map(this.#last);
+    return (line) => !last.has(keyOf(line)) || line.timestamp > (last.get(keyOf(line)) ?? '');
+  }
+
+  async print({ filter, tail }: Pick<LogQuery, 'filter' | 'tail'>, signal: AbortSignal): Promise<void> {
+    const isTail = tail >= 0;
+    const request = { scope: this.#scope, filter, newest_first: isTail, task_limit: isTail ? Math.max(1, tail) : 0 };
+    const isNew = this.laterLines();
+    const show = async (lines: LogLine[]): Promise<void> => {
+      for (const line of lines) this.#last.set(keyOf(line), line.timestamp);
+      if (tail !== 0) await this.#printer.print(lines); // with 0, only the position counts
+    };
+    const newestFirst: LogLine[][] = [];
+    for await (const response of searchStream(this.#app, request, signal)) {
+      this.#printer.learn(response.origins);
+      this.#remark(response);
+      if (isTail) newestFirst.push(response.lines);
+      else await show(response.lines.filter(isNew));
+    }
+    if (!signal.aborted) for (const lines of newestFirst.reverse()) await show(lines.reverse());
+  }
+
+  #remark({ gaps, missing, notes }: SearchLogsResponse): void {
+    const { io } = this.#app;
+    const isNews = (text: string): boolean => !this.#said.has(text) && Boolean(this.#said.add(text));
+    const reasons = [
+      ...missing.map(({ message }) => message),
+      ...gaps.map((gap) => gapText(gap, this.#printer.nodeName(gap.node_id), zoneOf(io))),
+    ];
+    for (const reason of reasons.filter(isNews)) this.#printer.lack(reason);
+    for (const note of notes.filter(isNews)) io.err(asLines([`Note: ${note}`]));
+  }
+}
+
+const keyOf = ({ node_id, task_id }: LogLine): string => `${node_id} ${task_id}`;
+
+const CAUSES: Readonly<Record<Exclude<LogGap['cause'], 'purged'>, string>> = {
+  evicted: 'the node\'s logs had reached their size limit. "swarm update --keep-logs-size" raises it',
+  rotated: 'the engine dropped them before the node had read them',
+  disk_full: "the node's disk was full",
+};
+
+function gapText({ service_name, since, until, cause }: LogGap, node: string, zone: Zone): string {
+  const local = (time: string): string => localTime(parseTime(time), zone);
+  if (cause === 'purged') return `the lines of ${service_name} before ${local(until)} were purged`;
+  const lost = `lines of ${service_name} on ${node} from ${local(since)} to ${local(until)} are missing`;
+  return Object.hasOwn(CAUSES, cause) ? `${lost}: ${CAUSES[cause]}` : lost; // a later version may know more causes
+}
