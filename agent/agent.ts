@@ -21,6 +21,7 @@ import type { Databases } from './database.js';
 import { TaskFolder, type TaskFiles } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
 import type { CreateProxy, Proxy } from './ingress/proxy.js';
+import { KeptLogs, type LogHost } from './kept-logs/kept-logs.js';
 import { Logs } from './logs.js';
 import type { Commands } from './network/commands.js';
 import { NameServer } from './network/dns/server.js';
@@ -85,6 +86,8 @@ export interface AgentOptions {
   disk?: (folder: string) => DiskSpace;
   /** Reads what the host and its containers use. Undefined: the node takes no samples. */
   meter?: Meter | undefined;
+  /** Undefined: the node keeps no lines of its tasks. */
+  logHost?: LogHost | undefined;
   /** Default: one that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
   /** Runs the system's programs that configure networks. */
@@ -118,6 +121,7 @@ export class Agent {
   readonly #options: AgentOptions;
   readonly #folder: TaskFiles;
   readonly #tunnels: Tunnels | undefined;
+  readonly #kept: KeptLogs | undefined;
   readonly #stop = new AbortController();
   #state: AgentState | undefined;
   #worker: Worker | undefined;
@@ -126,15 +130,18 @@ export class Agent {
   #sessions: Sessions | undefined;
   #withdrawal: Withdrawal | undefined;
   #measured: Measured | undefined;
+  #hostname: string;
   #talking = Promise.resolve();
   #describe: () => void = () => undefined;
 
   constructor(options: AgentOptions) {
     this.#options = options;
     this.#folder = options.taskFiles ?? new TaskFolder({ path: options.tasksDir });
-    const { nodeId, engine, allowed } = options;
+    const { nodeId, engine, allowed, logHost, clock, log } = options;
+    this.#hostname = nodeId;
+    this.#kept = logHost && new KeptLogs({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
     const host = { nodeId, engine, allowed, taskFiles: this.#folder };
-    this.#tunnels = options.tunnels?.((id) => this.#worker?.hasContainer(id) ?? false, host);
+    this.#tunnels = options.tunnels?.((id) => this.#worker?.hasContainer(id) ?? false, host, this.#kept?.calls);
   }
 
   /**
@@ -204,6 +211,7 @@ export class Agent {
         random,
         log,
         state,
+        logs: this.#kept,
         onStatus: (taskId, status) => reporter.report(taskId, status),
         onForgotten: (taskId) => reporter.forget(taskId),
       },
@@ -252,6 +260,7 @@ export class Agent {
             roots: roots.toString('utf8'),
             rootsWithin: roots_within,
           }),
+        onLogRules: (rules) => this.#kept?.obey(rules),
         onLogRequest: (request, link) => void logs.publish(request, link.publishLogs()),
         onTunnelRequest: (request) => this.#tunnels?.open(request),
         onLogCancel: (subscriptionId) => logs.cancel(subscriptionId),
@@ -267,7 +276,7 @@ export class Agent {
     const proxy = this.#options.proxy?.({
       onStatus: () => this.#describe(),
       onOpenRequests: (taskIds) => talk.openRequests(taskIds),
-      onRequests: () => undefined,
+      onRequests: (service, lines) => this.#kept?.addRequests(service, lines),
     });
     const talk: NetworkTalk = new NetworkTalk({ networks, proxy, clock, send });
     const withdrawal = new Withdrawal({ worker, reporter, send, clock, log });
@@ -290,6 +299,7 @@ export class Agent {
     const onInfo = (told: EngineInfo): void => {
       const isFirst = facts === undefined;
       facts = told;
+      this.#hostname = told.hostname;
       if (isFirst && disk) {
         const space = () => disk(info().imagesDir);
         const isNeeded = (digest: string) => worker.needsImage(digest);
@@ -312,6 +322,7 @@ export class Agent {
           isUp = true;
           onInfo(told);
           worker.engineUp(containers);
+          this.#kept?.engineUp();
         },
         onInfo,
         onEvent: (event) => worker.engineEvent(event),
@@ -392,6 +403,7 @@ export class Agent {
     void this.#worker?.halt(); // do not wait for slow calls to the engine: the next agent finds their results
     await this.#talking;
     await this.#proxy?.stop();
+    await this.#kept?.close();
     await this.#networks?.close();
     await this.#state?.close();
     this.#state = undefined;

@@ -99,6 +99,7 @@ function setUp(managers: Record<string, Manager>, known = Object.keys(managers))
       onAssignments: ({ kind, sequence }) => sets.push(`${kind} ${sequence}`),
       onManagers: () => undefined,
       onCopied: () => undefined,
+      onLogRules: () => undefined,
       onLogRequest: () => undefined,
       onTunnelRequest: () => undefined,
       onLogCancel: () => undefined,

@@ -31,6 +31,7 @@ function setUp(addrs: readonly string[], facts = description) {
     handlers: {
       onAssignments: ({ kind, sequence }) => events.push(`${kind} ${sequence}`),
       onManagers: ({ addrs, role }) => events.push(`managers ${addrs.join()}, ${role}`),
+      onLogRules: () => undefined,
       onLogRequest: (request) => events.push(`log ${request.subscription_id}`),
       onTunnelRequest: () => undefined,
       onLogCancel: (id) => events.push(`cancel ${id}`),

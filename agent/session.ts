@@ -16,6 +16,7 @@ import type { Random } from '../lib/random.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { LogRequest } from '../proto/gen/swarm/v1/LogRequest.js';
+import type { LogRules } from '../proto/gen/swarm/v1/LogRules.js';
 import type { ManagerList } from '../proto/gen/swarm/v1/ManagerList.js';
 import type { NetworkPosition } from '../proto/gen/swarm/v1/NetworkPosition.js';
 import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
@@ -41,6 +42,7 @@ export interface SessionHandlers {
   onManagers(managers: ManagerList, addr: string): void;
   /** A manager asks which of its networks are in force here. `sequence` is that of its last assignments. */
   onNetworkCheck(check: NetworkCheck, sequence: number, reply: Reply): void;
+  onLogRules(rules: LogRules): void;
   onLogRequest(request: LogRequest, link: Link): void;
   onLogCancel(subscriptionId: string): void;
   /** Called when a manager needs a connection to this node. */
@@ -359,6 +361,7 @@ export class Sessions {
         parts = [];
       } else if (message.status_ack) reporter.acknowledged(message.status_ack.sequence);
       else if (message.withdrawal_ack) handlers.onWithdrawn();
+      else if (message.log_rules) handlers.onLogRules(message.log_rules);
       else if (message.log_request) handlers.onLogRequest(message.log_request, session.link);
       else if (message.log_cancel) handlers.onLogCancel(message.log_cancel.subscription_id);
       else if (message.tunnel_request) handlers.onTunnelRequest(message.tunnel_request);

@@ -1,6 +1,7 @@
 /** What the agent needs from its end of the managers' tunnels: the node's server and its work on volumes. */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskHost } from './backups/deps.js';
+import type { CallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
 import type { TaskMounts } from './volumes/driver-options.js';
 import type { VolumeWork } from './volumes/work.js';
@@ -15,10 +16,14 @@ export interface Tunnels {
   close(): void;
 }
 
-/** `isTasks`: whether the container is one of this node's tasks. */
-export type CreateTunnels = (isTasks: (containerId: string) => boolean, host: TaskHost) => Tunnels;
+/** `isTasks`: whether the container is one of this node's tasks. `calls`: those that the agent itself serves. */
+export type CreateTunnels = (
+  isTasks: (containerId: string) => boolean,
+  host: TaskHost,
+  calls?: Partial<CallHandlers>,
+) => Tunnels;
 
 /** The real tunnels, over TLS and to a real engine. */
-export function nodeTunnels(options: Omit<NodeTunnelsOptions, 'isTasks' | 'host'>): CreateTunnels {
-  return (isTasks, host) => new NodeTunnels({ ...options, isTasks, host });
+export function nodeTunnels(options: Omit<NodeTunnelsOptions, 'isTasks' | 'host' | 'calls'>): CreateTunnels {
+  return (isTasks, host, calls = {}) => new NodeTunnels({ ...options, isTasks, host, calls });
 }

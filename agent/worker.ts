@@ -23,6 +23,7 @@ import { TASK_LABEL } from '../engine/labels.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
+import type { TaskLogs } from './kept-logs/kept-logs.js';
 import type { Probes } from './ready/checker.js';
 import type { AgentState } from './state.js';
 import { Gate } from './task/gate.js';
@@ -42,6 +43,7 @@ export interface WorkerOptions {
   random: Random;
   log: Log;
   state: Pick<AgentState, 'put' | 'remove'>;
+  logs?: TaskLogs | undefined;
   /** Called with each status for the manager. Only the latest of each task matters. */
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Called when no further status of a task is needed. */
@@ -84,6 +86,7 @@ export class Worker {
     this.#gate = new Gate(limits.task_starts_concurrent_max, options.clock);
     for (const task of tasks) {
       this.#entries.set(task.id, { task, status: task.status, isConfirmed: false, runner: undefined });
+      options.logs?.note(task);
     }
   }
 
@@ -225,13 +228,15 @@ export class Worker {
     void entry.runner.remove().then(() => {
       this.#leaving.delete(taskId);
       this.#listed?.delete(taskId);
+      if (!this.#halted) this.#options.logs?.forget(taskId);
     });
   }
   #start(entry: Entry): void {
-    const { engine, preparer, probes, clock, random, log, state } = this.#options;
+    const { engine, preparer, probes, clock, random, log, state, logs } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#halted) return;
       entry.status = status;
+      logs?.note({ ...entry.task, status });
       if (!this.#entries.has(taskId)) return;
       state.put({ ...entry.task, status });
       this.#report(entry);
@@ -243,7 +248,8 @@ export class Worker {
     const { task, status, isConfirmed } = entry;
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };
-    entry.runner = new TaskRunner({ ...shared, backoff, onStatus: report }, start);
+    logs?.note({ ...task, status });
+    entry.runner = new TaskRunner({ ...shared, logs, backoff, onStatus: report }, start);
   }
   #report(entry: Entry): void {
     const { task, status } = entry;
@@ -270,9 +276,10 @@ export class Worker {
     }
   }
   async #removeStray(taskId: string, id: string): Promise<void> {
-    const { engine, log } = this.#options;
+    const { engine, logs, log } = this.#options;
     try {
-      await removeContainer(engine, id);
+      await removeContainer(engine, id, logs);
+      logs?.forget(taskId);
       this.#listed?.delete(taskId);
       log.info({ container: id }, 'removed a container without a task');
     } catch (error) {
@@ -285,11 +292,12 @@ export class Worker {
 }
 
 /** Stops a container with its grace period, then removes it. It is no error if the container does not exist. */
-export async function removeContainer(engine: Engine, id: string): Promise<void> {
+export async function removeContainer(engine: Engine, id: string, logs?: TaskLogs): Promise<void> {
   try {
     await engine.stopContainer(id);
   } catch (error) {
     if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
   }
+  await logs?.beforeRemoval(id);
   await engine.removeContainer(id);
 }

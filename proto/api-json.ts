@@ -55,6 +55,7 @@ const OMITTED_AT_ZERO = new Set([
   'reapplied',
   'stopped',
   'sticky',
+  'keep_logs_off',
   'canary',
   'networks_beside',
   'former_manager',

@@ -29,6 +29,7 @@ const { metafile } = await build({
     'dist/cli/main.js',
     'dist/node/main.js',
     'dist/node/trial.js',
+    'dist/node/pattern-thread.js',
     { in: 'dist/web/server/deploy/main.js', out: 'server/deploy/main' },
   ],
   outbase: 'dist',

@@ -118,6 +118,7 @@ export function readContainer(answer: ContainerInspectInfo, emptySince: Millis):
     ports: readPorts(answer.NetworkSettings.Ports),
     addresses: state.Running ? readAddresses(answer.NetworkSettings.Networks) : [],
     ...(nameservers.length > 0 && { nameservers }),
+    ...(answer.LogPath && { logPath: answer.LogPath }),
     tty: config.Tty,
   };
 }

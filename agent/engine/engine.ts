@@ -98,6 +98,8 @@ export interface Container {
   addresses: string[];
   /** Name servers with which it was created, if it does not use those of the host. */
   nameservers?: string[];
+  /** The file to which the engine writes its lines, if the log driver has one. */
+  logPath?: string;
   tty: boolean;
 }
 

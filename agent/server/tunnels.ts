@@ -14,7 +14,7 @@ import { imageCalls } from './prepare-image.js';
 import { DriverOptions } from '../volumes/driver-options.js';
 import { Staging } from '../volumes/staging.js';
 import { surveyCalls } from '../volumes/survey.js';
-import { CallServer } from './calls.js';
+import { CallServer, type CallHandlers } from './calls.js';
 import { layerCalls } from './held-layers.js';
 import { NodeServer } from './node-server.js';
 import type { VolumeWork } from '../volumes/work.js';
@@ -36,6 +36,8 @@ export interface NodeTunnelsOptions {
   /** Whether the container is one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   host: TaskHost;
+  /** Calls that other parts of the agent serve. */
+  calls?: Partial<CallHandlers>;
   /** Returns the address at which this host reaches a manager. Its own may have another address for others. */
   reachedAt: (managerAddr: string) => string;
   clock: Clock;
@@ -72,6 +74,7 @@ export class NodeTunnels {
       ...imageCalls(this.#engine.client, options.pullImage),
       ...layerCalls(this.#engine.client),
       ...this.#backups.calls,
+      ...options.calls,
     };
     const calls = new CallServer(handlers, options);
     this.#server = new NodeServer({ engine: this.#engine, volumes: this.#volumes, calls, isTasks, random, log });

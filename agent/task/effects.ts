@@ -11,6 +11,7 @@ import { containerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
+import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import { returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
 import { makeContainer, type Made } from './create.js';
 import type { Gate } from './gate.js';
@@ -26,6 +27,7 @@ export interface EffectDeps {
   preparer: Preparer;
   images: Images;
   gate: Gate;
+  logs?: Pick<TaskLogs, 'beforeRemoval'> | undefined;
   clock: Clock;
   log: Log;
 }
@@ -86,6 +88,7 @@ export class Effects {
       case 'forbid-restart':
         return this.#forbidRestart(id);
       case 'remove':
+        await this.#deps.logs?.beforeRemoval(id);
         await engine.removeContainer(id);
         return runner.learn({ is: 'removed' });
       case 'release':

@@ -93,6 +93,13 @@ const flags: readonly Flag<Draft>[] = [
   text('--pull <string>', 'Pull image before running ("always", "never") (default "always")', (draft, value, flag) => {
     container(draft).never_pull = parseWord(flag, value, ['always', 'never']) === 'never';
   }),
+  bool(
+    '--keep-logs',
+    'Let nodes keep the log lines for searches. --keep-logs=false also removes those that they have (default true)',
+    (draft, value) => {
+      draft.spec.keep_logs_off = !value;
+    },
+  ),
   text(
     '--rebalance <string>',
     'Move tasks when nodes join ("off", "on-join") (default "off")',

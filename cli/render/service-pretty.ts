@@ -51,6 +51,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...containerLines(spec.task_template.container_spec),
     ...policyLines(spec.volumes),
     ...logLines(spec.task_template.log_driver),
+    ...(spec.keep_logs_off ? ['Keep logs:	no'] : []),
     ...resourceLines(spec.task_template.resources),
     ...networkLines(spec.task_template, networks),
     `Endpoint Mode:	${spec.endpoint_spec?.mode ?? 'vip'}${spec.sticky ? ', sticky' : ''}`,

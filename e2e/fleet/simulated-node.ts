@@ -99,6 +99,7 @@ export class SimulatedNode {
 
   #handlers(): SessionHandlers {
     return {
+      onLogRules: () => undefined,
       onAssignments: (assignments, reply) => {
         if (this.servedBy === undefined) this.sessionsBegun++;
         this.servedBy = this.#lastOpened;

@@ -2,17 +2,17 @@
 
 /** Our options that Docker's command of the same name lacks. */
 const ofServices =
-  'annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc on-loss pid privileged pull rebalance runtime schedule security-opt shm-size sticky storage-opt userns';
+  'annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull rebalance runtime schedule security-opt shm-size sticky storage-opt userns';
 const ofHosts = 'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy';
 const shared: Readonly<Record<string, string>> = {
   ca: '',
-  init: `${ofHosts} ipv6 on-loss`,
+  init: `${ofHosts} ipv6 keep-logs keep-logs-size on-loss`,
   join: ofHosts,
   'join-token': '',
   leave: '',
   unlock: '',
   'unlock-key': '',
-  update: 'alert-delay exec last-lines on-loss',
+  update: 'alert-delay exec keep-logs keep-logs-size last-lines on-loss',
   'node demote': 'detach force',
   'node inspect': '',
   'node ls': '',

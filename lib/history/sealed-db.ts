@@ -8,7 +8,7 @@
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { deflateRaw, inflateRaw } from 'node:zlib';
+import { constants, deflateRaw, inflateRaw } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
 import { SealBroken, SealedElse, type Cipher } from '../cipher.js';
@@ -21,15 +21,26 @@ import type { Log } from '../log.js';
 import { trySystemCall } from '../system-errors.js';
 import { Turns } from '../turns.js';
 
+type Sealing = Pick<Cipher, 'keyId' | 'keyIdOf' | 'seal' | 'open' | 'alsoSeals'>;
+
+/** For an owner without keys. */
+export const UNSEALED: Sealing = {
+  keyId: '',
+  keyIdOf: () => '',
+  seal: (_, plain) => plain,
+  open: (_, stored) => stored,
+  alsoSeals: () => () => undefined,
+};
+
 export interface SealedDbOptions {
   dir: string;
-  cipher: Cipher;
+  cipher: Sealing;
   clock: Clock;
   log: Log;
   /** Called when the content is gone. All calls that were made before then fail, and later ones find it empty. */
   onLost: () => void;
   /** Default: asks the system. */
-  freeBytes?: (folder: string) => number;
+  freeBytes?: ((folder: string) => number) | undefined;
 }
 
 export interface KeyRange {
@@ -64,13 +75,17 @@ const TUNING = {
 };
 const RESEALED_AT_ONCE = 64;
 
+const inflate = promisify(inflateRaw);
+
 class Damaged extends Error {}
 
 /** Calls run one after the other. They reject with HISTORY_UNAVAILABLE, whose cause is already logged. */
 export class SealedDb {
   /** For owners whose values compress: sealed data does not. Both work in other threads. */
   readonly compress: (content: Buffer) => Promise<Buffer> = promisify(deflateRaw);
-  readonly decompress: (stored: Uint8Array) => Promise<Buffer> = promisify(inflateRaw);
+  /** With the `size` of the result, that takes one trip to the other thread instead of one for each 16 KiB. */
+  readonly decompress = (stored: Uint8Array, size = 0): Promise<Buffer> =>
+    inflate(stored, { chunkSize: Math.max(size + 1, constants.Z_DEFAULT_CHUNK) });
   readonly #options: SealedDbOptions;
   readonly #turns = new Turns();
   readonly #unregister: Cancel;
@@ -125,7 +140,7 @@ export class SealedDb {
   close(): Promise<void> {
     this.#unregister();
     return this.#turns.take(async () => {
-      this.#failure = { until: Infinity, detail: 'the manager is stopped' };
+      this.#failure = { until: Infinity, detail: 'it is closed' };
       await this.#shut();
     });
   }

@@ -44,14 +44,23 @@ export class Segments<Head> {
   }
 
   /** Adds a segment, or replaces the one with its id. `writes` has its content, and is stored together with the head. */
-  async put(head: Head, writes: readonly Write[]): Promise<void> {
+  put(head: Head, writes: readonly Write[]): Promise<void> {
+    return this.putAll([head], writes);
+  }
+  /** The same for several, with one write. */
+  async putAll(heads: readonly Head[], writes: readonly Write[]): Promise<void> {
     const layout = this.#layout;
-    const id = layout.idOf(head);
-    await this.#db.write([[layout.headPrefix + id, layout.codec.encode(head)], ...writes]);
-    const last = this.#heads.findLastIndex((other) => layout.idOf(other) <= id);
-    const before = this.#heads[last];
-    const replaced = before && layout.idOf(before) === id ? 1 : 0;
-    this.#heads = this.#heads.toSpliced(last + 1 - replaced, replaced, head);
+    const records = heads.map((head): Write => [layout.headPrefix + layout.idOf(head), layout.codec.encode(head)]);
+    await this.#db.write([...records, ...writes]);
+    const all = [...this.#heads];
+    for (const head of heads) {
+      const id = layout.idOf(head);
+      const last = all.findLastIndex((other) => layout.idOf(other) <= id);
+      const before = all[last];
+      const replaced = before && layout.idOf(before) === id ? 1 : 0;
+      all.splice(last + 1 - replaced, replaced, head);
+    }
+    this.#heads = all;
   }
 
   /** Returns how many of the oldest segments must go so that at most `most` bytes stay. */
@@ -61,15 +70,19 @@ export class Segments<Head> {
   }
 
   /** Deletes the oldest segments, together with `writes`, and frees their space on the disk. */
-  async deleteOldest(count: number, writes: readonly Write[] = []): Promise<void> {
+  deleteOldest(count: number, writes: readonly Write[] = []): Promise<void> {
+    return this.delete(this.#heads.slice(0, count), writes);
+  }
+  /** The same for any segments, in the order of their ids. It rewrites the content between them. */
+  async delete(heads: readonly Head[], writes: readonly Write[] = []): Promise<void> {
     const layout = this.#layout;
-    const last = this.#heads[count - 1];
-    if (!last) return;
+    const [first, last] = [heads[0], heads.at(-1)];
+    if (!first || !last) return;
     const keysOf = (head: Head): string[] => [layout.headPrefix + layout.idOf(head), ...layout.contentKeysOf(head)];
-    const keys = this.#heads.slice(0, count).flatMap(keysOf);
-    await this.#db.write([...keys.map((key): Write => [key]), ...writes]);
-    this.#heads = this.#heads.slice(count);
-    await this.#db.compact(layout.contentPrefix, `${layout.contentPrefix}${layout.idOf(last)}~`);
+    await this.#db.write([...heads.flatMap(keysOf).map((key): Write => [key]), ...writes]);
+    const gone = new Set(heads);
+    this.#heads = this.#heads.filter((head) => !gone.has(head));
+    await this.#db.compact(layout.contentPrefix + layout.idOf(first), `${layout.contentPrefix}${layout.idOf(last)}~`);
   }
 }
 

@@ -129,6 +129,7 @@ const ASIDE = [
   'auto_update',
   'autoscale',
   'sticky',
+  'keep_logs_off',
   'canary',
   'volumes',
 ] as const;

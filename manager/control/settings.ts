@@ -18,6 +18,7 @@ import { checkLabels } from './validate/labels.js';
 import { knownWord } from './validate/problem.js';
 import { checkRouteSettings, nextRouteSettings } from './validate/route-settings.js';
 import { checkAlertDelay } from '../../model/health/times.js';
+import { checkRetention } from '../../model/logs/retention.js';
 import { CLUSTER_ON_LOSS } from '../../model/volume/policy.js';
 import { assertVersion } from './versions.js';
 
@@ -71,7 +72,8 @@ export class SettingsApi {
       // Docker's clients do not know these settings, and must not reset them.
       const on_loss = asked.on_loss === 'inherit' ? cluster.spec.on_loss : asked.on_loss;
       const alert_delay = asked.alert_delay || cluster.spec.alert_delay;
-      const spec = { ...asked, on_loss, alert_delay, ...nextRouteSettings(asked, cluster.spec) };
+      const log_retention = asked.log_retention ?? cluster.spec.log_retention;
+      const spec = { ...asked, on_loss, alert_delay, log_retention, ...nextRouteSettings(asked, cluster.spec) };
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root's key may also have the key of the Docker API's CA.
@@ -106,6 +108,7 @@ export function validateClusterSpec(spec: ClusterSpec): void {
   checkLabels(spec.labels);
   checkExternalCas(spec.external_cas);
   checkRouteSettings(spec);
+  checkRetention(spec.log_retention);
   knownWord('on-loss', spec.on_loss);
   if (spec.on_loss === 'restore')
     throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS });

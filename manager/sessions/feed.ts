@@ -1,6 +1,7 @@
 /** Brings the store's commits to the sessions that the leader has admitted. */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
 import { rootsOf } from '../ca/cluster.js';
@@ -9,6 +10,7 @@ import { assignmentChanges, isAssigned } from './assignments.js';
 import { Deliveries } from './deliveries.js';
 import { nodesConcerned } from './dependencies.js';
 import { changesList, managerList, welcome } from './greetings.js';
+import { changesLogRules, logRules } from './log-rules.js';
 import type { SessionNetworks } from './networks/session-networks.js';
 import type { Session } from './session.js';
 import { heartbeatPeriod } from './timing.js';
@@ -33,9 +35,11 @@ export class Feed {
   /** For sessions with news of their own node, and for those with only network records, which all others get too. */
   readonly #own: Deliveries<Session>;
   readonly #shared: Deliveries<Session>;
-  /** Sessions that get a `welcome`, or the list of managers, with their next delivery. */
+  /** Sessions that get a `welcome`, the list of managers, or the rules for logs, with their next delivery. */
   readonly #toWelcome = new Set<Session>();
   readonly #toList = new Set<Session>();
+  readonly #toRule = new Set<Session>();
+  #logRules: { value?: LogRules; isStale: boolean } = { isStale: true };
   #period: Millis;
   #managers: string[] = [];
 
@@ -57,7 +61,7 @@ export class Feed {
     if (before !== session) before?.end(swarmError('SESSION_REPLACED', { id: nodeId }));
     this.#followManagers();
     this.#sessions.set(nodeId, session);
-    if (!session.isStarted) this.#toList.add(session);
+    if (!session.isStarted) for (const due of [this.#toList, this.#toRule]) due.add(session);
     this.#mark(session, this.#toWelcome);
     this.#own.begin();
   }
@@ -65,6 +69,7 @@ export class Feed {
     if (this.#sessions.get(session.nodeId) === session) this.#sessions.delete(session.nodeId);
     this.#toWelcome.delete(session);
     this.#toList.delete(session);
+    this.#toRule.delete(session);
   }
   /** Sends what the session has noted, soon. */
   send(session: Session): void {
@@ -92,6 +97,10 @@ export class Feed {
       if (event.kind === 'node') this.#noteNode(event);
       if (event.kind === 'cluster' && (event.action !== 'update' || rootsOf(event.old) !== rootsOf(event.object)))
         this.#markAll(this.#toList);
+    }
+    if (commit.events.some(changesLogRules)) {
+      this.#logRules.isStale = true;
+      this.#markAll(this.#toRule);
     }
     const period = heartbeatPeriod(this.#options.view);
     if (period !== this.#period) this.#markAll(this.#toWelcome);
@@ -136,6 +145,10 @@ export class Feed {
       session.send(welcome(session.id, view));
     }
     if (this.#toList.delete(session)) session.send(managerList(session.nodeId, this.#managers, view));
+    if (this.#toRule.delete(session)) {
+      if (this.#logRules.isStale) this.#logRules = { value: logRules(view, this.#logRules.value), isStale: false };
+      session.send({ log_rules: this.#logRules.value ?? null });
+    }
     if (session.isStarted) session.flush();
     else session.start(networks.fullSet(session, [...view.tasks.byNode(session.nodeId)].filter(isAssigned)));
   }

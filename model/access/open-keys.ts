@@ -26,7 +26,7 @@ const OPEN_KEYS = [
   'volumes.*.volume.(nocopy|subpath|driver)',
   'volumes.*.x-backup.(to|schedule|method|service|max_pause|timeout)', 'volumes.*.x-backup.keep.*',
   // How it is deployed
-  'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky)',
+  'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-keep-logs)',
   'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary|x-route).*',
   'deploy.resources.(limits|reservations).(cpus|memory|pids|generic_resources)',
   // Of a network
@@ -34,7 +34,7 @@ const OPEN_KEYS = [
   // Of a node, a backup target and the cluster
   'name', 'version', 'engine_version', 'region', 'managers_schedule', 'managers_keep.*',
   'task_history_limit', 'dispatcher_heartbeat', 'alert_delay', 'cert_expiry', 'autolock', 'on_loss', 'feature_level',
-  'proxy_image', 'proxy_trusted', 'acme_profile',
+  'proxy_image', 'proxy_trusted', 'acme_profile', 'keep_logs', 'keep_logs_size', 'keep_logs_off',
 ];
 
 /** The two ways in which `keyOf` writes a name. */

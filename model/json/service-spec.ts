@@ -75,6 +75,7 @@ const OWN_OF_SERVICE = [
   'auto_update',
   'autoscale',
   'sticky',
+  'keep_logs_off',
   'canary',
   'routes',
 ] as const;

@@ -1,4 +1,7 @@
-import { DAY, nanosToMillis, type Millis } from '../../lib/clock.js';
+import { DAY, MINUTE, nanosToMillis, type Millis } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { formatMillis, formatSize } from '../../lib/units.js';
 import type { LogRetention } from '../../proto/gen/swarm/v1/LogRetention.js';
 
 export const DEFAULT_LOG_AGE: Millis = 14 * DAY;
@@ -11,4 +14,17 @@ export function retentionOf(setting: LogRetention | null | undefined): { age: Mi
     age: nanosToMillis(setting?.max_age ?? 0) || DEFAULT_LOG_AGE,
     bytes: (setting?.max_bytes ?? 0) || DEFAULT_LOG_BYTES,
   };
+}
+
+/** Throws INVALID_FIELD. */
+export function checkRetention(setting: LogRetention | null): void {
+  const { age, bytes } = retentionOf(setting && { ...setting, off: false });
+  if (age < MINUTE || age > limits.log_kept_days_max * DAY) {
+    const expected = `1m to ${limits.log_kept_days_max}d, or off`;
+    throw swarmError('INVALID_FIELD', { field: 'keep-logs', value: formatMillis(age), expected });
+  }
+  if (bytes < limits.log_kept_bytes_min || bytes > limits.log_kept_bytes_max) {
+    const expected = `${formatSize(limits.log_kept_bytes_min)} to ${formatSize(limits.log_kept_bytes_max)}`;
+    throw swarmError('INVALID_FIELD', { field: 'keep-logs-size', value: formatSize(bytes), expected });
+  }
 }

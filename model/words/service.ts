@@ -177,6 +177,7 @@ export const service = message<ServiceSpec>({
   autoscale: at('deploy.x-autoscale', message({ min: at('min', always), cpu_percent: at('cpu', percent) })),
   canary: at('deploy.x-canary', canary),
   sticky: at('deploy.x-sticky'),
+  keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? said('false') : [])),
   routes: at('deploy.x-route', named(routeKey, route)),
   volumes: at(
     'volumes',

@@ -21,6 +21,7 @@ import { dataPath } from '../address/data-path.js';
 import { ownAddress } from '../address/interfaces.js';
 import type { DiskRoom } from '../disk-room.js';
 import type { RootReconciler } from '../identity/root-reconciler.js';
+import { logHost } from '../log-host.js';
 import type { RoleReconciler } from '../membership/role-reconciler.js';
 import type { Part } from '../parts.js';
 import type { RemoteReads } from '../remote-reads.js';
@@ -74,6 +75,7 @@ export class AgentHost implements Part, AgentOwner {
       shortcomings: options.shortcomings,
       disk: diskSpace,
       meter: options.meter,
+      logHost: logHost(options.stateDir, options),
       clock: options.clock,
       random,
       log: options.log,

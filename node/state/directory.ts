@@ -43,7 +43,8 @@ const KEY_FILE = 'manager-keys.json';
 const PRECIOUS = ['certificates', RAFT, KEY_FILE];
 const COPIES = 'spare';
 const OWN_PARTS = [FILE, ...PRECIOUS, 'agent', 'networks'];
-const PARTS = [COPIES, ...OWN_PARTS];
+const LOGS = 'logs';
+const PARTS = [COPIES, LOGS, ...OWN_PARTS];
 /** Prefix of folders that contain the state from before a restored backup. */
 const ASIDE = 'replaced-';
 
@@ -85,6 +86,9 @@ export async function saveNodeState(stateDir: string, state: NodeState): Promise
 
 /** Returns the folder of the raft log, which exists only on managers. */
 export const raftFolder = (stateDir: string): string => join(stateDir, RAFT);
+
+/** Returns the folder of the lines that the node keeps of its tasks. */
+export const logsFolder = (stateDir: string): string => join(stateDir, LOGS);
 
 /** Removes the raft log of a manager that stays one and will copy the log from the others. */
 export async function removeLog(stateDir: string): Promise<void> {

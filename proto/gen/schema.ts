@@ -8742,7 +8742,8 @@ export const schema: object = {
           "evicted": 0,
           "rotated": 1,
           "disk_full": 2,
-          "purged": 3
+          "purged": 3,
+          "lost": 4
          }
         }
        }

@@ -74,6 +74,7 @@ function convertService(
     schedule: deploy['x-schedule'] ?? '',
     auto_update: deploy['x-auto-update'] ?? '',
     sticky: deploy['x-sticky'] ?? false,
+    keep_logs_off: deploy['x-keep-logs'] === false,
     routes: convertRoutes(service, project, stack),
     volumes: convertVolumePolicies(names.key, project, stack),
   };

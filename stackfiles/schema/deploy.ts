@@ -290,6 +290,10 @@ const deployKeys = record({
   ),
   'x-route': field(routes, 'Serves the tasks under a host name, by HTTPS on every node.'),
   'x-schedule': field(schedule, 'When a job runs.'),
+  'x-keep-logs': field(
+    flag,
+    'Whether nodes keep the log lines of the tasks for searches. `false` also removes those that they have. Default: `true`.',
+  ),
   'x-sticky': field(flag, 'Gives each client of a published port the same task, whichever node it comes by.'),
 });
 

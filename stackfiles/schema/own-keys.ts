@@ -14,6 +14,7 @@ const HOMES: Readonly<Record<string, Level>> = {
   'x-auto-update': 'deploy',
   'x-autoscale': 'deploy',
   'x-canary': 'deploy',
+  'x-keep-logs': 'deploy',
   'x-pre-deploy': 'service',
   'x-ready': 'service',
   'x-rebalance': 'deploy',

@@ -95,11 +95,12 @@ const CAUSES: Readonly<Record<Exclude<LogGap['cause'], 'purged'>, string>> = {
   evicted: 'the node\'s logs had reached their size limit. "swarm update --keep-logs-size" raises it',
   rotated: 'the engine dropped them before the node had read them',
   disk_full: "the node's disk was full",
+  lost: 'the node had to delete its store of lines, which was damaged or on a full disk',
 };
 
 function gapText({ service_name, since, until, cause }: LogGap, node: string, zone: Zone): string {
   const local = (time: string): string => localTime(parseTime(time), zone);
   if (cause === 'purged') return `the lines of ${service_name} before ${local(until)} were purged`;
-  const lost = `lines of ${service_name} on ${node} from ${local(since)} to ${local(until)} are missing`;
+  const lost = `lines of ${service_name || 'any service'} on ${node} from ${local(since)} to ${local(until)} are missing`;
   return Object.hasOwn(CAUSES, cause) ? `${lost}: ${CAUSES[cause]}` : lost; // a later version may know more causes
 }

@@ -1,17 +1,21 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
+import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { spanOf } from '../../../lib/moment.js';
 import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../../../model/access/page-flags.js';
+import { checkRetention } from '../../../model/logs/retention.js';
 import { ALLOW_HELP, parseAllow, type OptIn } from '../../../model/service/opt-ins.js';
 import { CLUSTER_ON_LOSS } from '../../../model/volume/policy.js';
 import { makeRaftConfig } from '../../../proto/blank.js';
+import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import { checkApiName, parseListenAddr, parseNames } from '../../../proto/rpc/address.js';
 import type { ClusterSpec } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
 import { DEFAULT_STATE_DIR, ensureDaemon } from '../../daemon.js';
 import { bool, text, type Flag } from '../../flags/define.js';
 import { parseSubnet } from '../../flags/ipam.js';
-import { parseCount, parseDuration, parseWord } from '../../flags/units.js';
+import { parseBytes, parseCount, parseDuration, parseWord } from '../../flags/units.js';
 
 /** Timeout of calls such as Init and Join, which generate keys and wait for other machines. */
 export const ENTER_TIMEOUT_MS = 120_000;
@@ -182,6 +186,27 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
     },
   ),
   text(
+    '--keep-logs <duration|off>',
+    'How long nodes keep the log lines of their tasks. "off" also removes those that they have (default 14d)',
+    (spec, value, flag) => {
+      if (value.toLowerCase() === 'off') return setRetention(spec, { off: true });
+      const age = spanOf(value);
+      if (!age)
+        throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a duration such as 12h or 14d, or off' });
+      setRetention(spec, { off: false, max_age: millisToNanos(age) });
+    },
+  ),
+  text(
+    '--keep-logs-size <bytes>',
+    'How much of these lines each node keeps, compressed. The service with the most loses its oldest (default 1GiB)',
+    (spec, value, flag) => {
+      const max_bytes = parseBytes(flag, value);
+      if (max_bytes === 0)
+        throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a size. To keep none: --keep-logs off' });
+      setRetention(spec, { max_bytes });
+    },
+  ),
+  text(
     '--snapshot-interval <uint>',
     'Number of log entries between Raft snapshots (default 10000)',
     (spec, value, flag) => {
@@ -199,6 +224,11 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
     },
   ),
 ];
+
+function setRetention(spec: ClusterSpec, change: Partial<LogRetention>): void {
+  spec.log_retention = { max_age: 0, max_bytes: 0, off: false, ...spec.log_retention, ...change };
+  checkRetention(spec.log_retention);
+}
 
 /**
  * Warns that --max-snapshots has no effect. A manager's only snapshot is complete, so older ones would be useless. The

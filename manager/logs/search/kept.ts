@@ -75,7 +75,7 @@ function checker(view: StoreView, node_id: string, search: Search): (response: S
   });
   const gap = is.fields<LogGap>({
     node_id: is.anything,
-    service_name: is.name,
+    service_name: is.orEmpty(is.name),
     since: stamp,
     until: stamp,
     cause: is.anything,

@@ -2,7 +2,18 @@
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { differences } from '../../../model/words/differences.js';
-import { always, at, duration, hidden, list, mapping, message, plain, withDefault } from '../../../model/words/rows.js';
+import {
+  always,
+  at,
+  duration,
+  hidden,
+  list,
+  mapping,
+  message,
+  plain,
+  size,
+  withDefault,
+} from '../../../model/words/rows.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { Context, EventOf, Told } from './told.js';
@@ -12,6 +23,11 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
   task_history_retention_limit: at('task_history_limit', always),
   heartbeat_period: at('dispatcher_heartbeat', duration),
   alert_delay: at('alert_delay', duration),
+  log_retention: message({
+    max_age: at('keep_logs', duration),
+    max_bytes: at('keep_logs_size', size),
+    off: at('keep_logs_off'),
+  }),
   node_cert_expiry: at('cert_expiry', duration),
   encryption_config: message({ auto_lock_managers: at('autolock') }),
   // Their addresses and options may contain logins.

@@ -8,6 +8,7 @@ export const _swarm_v1_LogGap_Cause = {
   rotated: 'rotated',
   disk_full: 'disk_full',
   purged: 'purged',
+  lost: 'lost',
 } as const;
 
 export type _swarm_v1_LogGap_CauseInput =
@@ -19,6 +20,8 @@ export type _swarm_v1_LogGap_CauseInput =
   | 2
   | 'purged'
   | 3
+  | 'lost'
+  | 4
 
 export type _swarm_v1_LogGap_Cause = typeof _swarm_v1_LogGap_Cause[keyof typeof _swarm_v1_LogGap_Cause]
 

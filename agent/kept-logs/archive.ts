@@ -1,0 +1,256 @@
+/**
+ * The lines that this node keeps: those on the disk (shelf.ts), and those that wait in memory for the next write.
+ *
+ * Owns: the database, and the rules in force. Never: writes lines while the disk is short of space. They wait then, and
+ * a task with a whole block of them is not read further.
+ */
+import { HOUR, type Cancel, type Clock } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import type { OpenDb } from '../../lib/history/sealed-db.js';
+import { HistoryStore, unlessUnavailable } from '../../lib/history/store.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { SingleFlight } from '../../lib/single-flight.js';
+import { FIRST_STAMP, stampAt, type Stamp } from '../../model/logs/stamp.js';
+import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
+import { Block, encodeBlock, spanOf, weightOf, type Line, type Origin, type Piece, type Span } from './block.js';
+import { gapOf, withGaps, type Gap } from './bounds.js';
+import { after, type Position } from './position.js';
+import { DEFAULT_RULES, isKept, keptFrom, withPurges } from './rules.js';
+import { Shelf, type Addition } from './shelf.js';
+
+/** What a task has that is not on the disk yet. */
+interface Waiting {
+  origin: Origin;
+  lines: Line[];
+  weight: number;
+  /** After these lines. Undefined: the task is gone, or has no log to read again. */
+  position: Position | undefined;
+}
+
+export interface Found {
+  pieces: Piece[];
+  gaps: Gap[];
+  /** Why the lines on the disk are not among them. */
+  trouble?: string;
+}
+
+export class Archive {
+  readonly #store: HistoryStore<Shelf>;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  /** By the id of the task. */
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #writes = new SingleFlight(() => this.#write(() => true));
+  /** A flood's writes leave the other tasks alone, whose last blocks would be rewritten each time. */
+  readonly #fullWrites = new SingleFlight(() => this.#write(({ origin }) => this.isFull(origin.task_id)));
+  #gaps: readonly Gap[] = [];
+  /** As the managers have last told them. Undefined: those on the disk hold. */
+  #told: LogRules | undefined;
+  #rules = DEFAULT_RULES;
+  /** The shelf and the rules that were last brought into agreement. */
+  #obeyed: { shelf: Shelf; rules: LogRules } | undefined;
+  /** A write that is under way, or has failed and may still have reached the disk. */
+  #attempt: { serial: number; confirm: () => void } | undefined;
+  #isBlocked = false;
+  #isClosed = false;
+  #cancelWrite: Cancel | undefined;
+  #cancelExpiry: Cancel | undefined;
+  readonly #origins: () => Origin[];
+
+  /** `origins`: the tasks whose containers exist. */
+  constructor(options: { openDb: OpenDb; origins: () => Origin[]; clock: Clock; log: Log }) {
+    this.#clock = options.clock;
+    this.#log = options.log;
+    this.#origins = options.origins;
+    const onLost = (): void => {
+      const all = { service_name: '', stack: '', requests: false };
+      this.#attempt = undefined;
+      this.#told ??= this.#rules;
+      this.addGap({ ...all, first: FIRST_STAMP, last: stampAt(this.#clock.now()), cause: 'lost' });
+    };
+    this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => Shelf.load(db), onLost });
+  }
+
+  /** Complete once any call has used the disk. */
+  get rules(): LogRules {
+    return this.#rules;
+  }
+  /** Whether the last write was refused or has failed. */
+  get isBlocked(): boolean {
+    return this.#isBlocked;
+  }
+
+  /** Resolves when what they forbid is gone from the disk. Rejects with HISTORY_UNAVAILABLE, and tries again later. */
+  async obey(change: Partial<LogRules>): Promise<void> {
+    // Purges alone say nothing about the other rules.
+    if (!this.#told && !change.unkept_service_ids) await this.#use(() => undefined);
+    const purges = withPurges(this.#rules.purges, change.purges ?? []);
+    this.#rules = this.#told = { ...this.#rules, ...change, purges };
+    this.#writeSoon();
+    await this.#use(() => undefined);
+  }
+
+  /** Returns where to continue in a task's log. Rejects with HISTORY_UNAVAILABLE. */
+  positionOf(taskId: string): Promise<Position> {
+    return this.#use((shelf) => this.#waiting.get(taskId)?.position ?? shelf.positions.get(taskId) ?? {});
+  }
+
+  /** `before`: the position before these lines. Returns the one after them. */
+  add(origin: Origin, lines: readonly Line[], before?: Position): Position | undefined {
+    const position = before && after(before, lines);
+    if (!isKept(this.#rules, origin)) return position;
+    const waiting = this.#waiting.get(origin.task_id) ?? { origin, lines: [], weight: 0, position };
+    this.#waiting.set(origin.task_id, waiting);
+    waiting.position = position;
+    for (const line of lines) {
+      waiting.lines.push(line);
+      waiting.weight += weightOf(line);
+    }
+    if (this.isFull(origin.task_id) && !this.#isBlocked) void this.#fullWrites.ask();
+    this.#writeSoon();
+    return position;
+  }
+  /** Whether a task must wait for a write before it adds more. */
+  isFull(taskId: string, blocks = 1): boolean {
+    return (this.#waiting.get(taskId)?.weight ?? 0) >= blocks * limits.log_block_bytes;
+  }
+  /** Resolves to whether a task that was full may add lines again. */
+  async hasRoom(taskId: string): Promise<boolean> {
+    if (this.isFull(taskId) && !this.#isBlocked) await this.#fullWrites.ask();
+    return !this.isFull(taskId);
+  }
+  addGap(gap: Gap): void {
+    this.#gaps = withGaps(this.#gaps, [gap]);
+    this.#writeSoon();
+  }
+
+  /** Writes what waits, if the disk allows it. */
+  flush(): Promise<void> {
+    return this.#writes.ask();
+  }
+
+  /** Returns the lines and gaps of this moment. */
+  async find(isWanted: (of: Span & { origin: Origin }) => boolean): Promise<Found> {
+    const found = (shelf?: Shelf): Found => {
+      const pieces = shelf?.pieces(isWanted) ?? [];
+      const gaps = [...(shelf?.records.gaps ?? []), ...this.#gaps];
+      for (const { origin, lines: growing } of this.#waiting.values()) {
+        if (growing.length === 0) continue;
+        const lines = [...growing];
+        const load = () => Promise.resolve(new Block(encodeBlock(lines)));
+        const piece = { origin, ...spanOf(lines), count: lines.length, load };
+        if (isWanted(piece)) pieces.push(piece);
+        if (this.#isBlocked && this.isFull(origin.task_id))
+          gaps.push(gapOf(origin, { first: piece.last, last: stampAt(this.#clock.now()) }, 'disk_full'));
+      }
+      return { pieces, gaps: withGaps([], gaps) };
+    };
+    return (await unlessUnavailable(this.#use(found))) ?? { ...found(), trouble: 'see the log of its swarmd' };
+  }
+
+  async close(): Promise<void> {
+    if (this.#waiting.size > 0 || this.#gaps.length > 0) await this.flush();
+    this.#isClosed = true;
+    this.#cancelWrite?.();
+    this.#cancelExpiry?.();
+    await this.#store.db.close();
+  }
+
+  /** Runs `work` on a shelf that agrees with the rules and with the lines that wait. */
+  #use<Result>(work: (shelf: Shelf) => Promise<Result> | Result): Promise<Result> {
+    return this.#store.use(async (shelf) => {
+      if (this.#isClosed) throw swarmError('HISTORY_UNAVAILABLE', { dir: 'logs', detail: 'swarmd stops' });
+      if (this.#attempt && shelf.records.serial > this.#attempt.serial) this.#attempt.confirm();
+      this.#attempt = undefined;
+      while (this.#obeyed?.shelf !== shelf || this.#obeyed.rules !== this.#rules) await this.#enforce(shelf);
+      return work(shelf);
+    });
+  }
+
+  async #enforce(shelf: Shelf): Promise<void> {
+    const stored = shelf.records.rules;
+    const rules = { ...(this.#told ?? stored), purges: withPurges(stored.purges, this.#rules.purges) };
+    this.#rules = rules;
+    for (const [id, waiting] of this.#waiting) {
+      if (isKept(rules, waiting.origin)) this.#take(waiting, this.#allowed(waiting));
+      else this.#waiting.delete(id);
+    }
+    await shelf.obey(rules, this.#origins());
+    await shelf.fit(rules);
+    await this.#expire(shelf);
+    this.#obeyed = { shelf, rules };
+  }
+
+  async #expire(shelf: Shelf): Promise<void> {
+    this.#cancelExpiry?.();
+    this.#cancelExpiry = this.#clock.after(HOUR, () => void unlessUnavailable(this.#use((now) => this.#expire(now))));
+    const read = new Set(this.#origins().map((origin) => origin.task_id));
+    // Even a deletion is a write, and one that fails on a full disk costs the whole database.
+    if (this.#store.db.room() > -limits.history_leaves_free_bytes / 2)
+      await shelf.expire(this.#rules, this.#clock.now(), (id) => read.has(id));
+  }
+
+  #writeSoon(): void {
+    if (this.#isClosed) return;
+    this.#cancelWrite ??= this.#clock.after(limits.log_write_ms, () => {
+      this.#cancelWrite = undefined;
+      void this.flush();
+    });
+  }
+
+  async #write(isDue: (waiting: Waiting) => boolean): Promise<void> {
+    const isWritten = await unlessUnavailable(
+      this.#use(async (shelf) => {
+        const due = [...this.#waiting.values()].filter(isDue);
+        if (due.length === 0 && this.#gaps.length === 0) return true;
+        if (this.#store.db.room() <= 0) return false;
+        await this.#add(shelf, due);
+        await shelf.fit(this.#rules);
+        return true;
+      }),
+    );
+    if (isWritten === false && !this.#isBlocked) this.#log.warn({}, 'the disk is nearly full: no log lines are kept');
+    if (isWritten && this.#isBlocked) this.#log.info({}, 'log lines are kept again');
+    this.#isBlocked = !isWritten;
+    if (isWritten) return;
+    this.#giveUpOrphans();
+    this.#writeSoon();
+  }
+
+  async #add(shelf: Shelf, tasks: readonly Waiting[]): Promise<void> {
+    const taken = tasks.map((waiting) => ({ waiting, count: waiting.lines.length, position: waiting.position }));
+    const additions = tasks.map((waiting): Addition => ({ ...waiting, lines: this.#allowed(waiting) }));
+    const gaps = this.#gaps;
+    const confirm = (): void => {
+      if (this.#gaps === gaps) this.#gaps = []; // otherwise they are added again, which changes nothing
+      for (const { waiting, count, position } of taken) {
+        this.#take(waiting, waiting.lines.slice(count));
+        if (waiting.lines.length === 0 && waiting.position === position) this.#waiting.delete(waiting.origin.task_id);
+      }
+    };
+    this.#attempt = { serial: shelf.records.serial, confirm };
+    await shelf.add(additions, gaps);
+    this.#attempt = undefined;
+    confirm();
+  }
+
+  /** Lines of tasks that are gone would pile up in memory while the disk is full. */
+  #giveUpOrphans(): void {
+    if (this.#attempt) return;
+    const orphans = [...this.#waiting.values()].filter(({ position, origin }) => !position && !origin.requests);
+    for (const { origin, lines } of orphans.slice(0, -limits.log_waiting_tasks_max)) {
+      if (lines.length > 0) this.addGap(gapOf(origin, spanOf(lines), 'disk_full'));
+      this.#waiting.delete(origin.task_id);
+    }
+  }
+
+  #allowed({ origin, lines }: Waiting): Line[] {
+    const from: Stamp = keptFrom(this.#rules, origin.service_name, this.#clock.now());
+    return lines.filter((line) => line.timestamp >= from);
+  }
+  #take(waiting: Waiting, lines: Line[]): void {
+    waiting.lines = lines;
+    waiting.weight = lines.reduce((sum, line) => sum + weightOf(line), 0);
+  }
+}

@@ -1,0 +1,256 @@
+/**
+ * Reads one container's log from the engine into the archive, from its position to its end.
+ *
+ * An engine's stream fails in silent ways: it skips files if its reader falls behind, and stays empty after the file was
+ * truncated. So in any doubt the follower opens another stream, which must begin with lines that it already has. If it
+ * does not, the engine has dropped some, and that is a gap.
+ */
+import type { LogQuery } from '../../engine/streams/logs.js';
+import { parseTime, SECOND, sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { hasCode, SwarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { resolvesWithin } from '../../lib/within.js';
+import { stampAt, stampOf, type Stamp } from '../../model/logs/stamp.js';
+import type { Engine } from '../engine/engine.js';
+import type { Archive } from './archive.js';
+import { weightOf, type Line, type Origin } from './block.js';
+import { gapOf, type Gap } from './bounds.js';
+import { latestOf, newSince, type Position } from './position.js';
+import { isKept, keptFrom } from './rules.js';
+
+export interface FollowerDeps {
+  engine: Pick<Engine, 'logs' | 'inspectContainer'>;
+  archive: Archive;
+  /** Returns the size of a file of the host, or undefined if it cannot be read. */
+  sizeOf: (path: string) => number | undefined;
+  clock: Clock;
+}
+
+/**
+ * How a stream ended. `short`: it began after the position. `doubt`: it may have skipped lines. `blocked`: the archive
+ * takes no more.
+ */
+type Outcome = 'ended' | 'short' | 'doubt' | 'blocked';
+
+/** Numbers of last lines among which the position is sought first. To find a time, an engine reads all its files. */
+const TAILS = [500, 10_000];
+const ALL = -1;
+/** Lines of the two streams are out of order by less than this. */
+const DISORDER: Millis = SECOND;
+/** A skipped file leaves at least such a pause between two lines. */
+const SKIP: Millis = 20;
+/** The pace of reading is checked after each part of a second. */
+const PACE: Millis = 100;
+/** Checks between two attempts to read a log that the engine refuses. */
+const REFUSED_CHECKS = 30;
+
+export class Follower {
+  readonly #deps: FollowerDeps;
+  readonly #origin: Origin;
+  readonly #id: string;
+  readonly #stop = new AbortController();
+  #stream = new AbortController();
+  #wake: () => void = () => undefined;
+  #position: Position = {};
+  #hasEnded = false;
+  #refusal: { message: string; checks: number } | undefined;
+  #file: { path: string; size: number | undefined; isTruncated: boolean } | undefined;
+  /** Whether lines have arrived since the last check. */
+  #hasHeard = false;
+  #lag: Millis = 0;
+  #pace = { since: -Infinity, weight: 0 };
+  /** Resolves when all lines are read, or after `stop`. */
+  readonly done: Promise<void>;
+
+  constructor(deps: FollowerDeps, origin: Origin, containerId: string) {
+    this.#deps = deps;
+    this.#origin = origin;
+    this.#id = containerId;
+    this.done = this.#run();
+  }
+
+  /** Why the lines after `since` are not in the archive, if that is no matter of a moment. */
+  get trouble(): { since: Stamp; why: string } | undefined {
+    const since = latestOf(this.#position) ?? '';
+    if (this.#refusal) return { since, why: this.#refusal.message };
+    const isBehind = this.#lag > limits.log_behind_ms && !this.#deps.archive.isBlocked;
+    return isBehind ? { since, why: `the node has read them only up to ${since}` } : undefined;
+  }
+
+  /** The container has ended. */
+  end(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#wake();
+  }
+  /** The engine is back, or the container runs. */
+  wake(): void {
+    this.#wake();
+  }
+  stop(): void {
+    this.#stop.abort();
+    this.#stream.abort();
+    this.#wake();
+  }
+
+  /** Reads the last lines of a container that is about to be removed. What takes too long becomes a gap. */
+  async finish(): Promise<void> {
+    const { archive, clock } = this.#deps;
+    this.end();
+    this.#wake();
+    const isDone = await resolvesWithin(clock, limits.log_last_lines_ms, this.done);
+    this.stop();
+    if (!isDone) this.#noteGap(stampAt(clock.now()), archive.isBlocked ? 'disk_full' : 'rotated');
+  }
+
+  /** Called at intervals. Tries again after a failure, and notices a file that changes while its stream is silent. */
+  check(): void {
+    const isSilent = !this.#hasHeard;
+    this.#hasHeard = false;
+    if (isSilent) this.#lag = 0;
+    const size = this.#file && this.#deps.sizeOf(this.#file.path);
+    const hasChanged = size !== this.#file?.size;
+    if (this.#file) this.#file.size = size;
+    if (this.#file && hasChanged && isSilent) {
+      this.#file.isTruncated = true;
+      this.#stream.abort();
+    }
+    if (hasChanged || !this.#refusal || ++this.#refusal.checks % REFUSED_CHECKS === 0) this.#wake();
+  }
+
+  get #isStopped(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  async #run(): Promise<void> {
+    const { archive, clock } = this.#deps;
+    let hasSeenEnd = false;
+    while (!this.#isStopped) {
+      const woken = new Promise<void>((resolve) => (this.#wake = resolve));
+      try {
+        this.#position = await archive.positionOf(this.#origin.task_id);
+        if (this.#position.isFinal || !isKept(archive.rules, this.#origin)) return;
+        const isLast = this.#hasEnded;
+        const outcome = (await archive.hasRoom(this.#origin.task_id)) ? await this.#read(!isLast) : 'blocked';
+        hasSeenEnd = outcome === 'ended';
+        if (hasSeenEnd && isLast) return this.#finalize();
+        if (outcome === 'doubt') await resolvesWithin(clock, SECOND, woken);
+        else await woken;
+      } catch (error) {
+        if (!(error instanceof SwarmError)) throw error;
+        if (hasCode(error, 'CONTAINER_NOT_FOUND')) {
+          if (!hasSeenEnd) this.#noteGap(stampAt(clock.now()), 'rotated');
+          return this.#finalize();
+        }
+        if (hasCode(error, 'ENGINE_REFUSED')) this.#refusal = { message: error.message, checks: 0 };
+        if (this.#refusal && this.#hasEnded) return;
+        await woken;
+      }
+    }
+  }
+
+  async #read(follow: boolean): Promise<Outcome> {
+    const { engine, archive, sizeOf, clock } = this.#deps;
+    if (follow && !this.#file) {
+      const { logPath: path } = await engine.inspectContainer(this.#id);
+      if (path) this.#file = { path, size: sizeOf(path), isTruncated: false };
+    }
+    const latest = latestOf(this.#position);
+    // An engine counts a tail from where it believes that the file ends.
+    for (const tail of latest === undefined || this.#file?.isTruncated ? [] : TAILS) {
+      const outcome = await this.#take({ follow, tail, since: '' }).catch((error: unknown) => {
+        if (hasCode(error, 'ENGINE_REFUSED')) return 'short' as const;
+        throw error;
+      });
+      if (outcome !== 'short') return outcome;
+    }
+    if (this.#file) this.#file.isTruncated = false;
+    const from = latest ?? keptFrom(archive.rules, this.#origin.service_name, clock.now());
+    return this.#take({ follow, tail: ALL, since: stampAt(Math.max(0, parseTime(from) - DISORDER)) });
+  }
+
+  async #take(query: Pick<LogQuery, 'follow' | 'tail' | 'since'>): Promise<Outcome> {
+    const { engine, archive, clock } = this.#deps;
+    if (this.#isStopped) return 'blocked';
+    const { signal } = (this.#stream = new AbortController());
+    const latest = latestOf(this.#position);
+    const isNew = newSince(this.#position);
+    const skipAt = skipFinder(clock);
+    let isJoined = latest === undefined;
+    try {
+      for await (const batch of engine.logs(this.#id, { ...query, stdout: true, stderr: true }, signal)) {
+        if (signal.aborted) break;
+        const lines = stamped(batch, clock);
+        const first = lines[0]?.timestamp;
+        if (first === undefined) continue;
+        if (!isJoined && latest !== undefined) {
+          if (query.tail !== ALL && first >= latest) return 'short';
+          if (first > latest) this.#noteGap(first, 'rotated');
+          isJoined = true;
+        }
+        const skip = query.follow ? skipAt(lines) : -1;
+        await this.#add((skip < 0 ? lines : lines.slice(0, skip)).filter(isNew));
+        if (skip >= 0) return 'doubt';
+        if (archive.isFull(this.#origin.task_id) && !(await archive.hasRoom(this.#origin.task_id))) return 'blocked';
+      }
+      if (signal.aborted) return 'doubt';
+      this.#refusal = undefined;
+      this.#lag = 0;
+      return isJoined || query.tail === ALL ? 'ended' : 'short';
+    } finally {
+      this.#stream.abort(); // an open stream keeps the engine's rotated files on the disk
+    }
+  }
+
+  /** Takes its time, so that a flood gets only a share of the processor. */
+  async #add(lines: readonly Line[]): Promise<void> {
+    const { archive, clock } = this.#deps;
+    this.#hasHeard = true;
+    const last = lines.at(-1);
+    if (!last) return;
+    this.#refusal = undefined;
+    this.#position = archive.add(this.#origin, lines, this.#position) ?? {};
+    for (const line of lines) this.#pace.weight += weightOf(line);
+    if (this.#pace.weight < (limits.log_read_bytes_per_second * PACE) / SECOND) return;
+    this.#lag = clock.now() - parseTime(last.timestamp);
+    const early = this.#pace.since + PACE - clock.monotonic();
+    if (early > 0) await sleep(clock, early);
+    this.#pace = { since: clock.monotonic(), weight: 0 };
+  }
+
+  #finalize(): void {
+    if (!this.#isStopped) this.#deps.archive.add(this.#origin, [], { ...this.#position, isFinal: true });
+  }
+  /** Notes that the lines from the position up to `last` are lost. */
+  #noteGap(last: Stamp, cause: Gap['cause']): void {
+    const first = latestOf(this.#position);
+    if (first !== undefined) this.#deps.archive.addGap(gapOf(this.#origin, { first, last }, cause));
+  }
+}
+
+/** Gives each line a Stamp. Some log drivers write other forms of times. */
+export function stamped(lines: Line[], clock: Clock): Line[] {
+  return lines.map((line) => {
+    const timestamp = stampOf(line.timestamp) ?? stampAt(clock.now());
+    return timestamp === line.timestamp ? line : { ...line, timestamp };
+  });
+}
+
+/**
+ * Returns a function that finds, in each batch of a new stream, the first line before which the engine may have skipped
+ * a file; -1 if there is none. Such a line follows a pause, and was written before its predecessor arrived. Lines that
+ * are older than the stream are safe, since the engine opens all its files at the start.
+ */
+function skipFinder(clock: Clock): (lines: readonly Line[]) => number {
+  const opened = clock.now();
+  let before = { written: Infinity, arrived: 0 };
+  return (lines) => {
+    const arrived = clock.now();
+    return lines.findIndex(({ timestamp }) => {
+      const written = parseTime(timestamp);
+      const isSkip = written > opened && written - before.written >= SKIP && written < before.arrived;
+      before = { written, arrived };
+      return isSkip;
+    });
+  };
+}

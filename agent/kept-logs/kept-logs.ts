@@ -1,0 +1,168 @@
+/**
+ * Keeps the lines of this node's tasks, and searches them.
+ *
+ * Owns: the archive, and a follower for each container whose lines are kept. Watches: the tasks (`note`), and the
+ * managers' rules (`obey`). Never: fails a task, or delays anything but the removal of a container.
+ */
+import type { Cancel, Clock } from '../../lib/clock.js';
+import type { OpenDb } from '../../lib/history/sealed-db.js';
+import { unlessUnavailable } from '../../lib/history/store.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { resolvesWithin } from '../../lib/within.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { encodeAnswer } from '../../model/logs/calls.js';
+import { FIRST_STAMP, stampOf } from '../../model/logs/stamp.js';
+import { isAtLeast, isTerminal } from '../../model/task/state.js';
+import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
+import type { Task } from '../../proto/types.js';
+import type { CallHandlers } from '../server/calls.js';
+import { Archive } from './archive.js';
+import { spanOf, type Line, type Origin } from './block.js';
+import { gapOf } from './bounds.js';
+import { Follower, stamped, type FollowerDeps } from './follower.js';
+import { isKept } from './rules.js';
+import { Searches, type SearchesDeps, type Source } from './searches.js';
+
+/** What the host provides. */
+export interface LogHost extends Pick<FollowerDeps, 'sizeOf'>, Pick<SearchesDeps, 'patternProgram'> {
+  openDb: OpenDb;
+}
+
+export interface KeptLogsOptions extends LogHost, Pick<FollowerDeps, 'engine'>, Pick<SearchesDeps, 'hostname'> {
+  nodeId: string;
+  clock: Clock;
+  log: Log;
+}
+
+/** What the worker tells about its tasks. */
+export type TaskLogs = Pick<KeptLogs, 'note' | 'beforeRemoval' | 'forget'>;
+
+/** Requests cannot be read again, so more of them may wait for the disk. */
+const REQUEST_BLOCKS = 8;
+
+export class KeptLogs {
+  readonly #options: KeptLogsOptions;
+  readonly #archive: Archive;
+  readonly #searches: Searches;
+  /** By the id of the task. */
+  readonly #sources = new Map<string, Source>();
+  #cancelCheck: Cancel | undefined;
+  #isClosed = false;
+
+  constructor(options: KeptLogsOptions) {
+    this.#options = options;
+    const origins = (): Origin[] => [...this.#sources.values()].map(({ origin }) => origin);
+    this.#archive = new Archive({ ...options, origins });
+    this.#searches = new Searches({ ...options, archive: this.#archive, sources: () => this.#sources.values() });
+  }
+
+  readonly calls: CallHandlers<'logs-search' | 'logs-purge'> = {
+    'logs-search': async (request, { signal, download }) => {
+      for await (const response of this.#searches.run(request, signal)) await download(encodeAnswer(response));
+      return {};
+    },
+    'logs-purge': async ({ purges }) => {
+      await this.#archive.obey({ purges });
+      return {};
+    },
+  };
+
+  obey(rules: LogRules): void {
+    const before = this.#archive.rules;
+    void unlessUnavailable(this.#archive.obey(rules));
+    for (const source of this.#sources.values()) {
+      if (isKept(before, source.origin) === isKept(rules, source.origin)) continue;
+      source.follower?.stop();
+      source.follower = this.#follow(source);
+    }
+  }
+
+  /** Called with each change of a task or its status. */
+  note(task: Task): void {
+    const { container_id: containerId = '', pid = 0 } = task.status.container_status ?? {};
+    if (containerId === '' || (pid === 0 && !isAtLeast(task.status.state, 'running'))) return;
+    const hasEnded = isTerminal(task.status.state);
+    let source = this.#sources.get(task.id);
+    if (!source) {
+      const createdAt = stampOf(task.created_at) ?? FIRST_STAMP;
+      source = { origin: originOf(task), containerId, createdAt, hasEnded, follower: undefined };
+      this.#sources.set(task.id, source);
+      source.follower = this.#follow(source);
+    }
+    source.hasEnded = hasEnded;
+    if (hasEnded) source.follower?.end();
+  }
+
+  engineUp(): void {
+    for (const { follower } of this.#sources.values()) follower?.wake();
+  }
+
+  /** Resolves when the container's last lines are on the disk, or after a time limit. */
+  async beforeRemoval(containerId: string): Promise<void> {
+    const follower = [...this.#sources.values()].find((source) => source.containerId === containerId)?.follower;
+    if (!follower) return;
+    await follower.finish();
+    await resolvesWithin(this.#options.clock, limits.log_last_lines_ms, this.#archive.flush());
+  }
+
+  /** The task's container is gone. Its lines stay. */
+  forget(taskId: string): void {
+    const source = this.#sources.get(taskId);
+    if (!source) return;
+    source.follower?.stop();
+    this.#sources.delete(taskId);
+    this.#archive.add(source.origin, []);
+  }
+
+  /** Keeps requests to the routes of a service. It never waits: what the disk cannot take becomes a gap. */
+  addRequests(
+    { service_id, service_name, stack }: Pick<Origin, 'service_id' | 'service_name' | 'stack'>,
+    requests: readonly Pick<Line, 'timestamp' | 'data'>[],
+  ): void {
+    if (requests.length === 0 || this.#isClosed) return;
+    const { nodeId, clock } = this.#options;
+    const task_id = `requests/${service_name}/${nodeId}`;
+    const origin = { task_id, service_id, service_name, stack, slot: 0, requests: true };
+    const lines = stamped(
+      requests.map((line) => ({ ...line, stream: 'stdout' })),
+      clock,
+    );
+    if (!this.#archive.isFull(task_id, REQUEST_BLOCKS)) this.#archive.add(origin, lines);
+    else this.#archive.addGap(gapOf(origin, spanOf(lines), 'disk_full'));
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cancelCheck?.();
+    for (const { follower } of this.#sources.values()) follower?.stop();
+    await this.#archive.close();
+  }
+
+  #follow({ origin, containerId, hasEnded }: Source): Follower | undefined {
+    if (this.#isClosed || !isKept(this.#archive.rules, origin)) return undefined;
+    const follower = new Follower({ ...this.#options, archive: this.#archive }, origin, containerId);
+    follower.done.catch((error: unknown) => {
+      this.#options.log.error({ err: error, task: origin.task_id }, 'cannot keep the lines of a task');
+    });
+    if (hasEnded) follower.end();
+    this.#checkSoon();
+    return follower;
+  }
+
+  #checkSoon(): void {
+    this.#cancelCheck ??= this.#options.clock.after(limits.log_check_ms, () => {
+      this.#cancelCheck = undefined;
+      const followers = [...this.#sources.values()].flatMap(({ follower }) => follower ?? []);
+      for (const follower of followers) follower.check();
+      if (followers.length > 0) this.#checkSoon();
+    });
+  }
+}
+
+const originOf = ({ id, service_id, service_name, service_labels, slot }: Task): Origin => ({
+  ...{ task_id: id, service_id, service_name, slot },
+  stack: service_labels[STACK_LABEL] ?? '',
+  requests: false,
+});

@@ -1,0 +1,86 @@
+/** Finds the lines of a block that match a pattern. Only short words are sought on the main thread. */
+import { once } from 'node:events';
+import { Worker, type MessagePort } from 'node:worker_threads';
+import type { Clock } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { Turns } from '../../lib/turns.js';
+import { inTime } from '../../lib/within.js';
+import { compilePattern, literalOf, type PatternText } from '../../model/logs/pattern.js';
+import { Block } from './block.js';
+
+export interface Matcher {
+  /** Returns the numbers of the lines, rising. Throws LOG_PATTERN_SLOW. */
+  match(block: Block): Promise<number[]>;
+  close(): void;
+}
+
+/** At worst, each byte of a block is compared with each of a word. */
+const WORD_LENGTH_MAX = 64;
+
+/** Returns undefined for a pattern that needs a thread. */
+export function wordMatcher({ pattern, ignore_case }: PatternText): Matcher | undefined {
+  const word = literalOf(pattern);
+  if (word === undefined || word.length > WORD_LENGTH_MAX) return undefined;
+  if (ignore_case && !/^[ -~]*$/.test(word)) return undefined;
+  const bytes = Buffer.from(word);
+  const anyCase = new RegExp(word.replace(/\W/g, '\\$&'), 'gi');
+  const match = (block: Block): number[] => {
+    if (word === '') return Array.from({ length: block.count }, (_, i) => i);
+    if (!ignore_case) return linesWith(block, (from) => block.text.indexOf(bytes, from));
+    const text = block.text.toString('latin1');
+    return linesWith(block, (from) => {
+      anyCase.lastIndex = from;
+      return anyCase.exec(text)?.index ?? -1;
+    });
+  };
+  return { match: (block) => Promise.resolve(match(block)), close: () => undefined };
+}
+
+/** `find` returns the next place in the block's text, or -1. */
+function linesWith(block: Block, find: (from: number) => number): number[] {
+  const lines: number[] = [];
+  for (let line = 0, at = find(0); at >= 0; at = find(block.start(++line))) {
+    while (block.start(line + 1) <= at) line++;
+    lines.push(line);
+  }
+  return lines;
+}
+
+/** Linear time can still be long, and only a thread can be stopped in the middle of a line. `program` calls `serve`. */
+export function threadMatcher(program: URL, text: PatternText, clock: Clock, signal: AbortSignal): Matcher {
+  const thread = new Worker(program, { workerData: { pattern: text.pattern, ignore_case: text.ignore_case } });
+  const failed = new AbortController();
+  thread.on('error', (error) => failed.abort(error));
+  const turns = new Turns();
+  const late = (): Error => swarmError('LOG_PATTERN_SLOW', { seconds: limits.log_pattern_ms / 1000 });
+  const limit = { ms: limits.log_pattern_ms, late, signal: AbortSignal.any([signal, failed.signal]) };
+  const ask = async (block: Block, over: AbortSignal): Promise<number[]> => {
+    try {
+      thread.postMessage(block.bytes);
+      const [lines] = (await once(thread, 'message', { signal: over })) as [number[]];
+      return lines;
+    } catch (error) {
+      failed.abort(over.reason ?? error); // a late answer must not count for the next block
+      throw failed.signal.reason;
+    }
+  };
+  return {
+    match: (block) => turns.take(() => inTime(clock, limit, (over) => ask(block, over))),
+    close: () => {
+      failed.abort(swarmError('CANCELLED', { why: 'the search has ended' }));
+      void thread.terminate();
+    },
+  };
+}
+
+/** The thread's side. */
+export async function serve(port: MessagePort, text: PatternText): Promise<void> {
+  const matches = await compilePattern(text);
+  port.on('message', (bytes: Uint8Array) => {
+    const block = new Block(bytes);
+    const lines: number[] = [];
+    for (let i = 0; i < block.count; i++) if (matches(block.data(i))) lines.push(i);
+    port.postMessage(lines);
+  });
+}

@@ -1,0 +1,33 @@
+/** What the managers' settings mean for this node's lines. Pure. */
+import type { Millis } from '../../lib/clock.js';
+import { purgedUntil } from '../../model/logs/filter.js';
+import { retentionOf } from '../../model/logs/retention.js';
+import { stampAt, type Stamp } from '../../model/logs/stamp.js';
+import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
+import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
+import type { Origin } from './block.js';
+
+export const DEFAULT_RULES: LogRules = { retention: null, unkept_service_ids: [], purges: [] };
+
+export const isKept = (rules: LogRules, { service_id }: Pick<Origin, 'service_id'>): boolean =>
+  rules.retention?.off !== true && !rules.unkept_service_ids.includes(service_id);
+
+/** Lines before this moment are too old to keep. */
+export const horizonOf = (rules: LogRules, now: Millis): Stamp =>
+  stampAt(Math.max(0, now - retentionOf(rules.retention).age));
+
+export const later = (one: Stamp, other: Stamp): Stamp => (one > other ? one : other);
+
+/** Returns the first moment from which a service's lines are kept. */
+export const keptFrom = (rules: LogRules, serviceName: string, now: Millis): Stamp =>
+  later(horizonOf(rules, now), purgedUntil(rules.purges, serviceName));
+
+/** Twice what the cluster's state holds. */
+const PURGES_MAX = 2000;
+
+/** A purge is never taken back, not by a manager that lags behind or was restored from a backup. */
+export function withPurges(known: readonly LogPurge[], more: readonly LogPurge[]): LogPurge[] {
+  const all = [...known, ...more].sort((a, b) => (a.until < b.until ? -1 : a.until > b.until ? 1 : 0));
+  const latest = new Map(all.map((purge) => [purge.service_name, purge]));
+  return all.filter((purge) => latest.get(purge.service_name) === purge).slice(-PURGES_MAX);
+}

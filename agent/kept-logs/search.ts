@@ -1,0 +1,126 @@
+/** Turns the pieces that a search has found into its responses. */
+import { nextTurn, parseTime, type Clock, type Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { Period } from '../../model/logs/filter.js';
+import { LAST_STAMP } from '../../model/logs/stamp.js';
+import type { LogGapInput } from '../../proto/gen/swarm/v1/LogGap.js';
+import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import type { Block, Line, Origin, Piece } from './block.js';
+import { gapOf, withGaps, type Gap } from './bounds.js';
+import type { Matcher } from './matcher.js';
+import { loaded, merged } from './merge.js';
+
+/** A piece, with the part of the time in which its lines count. */
+export type Candidate = Piece & Period;
+
+export interface Search {
+  request: SearchLogsRequest;
+  period: Period;
+  nodeId: string;
+  matcher: Matcher;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+/** Between two responses with counts. */
+const COUNTS_EVERY: Millis = 250;
+
+export const toldGap = ({ service_name, first, last, cause }: Gap, { nodeId, period }: Search): LogGapInput => ({
+  ...{ node_id: nodeId, service_name, cause },
+  since: first > period.since ? first : period.since,
+  until: last < period.until ? last : period.until,
+});
+
+export async function* responses(
+  search: Search,
+  pieces: readonly Candidate[],
+): AsyncGenerator<SearchLogsResponseInput> {
+  const evicted: Gap[] = [];
+  const scan: Scan = async (piece) => {
+    search.signal.throwIfAborted();
+    const block = await piece.load();
+    if (block) return { block, hits: await hitsIn(block, piece, search) };
+    evicted.push(gapOf(piece.origin, piece, 'evicted'));
+    return undefined;
+  };
+  yield* search.request.spans > 0 ? counts(search, pieces, scan) : lines(search, pieces, scan);
+  if (evicted.length > 0) yield { gaps: withGaps([], evicted).map((gap) => toldGap(gap, search)) };
+}
+
+type Scan = (piece: Candidate) => Promise<{ block: Block; hits: number[] } | undefined>;
+
+async function hitsIn(block: Block, piece: Candidate, { matcher, request }: Search): Promise<number[]> {
+  const { stdout = true, stderr = true } = request.filter ?? {};
+  const streams = { stdout, stderr };
+  const isInside = piece.first >= piece.since && piece.last < piece.until;
+  return (await matcher.match(block)).filter((line) => {
+    if (line >= piece.count || !(piece.origin.requests || streams[block.stream(line)])) return false;
+    if (isInside) return true;
+    const stamp = block.stamp(line);
+    return stamp >= piece.since && stamp < piece.until;
+  });
+}
+
+async function* counts(
+  search: Search,
+  pieces: readonly Candidate[],
+  scan: Scan,
+): AsyncGenerator<SearchLogsResponseInput> {
+  const { request, period, clock } = search;
+  const since = parseTime(period.since);
+  const length = Math.max(1, (period.until === LAST_STAMP ? clock.now() : parseTime(period.until)) - since);
+  const counts = new Array<number>(request.spans).fill(0);
+  let toldAt = clock.monotonic();
+  for await (const found of loaded(pieces, scan)) {
+    for (const line of found?.hits ?? []) {
+      const share = ((found?.block.millis(line) ?? 0) - since) / length;
+      const span = Math.min(counts.length - 1, Math.floor(share * counts.length));
+      counts[span] = (counts[span] ?? 0) + 1;
+    }
+    await nextTurn();
+    if (clock.monotonic() - toldAt < COUNTS_EVERY) continue;
+    toldAt = clock.monotonic();
+    yield { counts: [...counts] };
+  }
+  yield { counts };
+}
+
+async function* lines(
+  search: Search,
+  pieces: readonly Candidate[],
+  scan: Scan,
+): AsyncGenerator<SearchLogsResponseInput> {
+  const { request, nodeId } = search;
+  /** Lines so far, by the id of the task. */
+  const sent = new Map<string, number>();
+  const hasEnough = ({ task_id }: Origin): boolean => (sent.get(task_id) ?? 0) >= (request.task_limit || Infinity);
+  const load = async (piece: Candidate): Promise<(Line & { origin: Origin })[]> => {
+    const found = hasEnough(piece.origin) ? undefined : await scan(piece);
+    await nextTurn();
+    return found?.hits.map((line) => ({ ...found.block.line(line), origin: piece.origin })) ?? [];
+  };
+  let left = request.limit || Infinity;
+  const order = { newestFirst: request.newest_first, most: limits.log_batch_lines_max };
+  for await (const batch of merged(pieces, load, order)) {
+    let response: Required<Pick<SearchLogsResponseInput, 'origins' | 'lines'>> = { origins: [], lines: [] };
+    let bytes = 0;
+    for (const { origin, timestamp, stream, data } of batch) {
+      if (hasEnough(origin)) continue;
+      const { task_id, service_id, service_name, stack, slot } = origin;
+      if (bytes > limits.log_batch_bytes_max) {
+        yield response;
+        [response, bytes] = [{ origins: [], lines: [] }, 0];
+      }
+      if (!sent.has(task_id))
+        response.origins.push({ task_id, node_id: nodeId, service_id, service_name, stack, slot });
+      sent.set(task_id, (sent.get(task_id) ?? 0) + 1);
+      response.lines.push({ task_id, node_id: nodeId, timestamp, stream, data });
+      bytes += data.length;
+      if (--left === 0) break;
+    }
+    if (response.lines.length > 0) yield response;
+    if (left === 0) return;
+    await nextTurn();
+  }
+}

@@ -1,0 +1,7 @@
+/** The program of a thread that matches log lines with one pattern. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { serve } from '../agent/kept-logs/matcher.js';
+import { must } from '../lib/assert.js';
+import type { PatternText } from '../model/logs/pattern.js';
+
+await serve(must(parentPort, 'the port of a thread'), workerData as PatternText);
