@@ -26,6 +26,7 @@ export type PageMethod =
   | 'cancelVolumeOperation'
   | `preview${'Drain' | 'Move'}`
   | 'promote'
+  | 'searchLogs'
   | 'serviceLogs'
   | 'timeline'
   | 'updateNode'

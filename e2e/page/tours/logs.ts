@@ -1,6 +1,7 @@
 /** The view Logs. */
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
+import { until } from '../../lab/run.js';
 import { HOSTILE, SHOP } from '../shop.js';
 import type { Tour } from '../stage.js';
 
@@ -32,7 +33,9 @@ export const tour: Tour = async (stage) => {
 
     await page.getByRole('button', { name: 'All', exact: true }).click();
     await page.getByRole('button', { name: 'Regular expression' }).click();
-    await search.fill('(W+)+!|^red and');
+    await search.fill('(unclosed');
+    await tab.sees('missing closing )', page.getByRole('alert'));
+    await search.fill('(W+)+!|red.* and plain$');
     await log.locator('mark', { hasText: 'red' }).first().waitFor();
     await log.getByRole('link', { name: 'web.2' }).last().click();
     await page.getByRole('heading', { level: 1, name: `${SHOP.web}.2` }).waitFor();
@@ -77,5 +80,76 @@ export const tour: Tour = async (stage) => {
     await tab.sees(/^line 3$/, log.locator('.logs-marked'));
     await page.getByRole('button', { name: 'Latest lines' }).click();
     await tab.sees('news', log);
+  });
+
+  await stage.step('a search counts its matches, is followed and read in pages, and the chart narrows it', async () => {
+    const tab = await stage.open(`/logs?service=${name}`, 'view');
+    const { page } = tab;
+    const [log, chart] = [page.getByRole('log'), page.getByRole('slider', { name: 'Matches over time' })];
+    await page.getByRole('searchbox').fill('LINE ');
+    await tab.sees('2,500 matching lines');
+    await stage.cluster.swarm('exec', name, 'sh', '-c', 'printf "other\\nline of today\\n" >/proc/1/fd/1');
+    await tab.sees('line of today', log);
+    await tab.seesNo('other', log);
+    await log.press('Home');
+    const earlier = log.getByRole('button', { name: 'Load earlier matches' });
+    while ((await earlier.count()) > 0) {
+      await earlier.click();
+      await tab.settled();
+    }
+    await tab.sees('2,501 lines');
+    await tab.check();
+
+    await chart.press('Home');
+    const count = /^[\d,]+/.exec((await chart.getAttribute('aria-valuetext')) ?? '')?.[0];
+    await chart.press('Enter');
+    await page.waitForURL(/since=.*until=/);
+    await tab.seesNo('Following');
+    const shared = await stage.open(page.url(), 'view');
+    await shared.sees(`${count ?? 'some'} matching line`);
+    await shared.seesNo('line of today');
+    const command = await shared.page.getByText(/^swarm service logs/).textContent();
+    const printed = await stage.cluster.lab.must('h1', ['sh', '-c', `${command ?? 'false'} | wc -l`]);
+    assert.equal(Number(printed).toLocaleString('en'), count);
+    await shared.check();
+
+    await page.getByLabel('Since').fill('soon');
+    await page.getByRole('button', { name: 'Apply' }).click();
+    await tab.sees('"soon" is no time');
+    await page.getByLabel('Since').fill('yesterday 22:00');
+    await page.getByLabel('Until').fill('');
+    await page.getByRole('button', { name: 'Apply' }).click();
+    await page.waitForURL(/since=[\d-]+T22%3A00%3A00Z/);
+    await tab.sees('2,501 matching lines');
+    await page.getByRole('button', { name: 'Match case' }).click();
+    await tab.sees('No line matches');
+  });
+
+  await stage.step('the failure of a task leads to its lines after its service is removed', async () => {
+    const gone = stage.name('gone');
+    const flags = ['--detach', '--restart-condition', 'none', '--no-resolve-image'];
+    await stage.cluster.swarm('service', 'create', '--name', gone, ...flags, 'busybox', 'sh', '-c', 'seq 300; exit 3');
+    const tab = await stage.open(`/services/${gone}`, 'view');
+    const { page } = tab;
+    const ofTask = await page.getByRole('link', { name: /^Logs at the end of/ }).getAttribute('href');
+    await stage.cluster.swarm('service', 'rm', gone);
+    const containers = ['docker', 'ps', '--all', '--quiet', '--filter', `name=${gone}`];
+    for (const { name: host } of stage.cluster.lab.hosts)
+      await until('its container is gone', async () => (await stage.cluster.lab.must(host, containers)) === '');
+
+    await tab.open(ofTask ?? '');
+    await page.getByRole('heading', { level: 1, name: `${gone}.1` }).waitFor();
+    await tab.sees(/^300$/, page.getByRole('log'));
+    await tab.open(`/timeline?subject=${gone}`);
+    await page
+      .getByRole('button', { name: /failed/ })
+      .first()
+      .click();
+    await page.getByRole('link', { name: 'Logs at that time' }).click();
+    await tab.sees(/^300$/, page.getByRole('log'));
+    await tab.open('/logs');
+    await page.getByRole('region', { name: 'Removed' }).getByRole('link', { name: gone }).click();
+    await page.getByRole('searchbox').fill('111');
+    await tab.sees('1 matching line');
   });
 };

@@ -28,7 +28,7 @@ const FILE = {
       command: ['sh', '-c', 'echo hello >/tmp/index.html; exec httpd -f -p 8000 -h /tmp'],
       deploy: {
         'x-route': [
-          { host: HOST, port: 8000, tls: 'internal' },
+          { host: HOST, port: 8000, tls: 'internal', log: true },
           { host: `www.${HOST}`, redirect: `https://${HOST}`, tls: 'internal' },
           { host: 'plain.example.test', path: '/api', port: 8000, tls: 'none' },
         ],
@@ -87,11 +87,31 @@ const tour: Tour = async (stage) => {
     await cluster.swarm('service', 'rollback', SERVICE);
   });
 
-  const visit = (host: string, port = 443) =>
+  const visit = (host: string, port = 443, path = '/?[1-10]') =>
     cluster.lab.exec('h2', [
       ...['curl', '-sk', '--noproxy', '*', '--resolve', `${host}:${port}:${cluster.address('h1')}`],
-      `${port === 443 ? 'https' : 'http'}://${host}/?[1-10]`,
+      `${port === 443 ? 'https' : 'http'}://${host}${path}`,
     ]);
+
+  await stage.step('the requests of a route that logs are printed, searched and followed', async () => {
+    const printed = (): Promise<string> => cluster.swarm('stack', 'logs', '--requests', 'blog');
+    await visit(`www.${HOST}`);
+    await visit(HOST, 443, '/missing?token=SECRET');
+    await until('it is kept', async () => (await printed()).includes('/missing'));
+    const visitor = cluster.address('h2').replaceAll('.', '\\.');
+    assert.match(await printed(), new RegExp(`\\| ${visitor} GET ${HOST}/missing 404 \\d+B \\d+ms task=\\w{12}$`, 'm'));
+    assert.doesNotMatch(await printed(), /SECRET|www/);
+    assert.doesNotMatch(await cluster.swarm('service', 'logs', '--since', '1h', SERVICE), /missing/);
+
+    await tab.open(`/logs?service=${SERVICE}`);
+    await page.getByRole('button', { name: 'Requests' }).click();
+    await tab.sees(`GET ${HOST}/ 200`, page.getByRole('log'));
+    await page.getByRole('searchbox').fill(' 404 ');
+    await tab.sees('1 matching line');
+    await visit(HOST, 443, '/<b>later');
+    await tab.sees(`${HOST}/<b>later 404`, page.getByRole('log'));
+    await tab.check();
+  });
 
   await stage.step('a canary shows its figures, and Abort takes back the whole release', async () => {
     const { web } = FILE.services;

@@ -37,6 +37,12 @@ export function levelOf(text: string): Level | undefined {
   return CRASH.test(head) ? 'error' : undefined;
 }
 
+/** Goes by the status alone, since visitors write the rest of the line. */
+export function levelOfRequest(text: string): Level | undefined {
+  const status = Number(text.split(' ')[3]);
+  return status >= 500 ? 'error' : status >= 400 ? 'warn' : undefined;
+}
+
 function levelOfObject(text: string): Level | undefined {
   try {
     const object = JSON.parse(text) as Record<string, unknown>;

@@ -2,8 +2,7 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { byPosition, timeOf, type LogEntry, type LogTask, type Position } from '../../protocol/logs.js';
 import { plainOf } from './ansi.js';
-import { levelOf, type Level } from './levels.js';
-import type { Search } from './search.js';
+import { levelOf, levelOfRequest, type Level } from './levels.js';
 
 export const LINES_MAX = 50_000;
 const CHARACTERS_MAX = 24 * 1024 * 1024;
@@ -20,14 +19,11 @@ export interface Line {
   entry: LogEntry;
   /** An event has none. */
   origin: Origin | undefined;
-  /** As it is shown and searched. */
+  /** As it is shown. */
   text: string;
   level: Level | undefined;
   /** It looks like the rest of the line before, as in a stack trace. */
   isIndented: boolean;
-  /** The last search that has looked at it, and its result. */
-  searched: Search | undefined;
-  isFound: boolean;
 }
 
 const INDENTED = /^(\s+\S|Caused by: )/;
@@ -44,10 +40,8 @@ export function lineOf(entry: LogEntry, origin: Origin | undefined): Line {
     entry,
     origin,
     text,
-    level: isEvent ? undefined : levelOf(text),
+    level: isEvent ? undefined : entry.is === 'request' ? levelOfRequest(text) : levelOf(text),
     isIndented: INDENTED.test(text),
-    searched: undefined,
-    isFound: false,
   };
 }
 

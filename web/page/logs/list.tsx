@@ -11,11 +11,13 @@ import {
 import type { ComponentChildren } from 'preact';
 import { useCallback, useLayoutEffect, useMemo, useReducer, useRef } from 'preact/hooks';
 import type { Position } from '../../protocol/logs.js';
+import { serverTime } from '../link/time.js';
+import { dateText } from '../story/times.js';
+import { isOn } from './choices.js';
 import type { Line } from './lines.js';
 import { Row } from './row.js';
 import type { Rows } from './rows.js';
 import type { Search } from './search.js';
-import { isOn } from './toolbar.js';
 
 /** In pixels, as in logs.css: a row of one line, and the room for `before` and `after`. */
 const [ROW_HEIGHT, EDGE_HEIGHT] = [22, 52];
@@ -78,6 +80,7 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
     redraw();
   }, []);
 
+  const hasDates = heads[0] !== undefined && dateText(heads[0].time) !== dateText(serverTime());
   const items = list.getVirtualItems();
   // The column only grows, so that the text does not jump while one scrolls.
   for (const { index } of items)
@@ -109,7 +112,14 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
                 data-index={index}
                 class={index === marked ? 'logs-marked' : undefined}
               >
-                <Row line={line} rest={rest} search={search} isOpen={opened.has(line)} onToggle={toggle} />
+                <Row
+                  line={line}
+                  rest={rest}
+                  search={search}
+                  hasDate={hasDates}
+                  isOpen={opened.has(line)}
+                  onToggle={toggle}
+                />
               </div>
             );
           })}

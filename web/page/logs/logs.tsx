@@ -1,20 +1,24 @@
 import './logs.css';
-import { useEffect, useMemo, useState } from 'preact/hooks';
-import { positionAt, type LogSource, type LogSubject, type Position } from '../../protocol/logs.js';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { Millis } from '../../../lib/clock.js';
+import type { LogSource, LogSubject } from '../../protocol/logs.js';
 import { param, setParams, to } from '../address.js';
 import { follow } from '../link/calls.js';
 import { nodes, tasks } from '../link/cluster.js';
 import { LOST } from '../link/connection.js';
+import { clock, serverTime } from '../link/time.js';
 import { TerminalButton } from '../terminal/terminals.js';
-import { LinkButton } from '../ui/button.js';
+import { Button, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { Failed, Loading } from '../ui/states.js';
-import { Notice } from '../ui/status.js';
+import { Failed } from '../ui/states.js';
+import { Notice, Tag } from '../ui/status.js';
 import { Command, Sentence } from '../ui/text.js';
+import { isOn, written } from './choices.js';
 import { Chooser } from './chooser.js';
 import { Panel } from './panel.js';
+import { askedBy } from './query.js';
 import { Reader, type LogServer } from './reader.js';
-import { TaskChoice } from './toolbar.js';
+import { RequestsChoice, TaskChoice } from './toolbar.js';
 
 const server: LogServer = {
   page: (request, handlers) =>
@@ -27,40 +31,69 @@ const server: LogServer = {
 
 const NOTICES_MAX = 2;
 
+/** Each search makes all nodes read, so it waits until the user pauses. */
+const TYPING_PAUSE: Millis = 400;
+
 export function LogsView() {
-  const [starts, setStarts] = useState(0);
   const kind = (['task', 'service', 'stack'] as const).find((each) => param(each) !== '');
   if (!kind) return <Chooser />;
   const source = { kind, name: param(kind) };
-  const at = positionAt(param('at')) ?? null;
-  const restart = (): void => {
-    setParams({ at: undefined });
-    setStarts(starts + 1);
-  };
-  return <Log key={JSON.stringify([source, at, starts])} source={source} at={at} onRestart={restart} />;
+  return <Log key={JSON.stringify(source)} source={source} />;
 }
 
-function Log({ source, at, onRestart }: { source: LogSource; at: Position | null; onRestart: () => void }) {
-  const reader = useMemo(() => new Reader(server, source), []);
-  useEffect(() => reader.start(at), []);
-  const subject = reader.subject.value;
+function Log({ source }: { source: LogSource }) {
+  const [starts, setStarts] = useState(0);
+  const wanted = written();
+  const [text, setText] = useState(wanted.text);
+  useEffect(() => clock.after(TYPING_PAUSE, () => setText(wanted.text)), [wanted.text]);
+  // Without a text, there is nothing to wait for. So a link from a match to its surroundings asks only once.
+  const chosen = { ...wanted, text: wanted.text && text };
+  const key = JSON.stringify([chosen, starts]);
+  const { reader, at, problem } = useMemo(() => {
+    const asked = askedBy(source, chosen, serverTime());
+    return { ...asked, reader: new Reader(server, asked.query) };
+  }, [key]);
+  useEffect(() => reader.start(at), [reader]);
+  const lastSubject = useRef<LogSubject | undefined>(undefined);
+  const subject = (lastSubject.current = reader.subject.value ?? lastSubject.current);
   const failure = reader.failure.value;
+  const readAgain = (): void => {
+    setText(wanted.text);
+    setStarts(starts + 1);
+  };
+  const restart = (): void => {
+    setParams({ at: undefined });
+    readAgain();
+  };
   return (
     <View
       title={subject?.title ?? source.name}
       trail={trailOf(source, subject)}
+      status={subject?.isRemoved && <Tag>Removed</Tag>}
       actions={subject && <Actions source={source} subject={subject} />}
     >
-      {subject ? (
-        <>
-          <Notices reader={reader} />
-          <Panel reader={reader} title={subject.title} at={at} onRestart={onRestart} />
-          <div class="wide-only">
-            <Command text={subject.command} />
-          </div>
-        </>
+      {failure?.code === 'NOT_FOUND' && !subject ? (
+        <Card>
+          <Failed failure={failure} />
+        </Card>
       ) : (
-        <Card>{failure ? <Failed failure={failure} /> : <Loading lines={8} />}</Card>
+        <>
+          {problem && <Notice tone="warn">{problem}. The range of time in the address is not used.</Notice>}
+          <Notices key={key} reader={reader} onRetry={readAgain} />
+          <Panel
+            reader={reader}
+            readerKey={key}
+            at={at}
+            isBehind={chosen.text !== wanted.text}
+            onSearch={readAgain}
+            onRestart={restart}
+          />
+          {subject && (
+            <div class="wide-only">
+              <Command text={subject.command} />
+            </div>
+          )}
+        </>
       )}
     </View>
   );
@@ -78,27 +111,28 @@ function Actions({ source, subject }: { source: LogSource; subject: LogSubject }
   const task = source.kind === 'task' ? tasks.get(source.name) : undefined;
   return (
     <>
+      {(subject.requests !== 'none' || isOn('requests')) && <RequestsChoice />}
       <TaskChoice source={source} subject={subject} />
       {task && <TerminalButton task={task} />}
-      {subject.service && <LinkButton href={to.service(subject.service)}>Service</LinkButton>}
-      {source.kind === 'stack' && <LinkButton href={to.stack(source.name)}>Stack</LinkButton>}
+      {subject.service && !subject.isRemoved && <LinkButton href={to.service(subject.service)}>Service</LinkButton>}
+      {source.kind === 'stack' && !subject.isRemoved && <LinkButton href={to.stack(source.name)}>Stack</LinkButton>}
       <LinkButton href={to.timeline({ subject: subject.service || source.name })}>Timeline</LinkButton>
     </>
   );
 }
 
-function Notices({ reader }: { reader: Reader }) {
+function Notices({ reader, onRetry }: { reader: Reader; onRetry: () => void }) {
   const notices = reader.notices.value;
   const failure = reader.failure.value;
   const nodesUp = notices.length > 0 ? nodes.all().filter(({ isUp }) => isUp).length : undefined;
   const [lastUp, setLastUp] = useState(nodesUp);
   useEffect(() => {
-    if (nodesUp !== undefined && lastUp !== undefined && nodesUp > lastUp) reader.followAgain();
+    if (nodesUp !== undefined && lastUp !== undefined && nodesUp > lastUp && !reader.isPaused.peek()) onRetry();
     setLastUp(nodesUp);
   }, [nodesUp]);
   // The page's banner reports a lost connection.
   const texts = [
-    ...(failure && failure !== LOST ? [`the log cannot be read now: ${failure.message}`] : []),
+    ...(failure && failure !== LOST && reader.subject.value ? [`the log cannot be read now: ${failure.message}`] : []),
     ...notices,
   ];
   if (texts.length === 0) return null;
@@ -116,6 +150,7 @@ function Notices({ reader }: { reader: Reader }) {
           {paragraphs.slice(NOTICES_MAX)}
         </details>
       )}
+      {notices.length > 0 && <Button onClick={onRetry}>Ask again</Button>}
     </Notice>
   );
 }

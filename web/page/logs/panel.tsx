@@ -1,59 +1,73 @@
 /** The lines of a reader, with their filters above and their state below. */
 import { ArrowDown, Pause, Play, ScrollText, SearchX } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Millis } from '../../../lib/clock.js';
-import type { Direction, Position } from '../../protocol/logs.js';
-import { param } from '../address.js';
+import { isSearch, type Direction, type LogQuery, type Position } from '../../protocol/logs.js';
 import { status } from '../link/connection.js';
 import { clock } from '../link/time.js';
+import { periodText } from '../story/times.js';
 import { Button } from '../ui/button.js';
-import { Empty } from '../ui/states.js';
+import { Empty, Failed, Loading } from '../ui/states.js';
 import { Status } from '../ui/status.js';
+import { Sentence } from '../ui/text.js';
 import type { Standing } from '../ui/tone.js';
-import { countText } from '../ui/words.js';
+import { countText, sentenceCase } from '../ui/words.js';
+import { chosenKind } from './choices.js';
 import { List } from './list.js';
+import { Matches } from './matches.js';
+import { RangeChoice } from './range.js';
 import type { Reader } from './reader.js';
-import { dateAndTime } from './row.js';
-import { fileOf, rowsOf, type Rows, type Sieve } from './rows.js';
-import { searchFor } from './search.js';
-import { chosenKind, isOn, Toolbar } from './toolbar.js';
-
-/** How long a search may keep the tab from drawing. */
-const SLICE: Millis = 20;
+import { fileOf, rowsOf, type Rows } from './rows.js';
+import { searchFor, type Search } from './search.js';
+import { KindChoice, SearchField, Switches } from './toolbar.js';
 
 interface PanelProps {
   reader: Reader;
-  title: string;
+  /** Differs for each reader. The controls outlast one, so they keep the focus. */
+  readerKey: string;
   at: Position | null;
-  /** Goes to the present, from a part of the log that does not reach it. */
+  /** The user has typed what the reader does not search yet. */
+  isBehind: boolean;
+  onSearch: () => void;
+  /** Goes to the latest lines, from a part of the log that does not reach them. */
   onRestart: () => void;
 }
 
-export function Panel({ reader, title, at, onRestart }: PanelProps) {
-  const [query, isPattern, only] = [param('q'), isOn('regex'), chosenKind()];
-  const { search, problem } = useMemo(() => searchFor(query, isPattern), [query, isPattern]);
-  const rows = useRows(reader, { search, only });
-  const { lines } = reader;
+const hasRange = ({ since, until }: LogQuery): boolean => since + until !== '';
+
+export function Panel({ reader, readerKey, at, isBehind, onSearch, onRestart }: PanelProps) {
+  const { query, lines } = reader;
+  const only = chosenKind();
+  const least = only === 'stderr' ? undefined : only;
+  const rows = useMemo(
+    () => rowsOf(lines.all, { least, areMatches: isSearch(query) }),
+    [reader, reader.version.value, least],
+  );
+  const subject = reader.subject.value;
+  const failure = reader.failure.value;
+  const hasLines = lines.all.some(({ origin }) => origin !== undefined);
   const isPaused = reader.isPaused.value;
   const resume = (): void => (lines.end === null ? reader.resume() : onRestart());
-  const total = countText(lines.all.length, 'line');
-  const found = rows.heads.reduce((sum, { origin }) => sum + Number(origin !== undefined || !!search), 0);
   return (
-    <section class="logs-panel card" aria-label="Log" aria-busy={!rows.isComplete}>
-      <Toolbar onDownload={() => download(`${title}.log`, fileOf(rows))} />
+    <section class="logs-panel card" aria-label="Log" aria-busy={isBehind}>
+      <div class="logs-toolbar row">
+        <SearchField onSearch={onSearch} />
+        <RangeChoice />
+        <KindChoice />
+      </div>
+      {subject && hasLines && (isSearch(query) || hasRange(query)) && <Matches key={readerKey} query={query} />}
       <div class="logs-body">
-        <List
-          rows={rows}
-          search={search}
-          at={at}
-          isPaused={isPaused}
-          onPause={() => reader.pause()}
-          onEnd={() => reader.resume()}
-          before={<Edge reader={reader} toward="earlier" />}
-          after={lines.end !== null && <Edge reader={reader} toward="later" />}
-        />
-        {rows.heads.length === 0 && rows.isComplete && <Nothing isFiltered={lines.all.length > 0} />}
-        {isPaused && (
+        {subject ? (
+          <Body key={readerKey} reader={reader} rows={rows} at={at} />
+        ) : failure?.code === 'LOG_PATTERN_INVALID' ? (
+          <Empty icon={SearchX} title="This cannot be searched">
+            <p role="alert">{sentenceCase(failure.message)}</p>
+          </Empty>
+        ) : failure ? (
+          <Failed failure={failure} />
+        ) : (
+          <Loading lines={6} />
+        )}
+        {subject && isPaused && (
           <div class="logs-resume">
             <Button look="primary" icon={ArrowDown} onClick={resume}>
               {lines.end === null && reader.unseen.value > 0
@@ -64,39 +78,58 @@ export function Panel({ reader, title, at, onRestart }: PanelProps) {
         )}
       </div>
       <div class="logs-foot small">
-        <Button
-          look="quiet"
-          icon={isPaused ? Play : Pause}
-          label={isPaused ? 'Follow' : 'Pause'}
-          onClick={isPaused ? resume : () => reader.pause()}
-        />
-        <Status {...standingOf(reader)} />
-        <span class="soft clip push">
-          {problem ? (
-            <span role="alert" class="logs-problem">
-              {problem}
-            </span>
-          ) : search || only ? (
-            `${found.toLocaleString('en')}${rows.isComplete ? '' : ' so far'} of ${total}`
-          ) : (
-            total
-          )}
-          {!problem && lines.hasOverflowed && ', which is all that a tab keeps'}
-          {!problem && lines.all[0] && <span class="wide-only">, since {dateAndTime.format(lines.all[0].time)}</span>}
-        </span>
+        {subject && query.until === '' && !subject.isRemoved && (
+          <>
+            <Button
+              look="quiet"
+              icon={isPaused ? Play : Pause}
+              label={isPaused ? 'Follow' : 'Pause'}
+              onClick={isPaused ? resume : () => reader.pause()}
+            />
+            <Status {...standingOf(reader)} />
+          </>
+        )}
+        <span class="soft clip push">{subject && <Loaded reader={reader} shown={least && rows} />}</span>
+        <Switches onDownload={() => download(`${subject?.title ?? query.source.name}.log`, fileOf(rows))} />
       </div>
     </section>
   );
 }
 
-function useRows(reader: Reader, { search, only }: Sieve): Rows {
-  const [slices, setSlices] = useState(0);
-  const rows = useMemo(() => {
-    const deadline = clock.monotonic() + SLICE;
-    return rowsOf(reader.lines.all, { search, only }, () => clock.monotonic() > deadline);
-  }, [reader.version.value, search, only, slices]);
-  useEffect(() => (rows.isComplete ? undefined : clock.after(0, () => setSlices(slices + 1))), [rows]);
-  return rows;
+function Body({ reader, rows, at }: { reader: Reader; rows: Rows; at: Position | null }) {
+  const [search, setSearch] = useState<Search>();
+  useEffect(() => {
+    if (reader.query.pattern !== '') void searchFor(reader.query).then(setSearch);
+  }, []);
+  return (
+    <>
+      <List
+        rows={rows}
+        search={search}
+        at={at}
+        isPaused={reader.isPaused.value}
+        onPause={() => reader.pause()}
+        onEnd={() => reader.resume()}
+        before={<Edge reader={reader} toward="earlier" />}
+        after={reader.lines.end !== null && <Edge reader={reader} toward="later" />}
+      />
+      {rows.heads.length === 0 && <Nothing reader={reader} />}
+    </>
+  );
+}
+
+/** `shown`: what a filter of levels has left. */
+function Loaded({ reader: { lines }, shown }: { reader: Reader; shown: Rows | undefined }) {
+  const [first] = lines.all;
+  const found = shown?.heads.filter(({ origin }) => origin !== undefined).length;
+  return (
+    <>
+      {found !== undefined && `${found.toLocaleString('en')} of `}
+      {countText(lines.all.length, 'line')}
+      {lines.hasOverflowed && ', which is all that a tab keeps'}
+      {first && <span class="wide-only">, since {periodText(first.time, first.time)}</span>}
+    </>
+  );
 }
 
 function standingOf({ failure, isPaused }: Reader): Standing {
@@ -105,27 +138,50 @@ function standingOf({ failure, isPaused }: Reader): Standing {
 }
 
 function Edge({ reader, toward }: { reader: Reader; toward: Direction }) {
-  const { start, all } = reader.lines;
-  if (toward === 'earlier' && start === null)
-    return all.length > 0 ? <span class="soft">The nodes keep no earlier lines</span> : null;
+  const { query, lines } = reader;
+  const noun = query.pattern === '' ? 'lines' : 'matches';
+  if (toward === 'earlier' && lines.start === null) {
+    const text = query.since === '' ? `The nodes keep no earlier ${noun}` : `The range has no earlier ${noun}`;
+    return lines.all.length > 0 ? <span class="soft">{text}</span> : null;
+  }
   const isLoading = reader.loading.value === toward;
   return (
     <Button aria-busy={isLoading} onClick={() => reader.load(toward)}>
-      {isLoading ? 'Loading…' : `Load ${toward} lines`}
+      {isLoading ? 'Loading…' : `Load ${toward} ${noun}`}
     </Button>
   );
 }
 
-const Nothing = ({ isFiltered }: { isFiltered: boolean }) =>
-  isFiltered ? (
-    <Empty icon={SearchX} title="No line fits">
-      Only the lines in this tab are searched. New ones that fit will appear here.
-    </Empty>
-  ) : (
-    <Empty icon={ScrollText} title="No lines yet">
-      What the tasks write to stdout and stderr will appear here.
+function Nothing({ reader: { query, lines, subject, notices } }: { reader: Reader }) {
+  if (lines.all.length > 0)
+    return (
+      <Empty icon={SearchX} title="No line has this level">
+        Levels apply only to the lines in this tab. A search reads all kept lines.
+      </Empty>
+    );
+  if (query.of === 'requests' && subject.value?.requests !== 'on')
+    return (
+      <Empty icon={ScrollText} title="No route logs its requests">
+        <p>
+          <Sentence text='Add the option "log=true" to a route.' />
+        </p>
+      </Empty>
+    );
+  if (query.pattern !== '' || hasRange(query))
+    return (
+      <Empty icon={SearchX} title={query.pattern === '' ? 'No lines in this range' : 'No line matches'}>
+        {notices.value.length > 0
+          ? 'Some lines could not be searched.'
+          : `All kept lines${hasRange(query) ? ' of this range' : ''} were searched.`}
+      </Empty>
+    );
+  return (
+    <Empty icon={ScrollText} title={query.of === 'requests' ? 'No requests yet' : 'No lines yet'}>
+      {query.of === 'requests' ? 'What visitors ask for' : 'What the tasks write to stdout and stderr'} will appear
+      here.
     </Empty>
   );
+}
 
 function download(name: string, text: string): void {
   const href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));

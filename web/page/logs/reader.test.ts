@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { LogFollowRequest, LogPage, LogPageRequest, LogPart, Position } from '../../protocol/logs.js';
+import type { LogFollowRequest, LogPage, LogPageRequest, LogPart, LogQuery, Position } from '../../protocol/logs.js';
 import { LINES_MAX } from './lines.js';
 import { Reader } from './reader.js';
 
@@ -17,7 +17,10 @@ const part = (first: number, end: number): LogPart => ({
   tasks: [{ id: 't', name: 'web.1', node: 'h1' }],
 });
 
-function started(from: Position | null) {
+const source = { kind: 'service', name: 'web' } as const;
+const QUERY: LogQuery = { source, of: 'output', pattern: '', ignoresCase: true, since: '', until: '' };
+
+function started(from: Position | null, query = QUERY) {
   const server: {
     page?: { request: LogPageRequest; send: (page: LogPage) => void };
     follow?: { request: () => LogFollowRequest; send: (part: LogPart) => void } | undefined;
@@ -33,10 +36,10 @@ function started(from: Position | null) {
         return () => (server.follow = undefined);
       },
     },
-    { kind: 'service', name: 'web' },
+    query,
   );
   reader.start(from);
-  const subject = { title: 'web', service: 'web', stack: '', command: '' };
+  const subject = { title: 'web', service: 'web', stack: '', isRemoved: false, requests: 'none', command: '' } as const;
   const answer = (lines: LogPart, edge: Position | null): void => server.page?.send({ ...lines, edge, subject });
   const range = (): unknown => [reader.lines.all[0]?.text, reader.lines.all.at(-1)?.text, reader.lines.all.length];
   return { reader, server, answer, range, isFollowing: () => server.follow !== undefined };
@@ -44,11 +47,12 @@ function started(from: Position | null) {
 
 test('log reader: it follows from the last line that it has, and takes no line twice', () => {
   const { server, answer, range } = started(null);
-  answer(part(10, 20), at(10));
+  answer({ ...part(10, 20), searchedAt: 7 }, at(10));
   server.follow?.send(part(5, 25));
   assert.deepEqual(range(), ['10', '24', 15]);
   assert.deepEqual(server.follow?.request(), {
-    source: { kind: 'service', name: 'web' },
+    query: QUERY,
+    searchedAt: 7,
     from: at(10),
     known: [{ task: 't', at: at(24) }],
   });
@@ -79,4 +83,21 @@ test('log reader: when it is full, the oldest lines go, but not while the user r
   server.follow?.send(part(LINES_MAX + 100, LINES_MAX + 110));
   assert.deepEqual(range(), ['100', String(LINES_MAX + 99), LINES_MAX]);
   assert.deepEqual([reader.lines.end, isFollowing()], [at(LINES_MAX + 100), false]);
+});
+
+test('log reader: a range with an end is not followed', () => {
+  const { answer, isFollowing } = started(null, { ...QUERY, until: at(20) });
+  answer(part(10, 20), null);
+  assert.equal(isFollowing(), false);
+});
+
+test('log reader: a node that a page has lacked stays named, whatever comes later', () => {
+  const { reader, server, answer } = started(null);
+  answer({ ...part(10, 20), notices: ['h2 is down'] }, at(10));
+  server.follow?.send({ ...part(20, 21), notices: ['h2 is down', 'h3 is down'] });
+  assert.deepEqual(reader.notices.value, ['h2 is down', 'h3 is down']);
+  server.follow?.send({ ...part(21, 22), notices: [] });
+  reader.load('earlier');
+  answer({ ...part(0, 10), notices: [] }, null);
+  assert.deepEqual(reader.notices.value, ['h2 is down']);
 });

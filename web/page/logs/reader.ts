@@ -1,6 +1,6 @@
 /** Reads one log: pages on request, and new lines for as long as the tab's part of it reaches the present. */
-import { batch, signal } from '@preact/signals';
-import type { Cancel } from '../../../lib/clock.js';
+import { batch, computed, signal } from '@preact/signals';
+import type { Cancel, Millis } from '../../../lib/clock.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type {
   Direction,
@@ -8,7 +8,7 @@ import type {
   LogPage,
   LogPageRequest,
   LogPart,
-  LogSource,
+  LogQuery,
   LogSubject,
   Position,
 } from '../../protocol/logs.js';
@@ -29,12 +29,14 @@ export interface LogServer {
 const SERIES = 6;
 
 export class Reader {
+  readonly query: LogQuery;
   readonly lines = new Lines();
   /** Grows with every change of `lines`. */
   readonly version = signal(0);
   /** Set when the first lines are there. */
   readonly subject = signal<LogSubject | undefined>(undefined);
-  readonly notices = signal<readonly string[]>([]);
+  /** Why lines are missing. */
+  readonly notices = computed(() => [...new Set([...this.#pageNotices.value, ...this.#liveNotices.value])]);
   readonly failure = signal<Failure | undefined>(undefined);
   readonly loading = signal<Direction | undefined>(undefined);
   /** The user reads, so what is there must stay. */
@@ -42,14 +44,16 @@ export class Reader {
   /** The lines that have come during the pause. */
   readonly unseen = signal(0);
   readonly #server: LogServer;
-  readonly #source: LogSource;
+  readonly #pageNotices = signal<readonly string[]>([]);
+  readonly #liveNotices = signal<readonly string[]>([]);
   readonly #series = new Map<string, number>();
+  #searchedAt: Millis = 0;
   #stopLoading: Cancel | undefined;
   #stopFollowing: Cancel | undefined;
 
-  constructor(server: LogServer, source: LogSource) {
+  constructor(server: LogServer, query: LogQuery) {
     this.#server = server;
-    this.#source = source;
+    this.query = query;
   }
 
   /** Reads the lines around `at`, or the latest. Returns the function that ends all reading. */
@@ -82,13 +86,6 @@ export class Reader {
     this.isPaused.value = false;
     this.unseen.value = 0;
   }
-  /** Gets the notices again, as when a node is back. */
-  followAgain(): void {
-    if (!this.#stopFollowing) return;
-    this.#stopFollowing();
-    this.#stopFollowing = undefined;
-    this.#adjustFollowing();
-  }
 
   #edge(toward: Direction): Position | null {
     return toward === 'earlier' ? this.lines.start : this.lines.end;
@@ -101,11 +98,12 @@ export class Reader {
       this.loading.value = undefined;
       if (from !== this.#edge(toward)) return; // new lines have pushed out those that it would join
       this.lines[toward === 'earlier' ? 'start' : 'end'] = page.edge;
+      this.#pageNotices.value = [...new Set([...this.#pageNotices.value, ...(page.notices ?? [])])];
       this.#add(page, toward === 'earlier' ? 'end' : 'start');
       then?.(page);
     };
     this.#stopLoading = this.#server.page(
-      { source: this.#source, toward, from },
+      { query: this.query, toward, from },
       {
         onItem: (page) => batch(() => take(page)),
         onEnd: (failure) => {
@@ -118,18 +116,19 @@ export class Reader {
   }
 
   #adjustFollowing(): void {
-    if (this.lines.end !== null) {
+    if (this.lines.end !== null || this.query.until !== '') {
       this.#stopFollowing?.();
       this.#stopFollowing = undefined;
       return;
     }
     const take = (part: LogPart): void => {
       const isPaused = this.isPaused.value;
+      if (part.notices) this.#liveNotices.value = part.notices;
       const count = this.#add(part, isPaused ? 'end' : 'start');
       if (isPaused) this.unseen.value += count;
     };
     this.#stopFollowing ??= this.#server.follow(
-      () => ({ source: this.#source, from: this.lines.start, known: this.lines.known() }),
+      () => ({ query: this.query, from: this.lines.start, known: this.lines.known(), searchedAt: this.#searchedAt }),
       { onItem: (part) => batch(() => take(part)), onEnd: (failure) => (this.failure.value = failure) },
     );
   }
@@ -137,7 +136,7 @@ export class Reader {
   #add(part: LogPart, dropAt: 'start' | 'end'): number {
     const count = this.lines.add(this.#linesOf(part), dropAt);
     this.failure.value = undefined;
-    if (part.notices) this.notices.value = part.notices;
+    this.#searchedAt = part.searchedAt ?? this.#searchedAt;
     this.version.value++;
     this.#adjustFollowing();
     return count;

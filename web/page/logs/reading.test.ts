@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { plainOf, spansOf } from './ansi.js';
 import { fieldsOf, summaryOf } from './fields.js';
-import { levelOf } from './levels.js';
+import { levelOf, levelOfRequest } from './levels.js';
 import { lineOf, type Line } from './lines.js';
 import { fileOf, rowsOf, type Rows, type Sieve } from './rows.js';
 import { searchFor } from './search.js';
@@ -66,34 +66,31 @@ test('logs: a stack trace is one row, also between lines of another task, and fi
     line('b', 6, 'goroutine 1 [running]:'),
     line('b', 6, 'main.main()'),
   ];
-  const rows = (sieve: Sieve): Rows => rowsOf(lines, sieve, () => false);
+  const rows = (sieve: Sieve): Rows => rowsOf(lines, sieve);
   assert.deepEqual(textsOf(rows({})), [
     'Error: no|  at pay',
     'WARN slow',
     '  later',
     'goroutine 1 [running]:|main.main()',
   ]);
-  assert.deepEqual(textsOf(rows({ only: 'warn' })), ['Error: no|  at pay', 'WARN slow']);
+  assert.deepEqual(textsOf(rows({ least: 'warn' })), ['Error: no|  at pay', 'WARN slow']);
+  assert.equal(rows({ areMatches: true }).heads.length, lines.length);
   assert.equal(
-    fileOf(rows(searchFor('PAY', false))),
+    fileOf(rows({ least: 'error' })),
     '2026-01-01T00:00:01.000000000Z a@h1 | Error: no\n2026-01-01T00:00:01.000000000Z a@h1 |   at pay\n',
   );
 });
 
-test('logs: a search that runs out of time has the latest lines, and continues at the next call', () => {
-  const lines = [1, 2, 3].map((second) => line('a', second, String(second).repeat(5_000)));
-  const sieve = searchFor('\\d', true);
-  const next = (): unknown => {
-    const { heads, isComplete } = rowsOf(lines, sieve, () => true);
-    return [heads.map(({ text }) => text[0]).join(''), isComplete];
-  };
-  assert.deepEqual(
-    [next(), next(), next(), next()],
-    [
-      ['3', false],
-      ['23', false],
-      ['123', false],
-      ['123', true],
-    ],
-  );
+test('logs: marks follow the pattern as the nodes read it, also where the browser would need years', async () => {
+  const marks = async (pattern: string, text: string, ignoresCase = true): Promise<string[]> =>
+    (await searchFor({ pattern, ignoresCase })).ranges(text).map((range) => text.slice(...range));
+  assert.deepEqual(await marks('a\\.b', 'A.b axb a.b'), ['A.b', 'a.b']);
+  assert.deepEqual(await marks('a\\.b', 'A.b axb a.b', false), ['a.b']);
+  assert.deepEqual(await marks('[[:digit:]]+|x*', '😀 12 y'), ['12']);
+  assert.deepEqual(await marks('(a+)+$|!', `${'a'.repeat(500)}!`), ['!']);
+});
+
+test('logs: the level of a request is that of its status, whatever the visitor has written', () => {
+  const levels = [200, 404, 503].map((status) => levelOfRequest(`::1 GET a.test/[error] ${status} 1B 1ms`));
+  assert.deepEqual(levels, [undefined, 'warn', 'error']);
 });

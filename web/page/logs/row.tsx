@@ -1,8 +1,9 @@
 /** A line with those that continue it, or an event. */
 import { ChevronDown, ChevronRight, Flag, Scissors } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
-import { timeOf, type LogEvent } from '../../protocol/logs.js';
+import { timeOf, type LogEvent, type Span } from '../../protocol/logs.js';
 import { addressWith } from '../address.js';
+import { dateText, periodText } from '../story/times.js';
 import { ToneIcon } from '../ui/status.js';
 import { bytesText, countText, sentenceCase } from '../ui/words.js';
 import { fieldsOf } from './fields.js';
@@ -15,19 +16,18 @@ const [SHORT_REST, SHORT_LAST_LINES] = [2, 6];
 
 const TIME = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
 const timeOfDay = new Intl.DateTimeFormat('en', { ...TIME, fractionalSecondDigits: 3 });
-const day = new Intl.DateTimeFormat(undefined, { month: 'short', day: 'numeric' });
-export const dateAndTime = new Intl.DateTimeFormat(undefined, { ...TIME, month: 'short', day: 'numeric' });
 
 interface RowProps {
   line: Line;
   rest: readonly Line[] | undefined;
   search: Search | undefined;
+  hasDate: boolean;
   isOpen: boolean;
   onToggle: (line: Line) => void;
 }
 
 export function Row(props: RowProps) {
-  const { line, rest, search, isOpen } = props;
+  const { line, rest, search, hasDate, isOpen } = props;
   const { entry, origin, level, at, time } = line;
   const content = useMemo(
     () => (entry.is === 'event' ? <Event {...props} event={entry} /> : <Output {...props} />),
@@ -42,18 +42,23 @@ export function Row(props: RowProps) {
     >
       <a
         class="logs-time"
-        href={addressWith({ at: timeOf(at), q: undefined, only: undefined })}
-        title={`${day.format(time)}. Show all lines around this one`}
+        href={addressWith({ at: timeOf(at), q: undefined, only: undefined, since: undefined, until: undefined })}
+        title={`${dateText(time)}. Show all lines around this one`}
       >
+        {hasDate && `${dateText(time)} `}
         {timeOfDay.format(time)}
       </a>
       {origin && (
         <a
           class="logs-origin clip"
           data-series={origin.series}
-          href={addressWith({ task: origin.id })}
-          tabIndex={-1}
-          title={`${origin.name} on ${origin.node}. Show only this task`}
+          {...(entry.is === 'request'
+            ? { title: `Taken by the proxy of ${origin.node}` }
+            : {
+                href: addressWith({ task: origin.id }),
+                tabIndex: -1,
+                title: `${origin.name} on ${origin.node}. Show only this task`,
+              })}
         >
           {origin.name}
         </a>
@@ -67,11 +72,8 @@ function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
   const { entry, level, text } = line;
   const fields = fieldsOf(text);
   const lines = fields ? rest : [line, ...rest];
-  const isFound = (each: Line): boolean => search !== undefined && each.searched === search && each.isFound;
   const isFolded = !isOpen && rest.length > SHORT_REST + 1;
-  const shown = isFolded
-    ? [...new Set([...lines.slice(0, SHORT_REST + 1), ...lines.filter(isFound).slice(0, SHORT_REST)])]
-    : lines;
+  const shown = isFolded ? lines.slice(0, SHORT_REST + 1) : lines;
   const more = lines.length - shown.length;
   const isLong = shown.some((each) => each.text.length > SHORT_LENGTH);
   return (
@@ -108,16 +110,20 @@ function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
   );
 }
 
+/** A purge has no beginning. */
+const spanText = ({ from, to }: Span): string => (from > 0 ? periodText(from, to) : `up to ${periodText(to, to)}`);
+
 const TONES = { bad: 'bad', good: 'good', plain: 'busy', gap: 'warn' } as const;
 
 function Event({ line, event, search, isOpen, onToggle }: RowProps & { event: LogEvent }) {
-  const { tone, text, lastLines = [] } = event;
+  const { tone, text, span, lastLines = [] } = event;
   const shown = isOpen ? lastLines : lastLines.slice(-SHORT_LAST_LINES);
   return (
     <div class="logs-event">
       {tone === 'gap' ? <Scissors /> : tone === 'plain' ? <Flag /> : <ToneIcon tone={tone} />}
       <div>
         <Text raw={sentenceCase(text)} search={search} most={SHORT_LENGTH} />
+        {span && <span class="soft"> ({spanText(span)})</span>}
         {lastLines.length > 0 && (
           <div class="logs-text">
             {lastLines.length > SHORT_LAST_LINES && (

@@ -1,30 +1,36 @@
-import { Pattern, type Range } from './pattern.js';
+/** Finds what to mark in the lines that the nodes have found. */
+import { literalOf } from '../../../model/logs/pattern.js';
+import type { LogQuery } from '../../protocol/logs.js';
 
-/** Ignores the case of letters. */
+/** Of characters in a text: from `start`, up to but without `end`. */
+export type Range = [start: number, end: number];
+
 export interface Search {
-  test(text: string): boolean;
+  /** In order, and none is empty. */
   ranges(text: string): Range[];
 }
 
-const QUERY_LENGTH_MAX = 500;
+/** Each further match may read all of the text again. */
+const [CHARACTERS_MAX, MATCHES_MAX] = [2_000, 20];
 
-/** Without a query, there is neither a search nor a problem. */
-export function searchFor(query: string, isPattern: boolean): { search?: Search; problem?: string } {
-  if (query === '') return {};
-  if (query.length > QUERY_LENGTH_MAX) return { problem: 'This search is too long' };
-  if (!isPattern) return { search: literal(query) };
-  try {
-    return { search: new Pattern(query) };
-  } catch (error) {
-    if (error instanceof SyntaxError) return { problem: error.message };
-    throw error;
+/**
+ * Takes a pattern that the managers have accepted. It uses their library, whose time is linear. The browser's own
+ * expressions can take years for `(a+)+$`, which a link may contain.
+ */
+export async function searchFor({ pattern, ignoresCase }: Pick<LogQuery, 'pattern' | 'ignoresCase'>): Promise<Search> {
+  if (literalOf(pattern) !== undefined) {
+    const plain = new RegExp(pattern, ignoresCase ? 'gi' : 'g');
+    return { ranges: (text) => [...text.matchAll(plain)].map(({ 0: found, index }) => [index, index + found.length]) };
   }
-}
-
-function literal(query: string): Search {
-  const escaped = new RegExp(query.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'gi');
+  const { RE2JS } = await import('re2js');
+  const compiled = RE2JS.compile(pattern, ignoresCase ? RE2JS.CASE_INSENSITIVE : 0);
   return {
-    test: (text) => text.search(escaped) >= 0,
-    ranges: (text) => [...text.matchAll(escaped)].map(({ 0: found, index }) => [index, index + found.length]),
+    ranges(text) {
+      const matcher = compiled.matcher(text.slice(0, CHARACTERS_MAX));
+      const found: Range[] = [];
+      for (let count = 0; count < MATCHES_MAX && matcher.find(); count++)
+        if (matcher.end() > matcher.start()) found.push([matcher.start(), matcher.end()]);
+      return found;
+    },
   };
 }

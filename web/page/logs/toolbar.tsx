@@ -1,46 +1,57 @@
-/** What the reader shows, and how. The address holds all of it. */
-import { Clock, Download, Regex, TextWrap, type LucideIcon } from 'lucide-preact';
+/** The controls of the view. They only change the address. */
+import { CaseSensitive, Clock, Download, Regex, TextWrap, type LucideIcon } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { LogSource, LogSubject } from '../../protocol/logs.js';
 import { addressWith, go, param, setParams } from '../address.js';
 import { nameOfTask, serviceNamed, services, tasksOfService } from '../link/cluster.js';
 import { Button, Choice } from '../ui/button.js';
 import { Filter } from '../ui/table.js';
-import type { Sieve } from './rows.js';
+import { chosenKind, isOn, KINDS, toggle, type Switch } from './choices.js';
 
-const KINDS = [
-  [undefined, 'All'],
-  ['warn', 'Warnings'],
-  ['error', 'Errors'],
-  ['stderr', 'stderr'],
-] as const;
+const Toggle = ({ name, icon, label }: { name: Switch; icon: LucideIcon; label: string }) => (
+  <Button look="quiet" icon={icon} label={label} aria-pressed={isOn(name)} onClick={() => toggle(name)} />
+);
 
-export const chosenKind = (): Sieve['only'] => KINDS.find(([kind]) => kind === param('only'))?.[0];
-
-const DEFAULTS = { regex: false, wrap: true, times: true };
-type Switch = keyof typeof DEFAULTS;
-
-export const isOn = (name: Switch): boolean => (param(name) === '' ? DEFAULTS[name] : param(name) === 'on');
-
-function Toggle({ name, icon, label }: { name: Switch; icon: LucideIcon; label: string }) {
-  const other = DEFAULTS[name] ? 'off' : 'on';
-  const toggle = (): void => setParams({ [name]: isOn(name) === DEFAULTS[name] ? other : undefined });
-  return <Button look="quiet" icon={icon} label={label} aria-pressed={isOn(name)} onClick={toggle} />;
-}
-
-export const Toolbar = ({ onDownload }: { onDownload: () => void }) => (
-  <div class="logs-toolbar row">
-    <div class="logs-search">
-      <Filter label={isOn('regex') ? 'Search by regular expression' : 'Search these lines'} />
-      <Toggle name="regex" icon={Regex} label="Regular expression" />
-    </div>
-    <Choice label="Lines to show" value={chosenKind()} options={KINDS} onChange={(only) => setParams({ only })} />
-    <div class="logs-switches push">
-      <Toggle name="times" icon={Clock} label="Show times" />
-      <Toggle name="wrap" icon={TextWrap} label="Wrap long lines" />
-      <Button look="quiet" icon={Download} label="Download these lines" onClick={onDownload} />
-    </div>
+/** `onSearch`: the user has pressed Enter. */
+export const SearchField = ({ onSearch }: { onSearch: () => void }) => (
+  <div
+    class="logs-search"
+    role="search"
+    onKeyDown={({ key, target }) => key === 'Enter' && target instanceof HTMLInputElement && onSearch()}
+  >
+    <Filter label={isOn('regex') ? 'Search by regular expression' : 'Search the kept lines'} />
+    <Toggle name="case" icon={CaseSensitive} label="Match case" />
+    <Toggle name="regex" icon={Regex} label="Regular expression" />
   </div>
+);
+
+export const KindChoice = () => (
+  <Choice
+    label="Lines to show"
+    value={chosenKind()}
+    options={KINDS.filter(([kind]) => kind !== 'stderr' || !isOn('requests'))}
+    onChange={(only) => setParams({ only })}
+  />
+);
+
+export const Switches = ({ onDownload }: { onDownload: () => void }) => (
+  <div class="logs-switches">
+    <Toggle name="times" icon={Clock} label="Show times" />
+    <Toggle name="wrap" icon={TextWrap} label="Wrap long lines" />
+    <Button look="quiet" icon={Download} label="Download these lines" onClick={onDownload} />
+  </div>
+);
+
+export const RequestsChoice = () => (
+  <Choice
+    label="Log to show"
+    value={isOn('requests')}
+    options={[
+      [false, 'Output'],
+      [true, 'Requests'],
+    ]}
+    onChange={(isChosen) => go(addressWith({ requests: isChosen ? 'on' : undefined, only: undefined }))}
+  />
 );
 
 /** Narrows a stack to a service, or a service to a task. */
@@ -57,7 +68,7 @@ export function TaskChoice({ source, subject }: { source: LogSource; subject: Lo
       ];
   const chosen = source.kind === 'task' ? source.name : '';
   if (chosen && !options.some(([id]) => id === chosen)) options.push([chosen, `${subject.title} (ended)`]);
-  if (!isStack && !subject.service) return null;
+  if (options.length === 0 || (!isStack && (!subject.service || isOn('requests')))) return null;
   return (
     <select
       class="logs-narrow"

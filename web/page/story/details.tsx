@@ -65,11 +65,11 @@ const Part = ({ happening, time, isBrief = false }: { happening: Happening; time
   </li>
 );
 
-/** Only to what still exists. */
+/** Only to what still exists. Logs outlast their service. */
 function Links({ happening: { service, stack, node, volume, time, until, parts } }: { happening: Happening }) {
   const hasService = serviceNamed(service) !== undefined;
   const hasStack = stack !== '' && services.all().some((each) => each.stack === stack);
-  const logs = hasService ? { service } : hasStack && service === '' ? { stack } : undefined;
+  const logs = service !== '' ? { service } : stack !== '' ? { stack } : undefined;
   const objects = [
     hasService && ([Boxes, 'Service', service, to.service] as const),
     hasStack && service === '' && ([Layers, 'Stack', stack, to.stack] as const),

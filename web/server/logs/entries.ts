@@ -1,22 +1,22 @@
 /** Turns what the managers send into entries with positions. */
+import { FIRST_STAMP, stampOf } from '../../../model/logs/stamp.js';
 import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
-import { positionAt, type LogEvent, type LogLine, type LogSource, type Position } from '../../protocol/logs.js';
+import { type LogEvent, type LogLine, type LogSource, type Position } from '../../protocol/logs.js';
 import type { Context } from '../context.js';
 import { entryFor } from '../../../model/access/open-keys.js';
 
 export const LINE_BYTES_MAX = 32 * 1024;
-const NO_TIME: Position = '1970-01-01T00:00:00.000000000Z';
 
 /** Takes the lines of one task in their order. Podman gives the same time to several, so they are counted. */
 export class TaskLines {
-  #time = NO_TIME;
+  #time = FIRST_STAMP;
   #count = 0;
 
   next({ task_id: task, timestamp, stream, data }: StoredLine): LogLine {
-    const time = positionAt(timestamp) ?? this.#time;
+    const time = stampOf(timestamp) ?? this.#time;
     this.#count = time === this.#time ? this.#count + 1 : 0;
     this.#time = time;
     return {
@@ -47,7 +47,7 @@ export function readEvents(
   return cluster.timeline({ ...request, ...range, subjects: [source.name], types: TYPES }, call, {
     write({ entries }) {
       for (const entry of entries) {
-        const at = `${positionAt(entry.time) ?? NO_TIME} #${entry.key}`;
+        const at = `${stampOf(entry.time) ?? FIRST_STAMP} #${entry.key}`;
         const isNeedless = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
         if (entry.type !== 'gap')
           take(at, isOf(source, entry) && !isNeedless ? eventOf(at, entryFor(user.role, entry)) : undefined);

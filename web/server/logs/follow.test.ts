@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { LogFollowRequest, LogPart } from '../../protocol/logs.js';
-import { LogCluster } from '../testing/log-cluster.js';
+import { ALL_OF_WEB, LogCluster } from '../testing/log-cluster.js';
 import { BEHIND_MAX, followLog } from './follow.js';
 import { readPage } from './page.js';
 
-const source = { kind: 'service', name: 'web' } as const;
-
-function follow(t: TestContext, cluster: LogCluster, known: LogFollowRequest['known'] = []) {
+function follow(t: TestContext, cluster: LogCluster, known: LogFollowRequest['known'] = [], query = ALL_OF_WEB) {
   const tab = { parts: [] as LogPart[], isBehind: false, drain: (): void => undefined };
-  const following = followLog({ source, from: null, known }, cluster.context, {
+  const following = followLog({ query, from: null, known, searchedAt: cluster.clock.now() }, cluster.context, {
     write: (part) => tab.parts.push(part) > 0 && !tab.isBehind,
     onDrain: (listener) => (tab.drain = listener),
     onInput: () => undefined,
@@ -25,7 +23,7 @@ test('following a log: it continues after the last known line of each task, also
   const cluster = new LogCluster();
   cluster.print('a', 1, 'a1');
   cluster.print('b', 5, 'b1');
-  const { entries } = await readPage({ source, toward: 'earlier', from: null }, cluster.context);
+  const { entries } = await readPage({ query: ALL_OF_WEB, toward: 'earlier', from: null }, cluster.context);
   cluster.print('a', 1, 'a2');
   cluster.print('b', 6, 'b2');
   cluster.print('new', 3, 'n1');
@@ -60,4 +58,34 @@ test('following a log: it does not read for a tab that is behind, then skips to 
   const numbers = (from: number, length: number): string[] =>
     Array.from({ length }, (_, index) => String(from + index));
   assert.deepEqual([texts().slice(0, gap), texts().slice(gap + 1)], [numbers(0, 2_000), numbers(8_900, 100)]);
+});
+
+test('following a search: each match comes once, also one that is kept late, and a missing node stays named', async (t) => {
+  const cluster = new LogCluster();
+  const { tab, texts } = follow(t, cluster, [], { ...ALL_OF_WEB, pattern: 'pay' });
+  cluster.print('a', 100, 'pay 1');
+  cluster.print('a', 200, 'other');
+  cluster.troubles.set('away', 'node h4 is down');
+  await cluster.clock.advance(4_000);
+  cluster.troubles.clear();
+  cluster.print('b', 50, 'pay 0');
+  await cluster.clock.advance(60_000);
+  cluster.print('a', 64_000, 'pay 2');
+  await cluster.clock.advance(2_000);
+  assert.deepEqual(texts(), ['pay 1', 'pay 0', 'pay 2']);
+  assert.deepEqual(tab.parts.at(-1)?.notices, ['node h4 is down']);
+});
+
+test('following a search: it sends a flood page by page, then skips to the present and says so', async (t) => {
+  const cluster = new LogCluster();
+  for (let count = 0; count < 5_000; count++) cluster.print('a', count, 'pay');
+  const { tab, texts } = follow(t, cluster, [], { ...ALL_OF_WEB, pattern: 'pay' });
+  tab.isBehind = true;
+  await cluster.clock.advance(BEHIND_MAX);
+  tab.isBehind = false;
+  tab.drain();
+  cluster.print('a', BEHIND_MAX + 500, 'pay again');
+  await cluster.clock.advance(3_000);
+  assert.equal(texts().length, 2_002);
+  assert.match(texts().slice(-2).join(), /^some matches are left out here.*,pay again$/);
 });

@@ -1,10 +1,11 @@
-/** Sends new entries in batches, at a pace that a tab can show. */
+/** Sends the new lines of the engines and new events in batches, at a pace that a tab can show. */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import {
   byPosition,
+  isSearch,
   timeOf,
   type LogEntry,
   type LogFollowRequest,
@@ -15,6 +16,8 @@ import {
 import type { Context } from '../context.js';
 import { drained, type Channel } from '../row.js';
 import { readEvents, TaskLines } from './entries.js';
+import { followSearch } from './follow-search.js';
+import { NOTICES_MAX } from './search.js';
 import { logTask, servicesOf, tasksIn, tasksOf } from './source.js';
 
 const BATCH_EVERY: Millis = 100;
@@ -25,14 +28,15 @@ export const BEHIND_MAX: Millis = 10_000;
 /** How far back it reads to find the tab's last line: in all tasks together, and in each. */
 const [CATCH_UP_LINES, TAIL_MIN, TAIL_MAX] = [100_000, 100, 20_000];
 const EVENTS_MAX = 200;
-const NOTICES_MAX = 20;
-/** The notices of the page hold until the managers have had time to repeat them. */
+/** Those of the call before hold until the managers have had time to repeat them. */
 const NOTICES_AFTER: Millis = 3_000;
 const RETRY: Millis = 1_000;
 
 export async function followLog(request: LogFollowRequest, context: Context, channel: Channel<LogPart>): Promise<void> {
   await context.mirror.loaded(context.call.signal);
-  await new Following(request, context, channel).run();
+  await (isSearch(request.query)
+    ? followSearch(request, context, channel)
+    : new Following(request, context, channel).run());
 }
 
 /** A task within one stream of the managers. */
@@ -62,7 +66,7 @@ class Following {
 
   /** Rejects when the call is cancelled, or the managers fail. */
   async run(): Promise<void> {
-    const { source } = this.#request;
+    const { source } = this.#request.query;
     const { mirror } = this.#context;
     const hasLines = (id: string): boolean => this.#last.has(id) || mirror.state.tasks.get(id) !== undefined;
     const query = { source, since: this.#since, limit: EVENTS_MAX, follow: true, hasLines };
@@ -74,14 +78,14 @@ class Following {
   }
 
   get #since(): string {
-    return timeOf(this.#request.from ?? '');
+    return timeOf(this.#request.from ?? this.#request.query.since);
   }
   get #isFull(): boolean {
     return this.#batch.lines >= BATCH_LINES || this.#batch.bytes >= BATCH_BYTES;
   }
 
   async #read(): Promise<void> {
-    const { source } = this.#request;
+    const { source } = this.#request.query;
     const { mirror, clock, call } = this.#context;
     const share = Math.ceil(CATCH_UP_LINES / tasksOf(source, mirror.state).length);
     for (let tail = Math.min(TAIL_MAX, Math.max(TAIL_MIN, share)); ; tail = TAIL_MIN) {
@@ -94,7 +98,8 @@ class Following {
   }
 
   async #readStream(tail: number): Promise<void> {
-    const { kind, name } = this.#request.source;
+    const { source, of } = this.#request.query;
+    const { kind, name } = source;
     const { cluster, call } = this.#context;
     const signal = AbortSignal.any([call.signal, this.#skip.signal]);
     this.#readings = new Map();
@@ -108,7 +113,7 @@ class Following {
       .serviceLogs(
         {
           ...(kind === 'stack' ? { ref: '', stack: { name, service_names: [] } } : { ref: name, stack: null }),
-          options: { follow: true, tail, since: this.#since, stdout: true, stderr: true },
+          options: { follow: true, tail, since: this.#since, stdout: of !== 'stderr', stderr: true },
         },
         { ...call, signal },
         {
@@ -139,7 +144,7 @@ class Following {
   }
 
   #addGap({ task, at }: LogLine): void {
-    const { name } = logTask(task, this.#request.source, this.#context.mirror.state);
+    const { name } = logTask(task, this.#request.query, this.#context.mirror.state);
     const text = `some lines of ${name} are left out here, since they came faster than the page could get them`;
     this.#addEvent({ is: 'event', at: `${timeOf(at)} !${task}`, tone: 'gap', text });
   }
@@ -166,7 +171,7 @@ class Following {
       const hasNotices = size !== sentNotices && (size > 0 || now - start >= NOTICES_AFTER);
       if (hasNotices) sentNotices = size;
       if (entries.length > 0 || hasNotices) {
-        const tasks = tasksIn(entries, this.#request.source, mirror.state);
+        const tasks = tasksIn(entries, this.#request.query, mirror.state);
         const part = { entries, tasks, ...(hasNotices && { notices: [...this.#notices] }) };
         if (!this.#channel.write(part)) await drained(this.#channel);
         this.#forgetRemovedTasks(tasks.map(({ id }) => id));

@@ -1,18 +1,24 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { positionAt, type Direction, type LogPage, type Position } from '../../protocol/logs.js';
-import { LogCluster, timeAt } from '../testing/log-cluster.js';
+import { must } from '../../../lib/assert.js';
+import type { Direction, LogCounts, LogPage, LogQuery, Position } from '../../protocol/logs.js';
+import { ALL_OF_WEB, LogCluster, timeAt } from '../testing/log-cluster.js';
+import { countMatches } from './counts.js';
 import { LINE_BYTES_MAX } from './entries.js';
 import { readPage } from './page.js';
 
-const source = { kind: 'service', name: 'web' } as const;
 const textsOf = ({ entries }: LogPage): string[] => entries.map(({ text }) => text);
-const latest = (cluster: LogCluster): Promise<LogPage> =>
-  readPage({ source, toward: 'earlier', from: null }, cluster.context);
+const latest = (cluster: LogCluster, query = ALL_OF_WEB): Promise<LogPage> =>
+  readPage({ query, toward: 'earlier', from: null }, cluster.context);
 
-async function pagesOf(cluster: LogCluster, toward: Direction, from: Position | null): Promise<string[][]> {
-  const page = await readPage({ source, toward, from }, cluster.context);
-  return [textsOf(page), ...(page.edge === null ? [] : await pagesOf(cluster, toward, page.edge))];
+async function pagesOf(
+  cluster: LogCluster,
+  toward: Direction,
+  from: Position | null,
+  query = ALL_OF_WEB,
+): Promise<string[][]> {
+  const page = await readPage({ query, toward, from }, cluster.context);
+  return [textsOf(page), ...(page.edge === null ? [] : await pagesOf(cluster, toward, page.edge, query))];
 }
 
 test('log pages: in both directions, they have each line and event once and in order', async () => {
@@ -51,42 +57,86 @@ test('log pages: long lines are cut and fill a page sooner, and bytes that are n
   );
 });
 
-test('log pages: a line that is many records for the engine does not hide the earlier ones', async () => {
+test('log pages: more lines of one time than a page has are all there', async () => {
   const cluster = new LogCluster();
-  for (let ms = 0; ms < 1_500; ms++) cluster.print('a', ms, 'short');
-  cluster.print('a', 1_500, Buffer.alloc(1_000_000));
-  assert.equal((await pagesOf(cluster, 'earlier', null)).flat().length, 1_501);
+  const all = Array.from({ length: 3_000 }, (_, index) => String(index));
+  for (const [index, text] of all.entries()) cluster.print('a', index < 10 ? 0 : index < 2_990 ? 1 : 2, text);
+  assert.deepEqual((await pagesOf(cluster, 'earlier', null)).reverse().flat(), all);
+  assert.deepEqual((await pagesOf(cluster, 'later', timeAt(0))).flat(), all);
+  const middle = `${timeAt(1)} a 01500`;
+  assert.deepEqual((await pagesOf(cluster, 'earlier', middle)).reverse().flat(), all.slice(0, 1_510));
+  assert.deepEqual((await pagesOf(cluster, 'later', middle)).flat(), all.slice(1_510));
 });
 
-test('log pages: kept lines stand in for tasks that cannot be read, and a silent node does not hold up the rest', async () => {
+test('log pages: a search has its matches within its range, no events, and the same command', async () => {
   const cluster = new LogCluster();
-  for (const [ms, task] of ['fine', 'removed', 'silent'].entries()) {
-    cluster.print(task, ms, task);
+  for (let ms = 0; ms < 6_000; ms++) cluster.print('a', ms, `${ms % 2 ? 'odd' : 'even'} ${ms}`);
+  cluster.note(3_000, { type: 'service.restarted', subject: { kind: 'service', name: 'odd' } });
+  const query = { ...ALL_OF_WEB, pattern: '^odd', since: timeAt(1_000), until: timeAt(5_000) };
+  const pages = await pagesOf(cluster, 'earlier', null, query);
+  assert.deepEqual(
+    pages.reverse().flat(),
+    Array.from({ length: 2_000 }, (_, index) => `odd ${1_001 + 2 * index}`),
+  );
+  assert.equal(
+    (await latest(cluster, query)).subject.command,
+    "swarm service logs --ignore-case --grep '^odd' --since 2026-01-01T00:00:01Z --until 2026-01-01T00:00:05Z web",
+  );
+});
+
+test('log pages: missing nodes and gaps are named, and the last lines of the timeline stand in', async () => {
+  const cluster = new LogCluster();
+  for (const [ms, task] of ['fine', 'away'].entries()) {
+    cluster.print(task, 5 + ms, task);
     cluster.note(10 + ms, { type: 'task.last_lines', subject: { id: task, name: task }, log_lines: ['bye'] });
   }
-  cluster.troubles.set('removed', 'its container is removed').set('silent', '');
-  const reading = latest(cluster);
-  await cluster.clock.advance(5_000);
-  const page = await reading;
-  assert.deepEqual(textsOf(page), ['fine', 'the last lines of removed', 'the last lines of silent']);
-  assert.deepEqual(page.notices, ['its container is removed', 'node h3 is slow to answer; lines may be missing']);
-  assert.deepEqual(page.tasks, [{ id: 'fine', name: 'web.1', node: 'h1' }]);
+  cluster.troubles.set('away', 'node h2 is down');
+  cluster.gaps.push({ node_id: 'h1', service_name: 'web', since: timeAt(1), until: timeAt(4), cause: 'disk_full' });
+  const gap = 'lines of web on h1 are missing: the disk was full';
+  const page = await latest(cluster);
+  assert.deepEqual(textsOf(page), [gap, 'fine', 'the last lines of away']);
+  assert.deepEqual(page.notices, ['node h2 is down']);
+  const within = { ...ALL_OF_WEB, pattern: 'nothing', since: timeAt(2), until: timeAt(3) };
+  assert.deepEqual(textsOf(await latest(cluster, within)), [gap]);
+  assert.deepEqual(textsOf(await latest(cluster, { ...ALL_OF_WEB, pattern: 'fine', since: timeAt(5) })), ['fine']);
 });
 
-test('log pages: a removed service still has its events, and an unknown one is not found', async () => {
+test('log pages: a task of a removed service has its lines and its names, and an unknown service is not found', async () => {
   const cluster = new LogCluster();
-  cluster.mirror.state.services.clear();
+  const { state } = cluster.mirror;
+  state.services.clear();
   cluster.note(0, { type: 'deploy.succeeded', service: '', stack: 'web' });
   await assert.rejects(latest(cluster), { code: 'NOT_FOUND' });
-  cluster.note(1, { type: 'service.removed', subject: { kind: 'service', name: 'web' } });
-  assert.deepEqual(textsOf(await latest(cluster)), ['service web was removed']);
+  cluster.print('a', 1, 'last words');
+  state.tasks.delete('a');
+  const page = await latest(cluster, { ...ALL_OF_WEB, source: { kind: 'task', name: 'a' } });
+  assert.deepEqual([textsOf(page), page.tasks], [['last words'], [{ id: 'a', name: 'web.1', node: 'h1' }]]);
+  const { title, service, stack, isRemoved } = page.subject;
+  assert.deepEqual([title, service, stack, isRemoved], ['web.1', 'web', 'shop', true]);
 });
 
-test('log positions: times of any zone and precision sort as text', () => {
-  assert.deepEqual(['2026-01-01T01:00:00.12345+01:00', '2026-01-01T00:00:00Z', 'soon', ''].map(positionAt), [
-    '2026-01-01T00:00:00.123450000Z',
-    '2026-01-01T00:00:00.000000000Z',
-    undefined,
-    undefined,
-  ]);
+test('log counts: without a range they reach from the first match to now, and without a match there are none', async () => {
+  const cluster = new LogCluster();
+  for (const [ms, text] of [
+    [0, 'other'],
+    [500_000, 'pay'],
+    [500_001, 'pay'],
+    [599_000, 'pay'],
+  ] as const)
+    cluster.print('a', ms, text);
+  await cluster.clock.advance(600_000);
+  const counted = async (query: Partial<LogQuery>): Promise<unknown> => {
+    const answers: LogCounts[] = [];
+    const channel = {
+      write: (answer: LogCounts) => answers.push(answer) > 0,
+      onDrain: () => undefined,
+      onInput: () => undefined,
+    };
+    await countMatches({ ...ALL_OF_WEB, ...query }, cluster.context, channel);
+    const { from, to, counts } = must(answers.at(-1), 'an answer');
+    return [to - from, counts.flatMap((count, index) => (count > 0 ? `${index}: ${count}` : []))];
+  };
+  assert.deepEqual(await counted({ pattern: 'pay' }), [120_000, ['10: 2', '59: 1']]);
+  assert.deepEqual(await counted({ since: timeAt(0), until: timeAt(60_000) }), [60_000, ['0: 1']]);
+  assert.deepEqual(await counted({ pattern: 'nothing' }), [0, []]);
 });

@@ -1,166 +1,118 @@
-/** Reads the entries before or after a position. Each task is read by itself, so each read can stop when it has enough. */
-import type { Cancel, Millis } from '../../../lib/clock.js';
-import { hasCode, swarmError } from '../../../lib/errors.js';
-import { limits } from '../../../lib/limits.js';
-import type { LogOptions } from '../../../proto/gen/swarm/v1/LogOptions.js';
-import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
-import type { Task } from '../../../proto/types.js';
-import { timeOf, type LogLine, type LogPage, type LogPageRequest, type Position } from '../../protocol/logs.js';
+/** Reads the entries before or after a position: the kept lines, their gaps, and the events between them. */
+import { swarmError } from '../../../lib/errors.js';
+import { FIRST_STAMP, LAST_STAMP, stampAfter, stampOf } from '../../../model/logs/stamp.js';
+import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
+import {
+  byPosition,
+  isSearch,
+  timeOf,
+  type LogEntry,
+  type LogEvent,
+  type LogPage,
+  type LogPageRequest,
+  type Position,
+} from '../../protocol/logs.js';
 import type { Context } from '../context.js';
-import { readEvents, TaskLines } from './entries.js';
-import { justAfter, Nearest, PAGE_ENTRIES_MAX } from './nearest.js';
-import { servicesOf, subjectOf, tasksIn, tasksOf } from './source.js';
+import type { State } from '../mirror.js';
+import { readEvents } from './entries.js';
+import { findLines, spanOf, type Found } from './search.js';
+import { servicesOf, subjectOf, tasksIn } from './source.js';
 
-const READS_AT_ONCE = 8;
-/** The lines that are wanted of all tasks together, and at least of each. */
-const [LINES, TASK_LINES_MIN] = [4 * PAGE_ENTRIES_MAX, 50];
 const EVENTS_MAX = 200;
-const TAIL_GROWTH = 4;
-/** The first page does not wait longer for a node. The lines come with the new ones, if the node answers after all. */
-const PATIENCE: Millis = 4_000;
+const GAPS_MAX = 50;
 
-/** Engines store a long line as several records, and `tail` counts those. Podman's are the smallest. */
-const RECORD_BYTES_MIN = 8_000;
-const recordsOf = (bytes: number): number =>
-  bytes >= limits.log_line_bytes_max ? Infinity : 1 + Math.floor(bytes / RECORD_BYTES_MIN);
+/** The positions from `start` up to `end`, which no longer counts. */
+interface Window {
+  start: Position;
+  end: Position;
+}
 
-/** Throws NOT_FOUND if neither the state nor the timeline knows the source. */
+/** Throws NOT_FOUND if nothing knows the source, and LOG_PATTERN_INVALID. */
 export async function readPage(request: LogPageRequest, context: Context): Promise<LogPage> {
   await context.mirror.loaded(context.call.signal);
-  const { source, from } = request;
+  const { query, toward, from } = request;
   const { state } = context.mirror;
-  const page = await new PageReading(request, context).run();
-  if (from === null && page.entries.length === 0 && servicesOf(source, state).length === 0) {
+  const isEarlier = toward === 'earlier';
+  const whole = { start: query.since || FIRST_STAMP, end: query.until || LAST_STAMP };
+  const ahead = isEarlier ? { ...whole, end: from ?? whole.end } : { ...whole, start: from ?? whole.end };
+  const searchedAt = context.clock.now();
+  const found = await findLines({ ...query, ...timesOf(ahead) }, toward, context);
+  const narrowed = (edge: Position | null): Window =>
+    edge === null ? ahead : isEarlier ? { ...ahead, start: edge } : { ...ahead, end: edge };
+  const linesEdge = found.next === undefined ? null : isEarlier ? stampAfter(found.next) : found.next;
+  const told = isSearch(query) ? { events: [] } : await eventsIn(narrowed(linesEdge), found, request, context);
+  const edge = told.edge ?? linesEdge;
+  const window = narrowed(edge);
+  const gaps = found.gaps.flatMap((gap) => gapIn(window, gap, state) ?? []).slice(0, GAPS_MAX);
+  const entries = [...found.lines, ...told.events, ...gaps]
+    .filter(({ at }: LogEntry) => at >= window.start && at < window.end)
+    .sort(byPosition);
+
+  const { source } = query;
+  const isAll = from === null && !isSearch(query) && query.of === 'output' && query.since + query.until === '';
+  if (isAll && entries.length + found.notices.length === 0 && servicesOf(source, state).length === 0) {
     if (source.kind === 'service') state.serviceNamed(source.name); // its error suggests a name
     throw swarmError('NOT_FOUND', { kind: source.kind, ref: source.name });
   }
-  return { ...page, tasks: tasksIn(page.entries, source, state), subject: subjectOf(source, state) };
+  const [tasks, subject] = [tasksIn(entries, query, state, found.origins), subjectOf(query, state, found.origins)];
+  return { entries, edge, notices: found.notices, tasks, subject, ...(window.end === LAST_STAMP && { searchedAt }) };
 }
 
-class PageReading {
-  readonly #request: LogPageRequest;
-  readonly #context: Context;
-  readonly #nearest: Nearest;
-  readonly #tasks: Task[];
-  readonly #share: number;
-  readonly #notices = new Set<string>();
-  /** The tasks whose logs were read without trouble. */
-  readonly #read: Set<string>;
-  readonly #silentNodes = new Set<string>();
+/** A window may end among the lines of one time. Their positions follow only from all of them. */
+const timesOf = ({ start, end }: Window): { since: string; until: string } => ({
+  since: start === FIRST_STAMP ? '' : timeOf(start),
+  until: end === LAST_STAMP ? '' : end === timeOf(end) ? end : stampAfter(timeOf(end)),
+});
 
-  constructor(request: LogPageRequest, context: Context) {
-    this.#request = request;
-    this.#context = context;
-    this.#nearest = new Nearest(request.toward, request.from);
-    this.#tasks = tasksOf(request.source, context.mirror.state);
-    this.#read = new Set(this.#tasks.map(({ id }) => id));
-    this.#share = Math.min(PAGE_ENTRIES_MAX, Math.max(TASK_LINES_MIN, Math.ceil(LINES / this.#tasks.length)));
-  }
+/** `edge`: there are too many, so the page must end there. */
+async function eventsIn(
+  window: Window,
+  { origins }: Found,
+  { query: { source }, toward }: LogPageRequest,
+  context: Context,
+): Promise<{ events: LogEvent[]; edge?: Position }> {
+  const { call } = context;
+  const enough = new AbortController();
+  const [events, positions]: [LogEvent[], Position[]] = [[], []];
+  await readEvents(
+    { ...context, call: { ...call, signal: AbortSignal.any([call.signal, enough.signal]) } },
+    {
+      source,
+      ...timesOf(window),
+      ...(toward === 'earlier' && { limit: EVENTS_MAX }),
+      hasLines: (id) => origins.has(id),
+    },
+    (at, event) => {
+      if (enough.signal.aborted) return;
+      if (event) events.push(event);
+      if (positions.push(at) === EVENTS_MAX) enough.abort();
+    },
+  ).catch((error: unknown) => {
+    if (!enough.signal.aborted) throw error;
+  });
+  const edge = enough.signal.aborted ? positions.at(toward === 'earlier' ? 0 : -1) : undefined;
+  return edge !== undefined && edge > window.start && edge < window.end ? { events, edge } : { events };
+}
 
-  async run(): Promise<Pick<LogPage, 'entries' | 'edge' | 'notices'>> {
-    const waiting = this.#tasks.values();
-    const work = async (): Promise<void> => {
-      for (const task of waiting) await (this.#request.toward === 'earlier' ? this.#earlier(task) : this.#later(task));
-    };
-    await Promise.all(Array.from({ length: READS_AT_ONCE }, work));
-    await this.#events();
-    return { ...this.#nearest.page(), notices: [...this.#notices] };
-  }
+const CAUSES: Record<LogGap['cause'], string> = {
+  evicted: 'the node reached its size limit for logs, and this service had the most',
+  rotated: 'the engine dropped them before the node had read them',
+  disk_full: 'the disk was full',
+  purged: 'an administrator purged them',
+};
 
-  /** Engines count lines only from the end, so this asks for ever longer ends until one reaches back far enough. */
-  async #earlier(task: Task): Promise<void> {
-    let lastFirst: Position | undefined;
-    for (let tail = this.#share; ; tail *= TAIL_GROWTH) {
-      const seen: { first?: Position; useful: number; behind: number } = { useful: 0, behind: 0 };
-      const records = await this.#readTask(task, { tail, since: '' }, (line) => {
-        seen.first ??= line.at;
-        this.#nearest.add(line);
-        if (!this.#nearest.isAhead(line.at)) return ++seen.behind < this.#share;
-        if (timeOf(line.at) !== timeOf(seen.first)) seen.useful++;
-        return true;
-      });
-      const isWhole = seen.first === lastFirst || (seen.behind < this.#share && records < tail);
-      if (isWhole || seen.first === undefined) return;
-      // The tail may have begun among lines of the same time, and then their positions are wrong.
-      if (seen.useful >= this.#share / 2 || this.#nearest.isBeyond(seen.first))
-        return this.#nearest.endAt(justAfter(timeOf(seen.first)));
-      lastFirst = seen.first;
-    }
-  }
-
-  async #later(task: Task): Promise<void> {
-    const { from } = this.#request;
-    if (from === null) return;
-    let count = 0;
-    await this.#readTask(task, { tail: -1, since: timeOf(from) }, (line) => {
-      if (this.#nearest.isAhead(line.at) && ++count > this.#share) this.#nearest.endAt(line.at);
-      this.#nearest.add(line);
-      return count <= this.#share && !this.#nearest.isBeyond(line.at);
-    });
-  }
-
-  /** Reads until `take` returns false. Returns how many records of the engine these lines were at most. */
-  async #readTask(task: Task, range: Pick<LogOptions, 'tail' | 'since'>, take: (line: LogLine) => boolean) {
-    const { cluster, call, clock, mirror } = this.#context;
-    const enough = new AbortController();
-    const lines = new TaskLines();
-    let records = 0;
-    const fail = (notice: string): void => {
-      this.#notices.add(notice);
-      this.#read.delete(task.id);
-    };
-    const giveUp = (): void => {
-      fail(`node ${mirror.state.nameOfNode(task.node_id)} is slow to answer; lines may be missing`);
-      this.#silentNodes.add(task.node_id);
-      enough.abort();
-    };
-    if (this.#silentNodes.has(task.node_id)) giveUp();
-    const stopWaiting: Cancel | undefined = this.#request.from === null ? clock.after(PATIENCE, giveUp) : undefined;
-    const write = ({ lines: stored = [], notice = '' }: Partial<ServiceLogsResponse>): boolean => {
-      stopWaiting?.();
-      if (notice !== '') fail(notice);
-      for (const line of stored) {
-        if (enough.signal.aborted) break;
-        records += recordsOf(line.data.length);
-        if (!take(lines.next(line))) enough.abort();
-      }
-      return true;
-    };
-    try {
-      call.signal.throwIfAborted();
-      await cluster.serviceLogs(
-        { ref: task.id, stack: null, options: { ...range, follow: false, stdout: true, stderr: true } },
-        { ...call, signal: AbortSignal.any([call.signal, enough.signal]) },
-        { write: (message) => write(message as Partial<ServiceLogsResponse>), onDrain: (listener) => listener() },
-      );
-    } catch (error) {
-      if (hasCode(error, 'NOT_FOUND')) this.#read.delete(task.id);
-      else if (!enough.signal.aborted) throw error;
-    } finally {
-      stopWaiting?.();
-    }
-    return records;
-  }
-
-  async #events(): Promise<void> {
-    const { source, toward, from } = this.#request;
-    const { call } = this.#context;
-    const time = from === null ? '' : timeOf(from);
-    const range = toward === 'earlier' ? { until: time, limit: EVENTS_MAX } : { since: time };
-    const enough = new AbortController();
-    const found: Position[] = [];
-    await readEvents(
-      { ...this.#context, call: { ...call, signal: AbortSignal.any([call.signal, enough.signal]) } },
-      { source, ...range, hasLines: (id) => this.#read.has(id) },
-      (at, event) => {
-        if (event) this.#nearest.add(event);
-        if (found.push(at) !== EVENTS_MAX) return;
-        const edge = toward === 'earlier' ? (found[0] ?? at) : at;
-        if (this.#nearest.isAhead(edge)) this.#nearest.endAt(edge);
-        enough.abort();
-      },
-    ).catch((error: unknown) => {
-      if (!enough.signal.aborted) throw error;
-    });
-  }
+/** Stands at the end of the gap, or as near to that as the window allows. */
+function gapIn(window: Window, gap: LogGap, state: State): LogEvent | undefined {
+  const [since, until] = [stampOf(gap.since) ?? FIRST_STAMP, stampOf(gap.until) ?? LAST_STAMP];
+  const { start, end } = window;
+  if (until < timeOf(start) || since >= end) return undefined;
+  const time = until < timeOf(end) ? until : since;
+  const place = gap.node_id === '' ? '' : ` on ${state.nameOfNode(gap.node_id)}`;
+  return {
+    is: 'event',
+    at: `${time > start ? time : start} !${gap.service_name} ${gap.node_id} ${gap.cause}`,
+    tone: 'gap',
+    text: `lines of ${gap.service_name}${place} are missing: ${CAUSES[gap.cause]}`,
+    span: spanOf({ ...gap, since, until }),
+  };
 }

@@ -1,10 +1,11 @@
-/** What a source of lines is in the cluster's state. Its events may outlast it. */
+/** What a source of lines is in the cluster's state. Its lines and events may outlast it. */
 import { shortId } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { shortName, STACK_LABEL } from '../../../model/labels.js';
 import { taskName } from '../../../model/task/name.js';
+import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { LogEntry, LogSource, LogSubject, LogTask } from '../../protocol/logs.js';
+import type { LogEntry, LogQuery, LogSource, LogSubject, LogTask } from '../../protocol/logs.js';
 import type { State } from '../mirror.js';
 
 export function servicesOf({ kind, name }: LogSource, state: State): Service[] {
@@ -25,33 +26,55 @@ export function tasksOf(source: LogSource, state: State): Task[] {
     );
 }
 
-const nameOf = (task: Task, state: State): string => taskName({ ...task, node_id: state.nameOfNode(task.node_id) });
+/** `origins`: what a search has told of tasks, which the state may have forgotten. */
+type Origins = ReadonlyMap<string, LogOrigin>;
+const NO_ORIGINS: Origins = new Map();
 
-export function tasksIn(entries: readonly LogEntry[], source: LogSource, state: State): LogTask[] {
+export function tasksIn(entries: readonly LogEntry[], query: LogQuery, state: State, origins = NO_ORIGINS): LogTask[] {
   const ids = new Set(entries.flatMap((entry) => (entry.is === 'event' ? [] : entry.task)));
-  return [...ids].map((id) => logTask(id, source, state));
+  return [...ids].map((id) => logTask(id, query, state, origins));
 }
 
-export function logTask(id: string, source: LogSource, state: State): LogTask {
-  const task = state.tasks.get(id);
+export function logTask(id: string, { source, of }: LogQuery, state: State, origins = NO_ORIGINS): LogTask {
+  const task = origins.get(id) ?? state.tasks.get(id);
   if (!task) return { id, name: shortId(id), node: '' };
-  const name = nameOf(task, state);
+  const node = state.nameOfNode(task.node_id);
+  if (of === 'requests') return { id, name: node, node };
+  const name = taskName({ ...task, node_id: node });
+  return { id, name: source.kind === 'stack' ? shortName(source.name, name) : name, node };
+}
+
+export function subjectOf(query: LogQuery, state: State, origins = NO_ORIGINS): LogSubject {
+  const { kind, name } = query.source;
+  const [origin] = origins.values();
+  const ofTask = { kind: 'service', name: state.tasks.get(name)?.service_name ?? origin?.service_name ?? '' } as const;
+  const owner = kind === 'task' ? ofTask : query.source;
+  const specs = servicesOf(owner, state).map(({ spec }) => spec);
+  const routes = kind === 'task' ? [] : specs.flatMap((spec) => spec.routes);
+  const isRemoved = specs.length === 0 && owner.name !== '';
+  const mayHaveRequests = kind !== 'task' && (isRemoved || routes.some((route) => route.log_requests));
   return {
-    id,
-    name: source.kind === 'stack' ? shortName(source.name, name) : name,
-    node: state.nameOfNode(task.node_id),
+    title: kind === 'task' ? logTask(name, query, state, origins).name : name,
+    service: kind === 'stack' ? '' : owner.name,
+    stack: kind === 'stack' ? name : (specs[0]?.labels[STACK_LABEL] ?? origin?.stack ?? ''),
+    isRemoved,
+    requests: mayHaveRequests ? 'on' : routes.length > 0 ? 'off' : 'none',
+    command: commandOf(query, { isRemoved, isRaw: kind !== 'stack' && !!specs[0]?.task_template.container_spec.tty }),
   };
 }
 
-export function subjectOf(source: LogSource, state: State): LogSubject {
-  const { kind, name } = source;
-  const rest = `--follow --tail 100 ${shellQuote(name)}`;
-  if (kind === 'stack') return { title: name, service: '', stack: name, command: `swarm stack logs ${rest}` };
-  const spec = servicesOf(source, state)[0]?.spec;
-  return {
-    title: kind === 'task' ? logTask(name, source, state).name : name,
-    service: spec?.name ?? '',
-    stack: spec?.labels[STACK_LABEL] ?? '',
-    command: `swarm service logs ${spec?.task_template.container_spec.tty ? '--raw ' : ''}${rest}`,
-  };
+function commandOf(query: LogQuery, { isRemoved, isRaw }: { isRemoved: boolean; isRaw: boolean }): string {
+  const { source, of, pattern, ignoresCase, since, until } = query;
+  const time = (flag: string, stamp: string): string[] => (stamp === '' ? [] : [flag, stamp.replace(/\.?0*Z$/, 'Z')]);
+  const search = [
+    ...(of === 'requests' ? ['--requests'] : []),
+    ...(pattern === '' ? [] : [...(ignoresCase ? ['--ignore-case'] : []), '--grep', pattern]),
+    ...time('--since', since),
+    ...time('--until', until),
+  ];
+  const usual = isRemoved ? ['--until', 'now', '--tail', '100'] : ['--follow', '--tail', '100'];
+  const flags = [...(isRaw ? ['--raw'] : []), ...(search.length > 0 ? search : usual)];
+  return ['swarm', source.kind === 'stack' ? 'stack' : 'service', 'logs', ...flags, source.name]
+    .map(shellQuote)
+    .join(' ');
 }

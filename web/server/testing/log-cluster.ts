@@ -1,15 +1,22 @@
 /** For tests: the logs and the timeline of one service, in virtual time. `tail` and `since` work as in Docker. */
-import { SimClock } from '../../../lib/clock.js';
+import { parseTime, SimClock } from '../../../lib/clock.js';
 import { makeEntry } from '../../../manager/timeline/entry.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
+import { periodOf } from '../../../model/logs/filter.js';
 import type { Note, TimelineEntry } from '../../../model/timeline/types.js';
+import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
-import type { Service, Task } from '../../../proto/types.js';
+import { makeService } from '../../../proto/objects.js';
+import type { Task } from '../../../proto/types.js';
+import type { LogQuery } from '../../protocol/logs.js';
 import type { Context } from '../context.js';
 import { Mirror } from '../mirror.js';
 
 /** Returns the time that is so many milliseconds after the beginning. */
 export const timeAt = (ms: number): string => new Date(Date.UTC(2026, 0, 1) + ms).toISOString().replace('Z', '000000Z');
+
+const source = { kind: 'service', name: 'web' } as const;
+export const ALL_OF_WEB: LogQuery = { source, of: 'output', pattern: '', ignoresCase: true, since: '', until: '' };
 
 const LINES_PER_MESSAGE = 500;
 
@@ -25,22 +32,22 @@ function startOf(log: readonly LogLine[], tail: number): number {
 }
 
 export class LogCluster {
-  readonly clock = new SimClock();
+  readonly clock = new SimClock(parseTime(timeAt(0)));
   readonly stop = new AbortController();
   readonly mirror = Object.assign(new Mirror(), { loaded: () => Promise.resolve() });
   /** What the managers say instead of the lines of a task. "": nothing at all. */
   readonly troubles = new Map<string, string>();
+  readonly gaps: LogGap[] = [];
   readonly #logs = new Map<string, LogLine[]>();
   readonly #entries: TimelineEntry[] = [];
   readonly #wakers = new Set<() => void>();
 
   constructor() {
-    const spec = { name: 'web', labels: {}, task_template: { container_spec: {} } };
-    this.mirror.state.services.set('s', { id: 's', spec } as Service);
+    this.mirror.state.services.set('s', makeService({ id: 's', spec: { name: 'web' } }));
   }
 
   get context(): Context {
-    const cluster = { serviceLogs: this.#serviceLogs, timeline: this.#timeline };
+    const cluster = { serviceLogs: this.#serviceLogs, searchLogs: this.#searchLogs, timeline: this.#timeline };
     const user = { name: 'ana', role: 'view' };
     return {
       cluster,
@@ -71,6 +78,37 @@ export class LogCluster {
   readonly #timeline: ClusterApi['timeline'] = ({ since = '', until = '', limit = 0 }, _, sink) => {
     const entries = this.#entries.filter(({ time }) => time >= since && (until === '' || time <= until));
     sink.write({ entries: entries.slice(-limit), synced: true, position: '', no_majority: false });
+    return Promise.resolve();
+  };
+
+  /** It has the lines of tasks that the state has forgotten, too. */
+  readonly #searchLogs: ClusterApi['searchLogs'] = ({ filter, newest_first, limit = 0, spans = 0 }, _, sink) => {
+    const { since, until } = periodOf({ since: filter?.since ?? '', until: filter?.until ?? '' });
+    const pattern = new RegExp(filter?.pattern ?? '');
+    const found = [...this.#logs]
+      .flatMap(([task, log]) => (this.troubles.has(task) ? [] : log))
+      .filter(({ timestamp, data }) => timestamp >= since && timestamp < until && pattern.test(data.toString()))
+      .sort((a, b) => parseTime(a.timestamp) - parseTime(b.timestamp));
+    const counts = Array.from({ length: spans }, () => 0);
+    for (const { timestamp } of spans > 0 ? found.splice(0) : []) {
+      const index = Math.floor(
+        (spans * (parseTime(timestamp) - parseTime(since))) / (parseTime(until) - parseTime(since)),
+      );
+      counts[index] = (counts[index] ?? 0) + 1;
+    }
+    const lines = (newest_first ? found.reverse() : found).slice(0, limit || Infinity);
+    const origins = [...this.#logs.keys()]
+      .map((task_id, index) => ({
+        task_id,
+        node_id: `h${index + 1}`,
+        service_id: 's',
+        service_name: 'web',
+        stack: 'shop',
+        slot: index + 1,
+      }))
+      .filter(({ task_id }) => lines.some((line) => line.task_id === task_id));
+    const missing = [...this.troubles.values()].map((message) => ({ node_id: '', message }));
+    sink.write({ origins, lines, counts, gaps: this.gaps, missing });
     return Promise.resolve();
   };
 

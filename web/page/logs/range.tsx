@@ -1,0 +1,88 @@
+/** The range of time: a usual one, or two times as the commands take them. */
+import { useState } from 'preact/hooks';
+import { addressWith, go, param } from '../address.js';
+import type { Range } from '../charts/period.js';
+import { serverTime } from '../link/time.js';
+import { Button } from '../ui/button.js';
+import { rangeForLink, rangeProblem, typedTime } from './query.js';
+
+const OTHER = 'other';
+const USUAL = [
+  ['', 'Any time'],
+  ['15m', 'Last 15 minutes'],
+  ['1h', 'Last hour'],
+  ['6h', 'Last 6 hours'],
+  ['24h', 'Last 24 hours'],
+  ['7d', 'Last 7 days'],
+] as const;
+
+/** Each range is an entry in the browser's history, so Back undoes it. */
+export const showRange = (range: Range): void => go(addressWith({ ...range, at: undefined }));
+
+export function RangeChoice() {
+  const range = { since: param('since'), until: param('until') };
+  const key = JSON.stringify(range);
+  const [editedKey, setEditedKey] = useState<string>();
+  const isOther = editedKey === key || range.until !== '' || !USUAL.some(([since]) => since === range.since);
+  const choose = (since: string): void => {
+    setEditedKey(since === OTHER ? key : undefined);
+    if (since !== OTHER) showRange({ since, until: '' });
+  };
+  return (
+    <>
+      <select
+        class="logs-narrow"
+        aria-label="Range of time"
+        value={isOther ? OTHER : range.since}
+        onChange={({ currentTarget }) => choose(currentTarget.value)}
+      >
+        {[...USUAL, [OTHER, 'Other range'] as const].map(([value, text]) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
+        ))}
+      </select>
+      {isOther && <Times range={range} />}
+    </>
+  );
+}
+
+/** What is typed counts only for the range that it began with. */
+function Times({ range }: { range: Range }) {
+  const key = JSON.stringify(range);
+  const [draft, setDraft] = useState<{ key: string; typed: Range; problem?: string | undefined }>();
+  const shown = { since: typedTime(range.since, serverTime()), until: typedTime(range.until, serverTime()) };
+  const { typed, problem } = draft?.key === key ? draft : { typed: shown, problem: undefined };
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    const [trimmed, now] = [{ since: typed.since.trim(), until: typed.until.trim() }, serverTime()];
+    const found = rangeProblem(trimmed, now);
+    setDraft(found === undefined ? undefined : { key, typed, problem: found });
+    if (found === undefined) showRange(rangeForLink(trimmed, now));
+  };
+  const field = (name: keyof Range, label: string, placeholder: string) => (
+    <label>
+      <span class="soft">{label}</span>
+      <input
+        placeholder={placeholder}
+        autocomplete="off"
+        autocapitalize="none"
+        spellcheck={false}
+        value={typed[name]}
+        onInput={({ currentTarget }) => setDraft({ key, typed: { ...typed, [name]: currentTarget.value } })}
+      />
+    </label>
+  );
+  return (
+    <form class="logs-range small" onSubmit={submit}>
+      {field('since', 'Since', 'yesterday 22:00')}
+      {field('until', 'Until', 'now')}
+      <Button type="submit">Apply</Button>
+      {problem && (
+        <span role="alert" class="logs-problem">
+          {problem}
+        </span>
+      )}
+    </form>
+  );
+}

@@ -1,0 +1,95 @@
+/** Asks the managers to search the kept lines. The nodes run the pattern: it could take seconds on this thread. */
+import { parseTime } from '../../../lib/clock.js';
+import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
+import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
+import type { SearchLogsRequest } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import type { Direction, LogLine, LogQuery, Span } from '../../protocol/logs.js';
+import type { Context } from '../context.js';
+import { LINE_BYTES_MAX, TaskLines } from './entries.js';
+
+export const PAGE_LINES = 1_000;
+const PAGE_BYTES = 1024 * 1024;
+/** A page ends between two times, and several lines may have the same. */
+const LIMIT = PAGE_LINES + 200;
+export const NOTICES_MAX = 20;
+
+/** What an answer has besides its lines. */
+export interface Remarks {
+  origins: Map<string, LogOrigin>;
+  gaps: LogGap[];
+  notices: string[];
+}
+
+/** Reads until `take` returns false. */
+export async function search(
+  { source: { kind, name }, of, pattern, ignoresCase, since, until }: LogQuery,
+  how: Partial<Pick<SearchLogsRequest, 'newest_first' | 'limit' | 'spans'>>,
+  { cluster, call }: Context,
+  take: (response: Partial<SearchLogsResponse>) => boolean,
+): Promise<Remarks> {
+  const scope = { stack: { stack: name }, service: { service_names: [name] }, task: { task_ids: [name] } }[kind];
+  const streams = { stdout: of !== 'stderr', stderr: true, requests: of === 'requests' };
+  const remarks: Remarks = { origins: new Map(), gaps: [], notices: [] };
+  const enough = new AbortController();
+  const write = (response: Partial<SearchLogsResponse>): boolean => {
+    const { origins = [], gaps = [], missing = [] } = response;
+    for (const origin of origins) remarks.origins.set(origin.task_id, origin);
+    for (const gap of gaps) remarks.gaps.push(gap);
+    remarks.notices = [...new Set([...remarks.notices, ...missing.map(({ message }) => message)])].slice(
+      0,
+      NOTICES_MAX,
+    );
+    if (!enough.signal.aborted && !take(response)) enough.abort();
+    return true;
+  };
+  await cluster
+    .searchLogs(
+      {
+        scope: { stack: '', service_names: [], task_ids: [], slot: 0, ...scope },
+        filter: { pattern, ignore_case: ignoresCase, since, until, ...streams },
+        ...{ newest_first: false, limit: 0, spans: 0, task_limit: 0, ...how },
+      },
+      { ...call, signal: AbortSignal.any([call.signal, enough.signal]) },
+      { write: (message) => write(message as Partial<SearchLogsResponse>), onDrain: (listener) => listener() },
+    )
+    .catch((error: unknown) => {
+      if (!enough.signal.aborted) throw error;
+    });
+  call.signal.throwIfAborted();
+  return remarks;
+}
+
+export interface Found extends Remarks {
+  /** Sorted. Of each time, it has all lines or none. */
+  lines: LogLine[];
+  /** The time of the first match beyond them. Undefined: there is none. */
+  next: string | undefined;
+}
+
+/** Returns about a page of matches: the last ones of the query's range if `toward` is earlier, and else the first. */
+export async function findLines(query: LogQuery, toward: Direction, context: Context, limit = LIMIT): Promise<Found> {
+  const page = { stored: [] as StoredLine[], bytes: 0, next: undefined as string | undefined };
+  const take = (line: StoredLine): void => {
+    const isFull = page.stored.length >= PAGE_LINES || page.bytes >= PAGE_BYTES;
+    if (isFull && line.timestamp !== page.stored.at(-1)?.timestamp) page.next ??= line.timestamp;
+    if (page.next !== undefined) return;
+    page.stored.push(line);
+    page.bytes += Math.min(line.data.length, LINE_BYTES_MAX);
+  };
+  const remarks = await search(query, { newest_first: toward === 'earlier', limit }, context, ({ lines = [] }) => {
+    lines.forEach(take);
+    return limit > 0 || page.next === undefined; // the remarks may come last
+  });
+  if (page.next === undefined && limit > 0 && page.stored.length === limit) return findLines(query, toward, context, 0);
+  const tasks = new Map<string, TaskLines>();
+  const lines = (toward === 'earlier' ? page.stored.reverse() : page.stored).map((stored): LogLine => {
+    const task = tasks.get(stored.task_id) ?? new TaskLines();
+    tasks.set(stored.task_id, task);
+    return { ...task.next(stored), ...(query.of === 'requests' && { is: 'request' }) };
+  });
+  return { ...remarks, lines, next: page.next };
+}
+
+export const spanOf = ({ since, until }: LogGap): Span => ({ from: parseTime(since), to: parseTime(until) });
