@@ -24,6 +24,10 @@ export const page = {
     'cannot serve the page on port {port}: {detail}. Choose another with --port, or 0 for any free one',
     'FAILED_PRECONDITION',
   ),
+  PAGE_SEARCH_TOO_NEW: row(
+    'the manager runs an older version of swarm-ts, which has no regular expressions, counts or requests in its logs: upgrade the cluster',
+    'UNIMPLEMENTED',
+  ),
   PAGE_DAEMON_TOO_OLD: row(
     'swarmd on this host is too old for the page. Run "swarm restart-daemon", so that it has the version of this command',
     'UNIMPLEMENTED',

@@ -18,15 +18,13 @@ import { drained, type Channel } from '../row.js';
 import { readEvents, TaskLines } from './entries.js';
 import { followSearch } from './follow-search.js';
 import { NOTICES_MAX } from './search.js';
-import { logTask, servicesOf, tasksIn, tasksOf } from './source.js';
+import { logTask, refOf, servicesOf, TAIL_MIN, tailOf, tasksIn } from './source.js';
 
 const BATCH_EVERY: Millis = 100;
 /** Reading pauses when a batch has this much. */
 const [BATCH_LINES, BATCH_BYTES] = [1_000, 256 * 1024];
 /** After all batches have been full for this long, the reader skips to the present. */
 export const BEHIND_MAX: Millis = 10_000;
-/** How far back it reads to find the tab's last line: in all tasks together, and in each. */
-const [CATCH_UP_LINES, TAIL_MIN, TAIL_MAX] = [100_000, 100, 20_000];
 const EVENTS_MAX = 200;
 /** Those of the call before hold until the managers have had time to repeat them. */
 const NOTICES_AFTER: Millis = 3_000;
@@ -87,8 +85,8 @@ class Following {
   async #read(): Promise<void> {
     const { source } = this.#request.query;
     const { mirror, clock, call } = this.#context;
-    const share = Math.ceil(CATCH_UP_LINES / tasksOf(source, mirror.state).length);
-    for (let tail = Math.min(TAIL_MAX, Math.max(TAIL_MIN, share)); ; tail = TAIL_MIN) {
+    // The first stream goes back far, to find the tab's last line.
+    for (let tail = tailOf(source, mirror.state); ; tail = TAIL_MIN) {
       this.#skip = new AbortController();
       if (servicesOf(source, mirror.state).length > 0) await this.#readStream(tail);
       if (this.#skip.signal.aborted) continue;
@@ -99,7 +97,6 @@ class Following {
 
   async #readStream(tail: number): Promise<void> {
     const { source, of } = this.#request.query;
-    const { kind, name } = source;
     const { cluster, call } = this.#context;
     const signal = AbortSignal.any([call.signal, this.#skip.signal]);
     this.#readings = new Map();
@@ -112,7 +109,7 @@ class Following {
     await cluster
       .serviceLogs(
         {
-          ...(kind === 'stack' ? { ref: '', stack: { name, service_names: [] } } : { ref: name, stack: null }),
+          ...refOf(source),
           options: { follow: true, tail, since: this.#since, stdout: of !== 'stderr', stderr: true },
         },
         { ...call, signal },

@@ -99,6 +99,7 @@ const CAUSES: Record<LogGap['cause'], string> = {
   rotated: 'the engine dropped them before the node had read them',
   disk_full: 'the disk was full',
   purged: 'an administrator purged them',
+  lost: 'its store of logs was damaged, or was deleted to free a full disk',
 };
 
 /** Stands at the end of the gap, or as near to that as the window allows. */
@@ -107,12 +108,13 @@ function gapIn(window: Window, gap: LogGap, state: State): LogEvent | undefined 
   const { start, end } = window;
   if (until < timeOf(start) || since >= end) return undefined;
   const time = until < timeOf(end) ? until : since;
+  const owner = gap.service_name === '' ? '' : ` of ${gap.service_name}`;
   const place = gap.node_id === '' ? '' : ` on ${state.nameOfNode(gap.node_id)}`;
   return {
     is: 'event',
     at: `${time > start ? time : start} !${gap.service_name} ${gap.node_id} ${gap.cause}`,
     tone: 'gap',
-    text: `lines of ${gap.service_name}${place} are missing: ${CAUSES[gap.cause]}`,
+    text: `lines${owner}${place} are missing: ${CAUSES[gap.cause]}`,
     span: spanOf({ ...gap, since, until }),
   };
 }

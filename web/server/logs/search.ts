@@ -1,5 +1,6 @@
 /** Asks the managers to search the kept lines. The nodes run the pattern: it could take seconds on this thread. */
 import { parseTime } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
@@ -8,6 +9,7 @@ import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsR
 import type { Direction, LogLine, LogQuery, Span } from '../../protocol/logs.js';
 import type { Context } from '../context.js';
 import { LINE_BYTES_MAX, TaskLines } from './entries.js';
+import { searchEngines } from './older-manager.js';
 
 export const PAGE_LINES = 1_000;
 const PAGE_BYTES = 1024 * 1024;
@@ -24,23 +26,24 @@ export interface Remarks {
 
 /** Reads until `take` returns false. */
 export async function search(
-  { source: { kind, name }, of, pattern, ignoresCase, since, until }: LogQuery,
+  query: LogQuery,
   how: Partial<Pick<SearchLogsRequest, 'newest_first' | 'limit' | 'spans'>>,
-  { cluster, call }: Context,
+  context: Context,
   take: (response: Partial<SearchLogsResponse>) => boolean,
 ): Promise<Remarks> {
+  const { source, of, pattern, ignoresCase, since, until } = query;
+  const { kind, name } = source;
+  const { cluster, call } = context;
   const scope = { stack: { stack: name }, service: { service_names: [name] }, task: { task_ids: [name] } }[kind];
   const streams = { stdout: of !== 'stderr', stderr: true, requests: of === 'requests' };
   const remarks: Remarks = { origins: new Map(), gaps: [], notices: [] };
   const enough = new AbortController();
   const write = (response: Partial<SearchLogsResponse>): boolean => {
-    const { origins = [], gaps = [], missing = [] } = response;
+    const { origins = [], gaps = [], missing = [], notes = [] } = response;
     for (const origin of origins) remarks.origins.set(origin.task_id, origin);
     for (const gap of gaps) remarks.gaps.push(gap);
-    remarks.notices = [...new Set([...remarks.notices, ...missing.map(({ message }) => message)])].slice(
-      0,
-      NOTICES_MAX,
-    );
+    const notices = new Set([...remarks.notices, ...missing.map(({ message }) => message), ...notes]);
+    remarks.notices = [...notices].slice(0, NOTICES_MAX);
     if (!enough.signal.aborted && !take(response)) enough.abort();
     return true;
   };
@@ -54,8 +57,12 @@ export async function search(
       { ...call, signal: AbortSignal.any([call.signal, enough.signal]) },
       { write: (message) => write(message as Partial<SearchLogsResponse>), onDrain: (listener) => listener() },
     )
-    .catch((error: unknown) => {
-      if (!enough.signal.aborted) throw error;
+    .catch(async (error: unknown) => {
+      if (enough.signal.aborted) return;
+      if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+      if (how.spans) throw swarmError('PAGE_SEARCH_TOO_NEW', {}, { cause: error });
+      const { lines, notes } = await searchEngines(query, context);
+      write({ lines: (how.newest_first ? lines.reverse() : lines).slice(0, how.limit || Infinity), notes });
     });
   call.signal.throwIfAborted();
   return remarks;

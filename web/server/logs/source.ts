@@ -4,6 +4,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { shortName, STACK_LABEL } from '../../../model/labels.js';
 import { taskName } from '../../../model/task/name.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
+import type { ServiceLogsRequest } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { LogEntry, LogQuery, LogSource, LogSubject, LogTask } from '../../protocol/logs.js';
 import type { State } from '../mirror.js';
@@ -18,13 +19,24 @@ export function servicesOf({ kind, name }: LogSource, state: State): Service[] {
 }
 
 /** Only those that have had a container. */
-export function tasksOf(source: LogSource, state: State): Task[] {
+function tasksOf(source: LogSource, state: State): Task[] {
   return servicesOf(source, state)
     .flatMap(({ id }) => [...state.tasks.byService(id)])
     .filter(
       ({ id, status }) => status.container_status?.container_id && (source.kind !== 'task' || id === source.name),
     );
 }
+
+/** How far back the engines are read: in all tasks together, and in each. */
+const [TAILS_MAX, TAIL_MAX] = [100_000, 20_000];
+export const TAIL_MIN = 100;
+
+export const tailOf = (source: LogSource, state: State): number =>
+  Math.min(TAIL_MAX, Math.max(TAIL_MIN, Math.ceil(TAILS_MAX / tasksOf(source, state).length)));
+
+/** The source in a request for the engines' lines. */
+export const refOf = ({ kind, name }: LogSource): Pick<ServiceLogsRequest, 'ref' | 'stack'> =>
+  kind === 'stack' ? { ref: '', stack: { name, service_names: [] } } : { ref: name, stack: null };
 
 /** `origins`: what a search has told of tasks, which the state may have forgotten. */
 type Origins = ReadonlyMap<string, LogOrigin>;

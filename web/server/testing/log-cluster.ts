@@ -1,5 +1,6 @@
 /** For tests: the logs and the timeline of one service, in virtual time. `tail` and `since` work as in Docker. */
 import { parseTime, SimClock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
 import { makeEntry } from '../../../manager/timeline/entry.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import { periodOf } from '../../../model/logs/filter.js';
@@ -37,6 +38,8 @@ export class LogCluster {
   readonly mirror = Object.assign(new Mirror(), { loaded: () => Promise.resolve() });
   /** What the managers say instead of the lines of a task. "": nothing at all. */
   readonly troubles = new Map<string, string>();
+  /** Whether the manager is too old to search. */
+  isOld = false;
   readonly gaps: LogGap[] = [];
   readonly #logs = new Map<string, LogLine[]>();
   readonly #entries: TimelineEntry[] = [];
@@ -83,6 +86,7 @@ export class LogCluster {
 
   /** It has the lines of tasks that the state has forgotten, too. */
   readonly #searchLogs: ClusterApi['searchLogs'] = ({ filter, newest_first, limit = 0, spans = 0 }, _, sink) => {
+    if (this.isOld) return Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'h1', method: 'SearchLogs' }));
     const { since, until } = periodOf({ since: filter?.since ?? '', until: filter?.until ?? '' });
     const pattern = new RegExp(filter?.pattern ?? '');
     const found = [...this.#logs]
@@ -108,7 +112,7 @@ export class LogCluster {
       }))
       .filter(({ task_id }) => lines.some((line) => line.task_id === task_id));
     const missing = [...this.troubles.values()].map((message) => ({ node_id: '', message }));
-    sink.write({ origins, lines, counts, gaps: this.gaps, missing });
+    sink.write({ origins, lines, counts, gaps: this.gaps, missing, notes: [] });
     return Promise.resolve();
   };
 

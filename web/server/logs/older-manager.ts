@@ -1,0 +1,45 @@
+/** Stands in for the search of a manager that has none. `swarm ui` may be newer than its cluster. */
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { periodOf } from '../../../model/logs/filter.js';
+import { literalOf } from '../../../model/logs/pattern.js';
+import { FIRST_STAMP, stampOf } from '../../../model/logs/stamp.js';
+import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
+import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import type { LogQuery } from '../../protocol/logs.js';
+import type { Context } from '../context.js';
+import { refOf, tailOf } from './source.js';
+
+/** Returns the matches among the last lines that the engines have, oldest first. Throws PAGE_SEARCH_TOO_NEW. */
+export async function searchEngines(
+  query: LogQuery,
+  { cluster, call, mirror }: Context,
+): Promise<Pick<SearchLogsResponse, 'lines' | 'notes'>> {
+  const { source, of, pattern, ignoresCase, since } = query;
+  if (of === 'requests' || literalOf(pattern) === undefined) throw swarmError('PAGE_SEARCH_TOO_NEW', {});
+  const [plain, period] = [new RegExp(pattern, ignoresCase ? 'i' : ''), periodOf(query)];
+  const tail = tailOf(source, mirror.state);
+  const lines: LogLine[] = [];
+  const notes = [
+    `the manager runs an older version of swarm-ts, so this has only the last ${tail.toLocaleString('en')} lines of each container that still exists`,
+  ];
+  const write = (response: Partial<ServiceLogsResponse>): boolean => {
+    if (response.notice) notes.push(response.notice);
+    for (const line of response.lines ?? []) {
+      const timestamp = stampOf(line.timestamp) ?? FIRST_STAMP;
+      if (timestamp >= period.since && timestamp < period.until && plain.test(line.data.toString()))
+        lines.push({ ...line, timestamp });
+    }
+    return true;
+  };
+  await cluster
+    .serviceLogs(
+      { ...refOf(source), options: { follow: false, tail, since, stdout: of !== 'stderr', stderr: true } },
+      call,
+      { write: (message) => write(message as Partial<ServiceLogsResponse>), onDrain: (listener) => listener() },
+    )
+    .catch((error: unknown) => {
+      if (!hasCode(error, 'NOT_FOUND')) throw error;
+    });
+  return { lines: lines.sort(({ timestamp: a }, { timestamp: b }) => (a < b ? -1 : a > b ? 1 : 0)), notes };
+}
