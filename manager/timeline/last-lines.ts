@@ -9,6 +9,7 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { areLastLinesOff } from '../../model/labels.js';
 import { purgedUntil } from '../../model/logs/filter.js';
+import { FIRST_STAMP, stampOf, type Stamp } from '../../model/logs/stamp.js';
 import type { Task } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { TaskLines } from '../logs/task-lines.js';
@@ -19,7 +20,7 @@ import { aboutTask } from './derive/told.js';
 const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
 
 interface Line {
-  timestamp: string;
+  stamp: Stamp;
   text: string;
 }
 
@@ -56,7 +57,7 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
       const lines = await this.jobs.inTime(limits.last_lines_within_ms, (signal) => this.#read(task, signal));
       // The container still has what was purged.
       const purged = purgedUntil(store.view.cluster()?.log_purges ?? [], task.service_name);
-      const log_lines = lastPart(lines.filter(({ timestamp }) => timestamp >= purged).map(({ text }) => text));
+      const log_lines = lastPart(lines.filter(({ stamp }) => stamp >= purged).map(({ text }) => text));
       if (log_lines.length === 0) return;
       await writeNotes(store, { type: 'task.last_lines', ...aboutTask(store.view, task), log_lines });
     } catch (error) {
@@ -74,7 +75,7 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
     let texts: Line[] = [];
     for await (const part of this.options.lines.read(task, QUERY, signal)) {
       const more = part.map(({ timestamp, data }) => ({
-        timestamp,
+        stamp: stampOf(timestamp) ?? FIRST_STAMP,
         text: cut(data.toString(), limits.last_lines_bytes_max / 4),
       }));
       texts = [...texts, ...more].slice(-limits.last_lines_max);
