@@ -15,6 +15,9 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { suggestion } from '../../lib/suggestion.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
+import type { MissingLogs } from '../../proto/gen/swarm/v1/MissingLogs.js';
+import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
+import type { SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { ServiceLogsRequest } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { ExplainTaskResponseInput } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
@@ -115,6 +118,10 @@ export class FakeSwarm {
   logs: ServiceLogsResponseInput[] = [];
   /** Undefined: the daemon is too old to have one. */
   timeline: ((request: TimelineRequest) => TimelineResponseInput) | undefined;
+  /** Undefined: the daemon is too old to keep lines. */
+  search: ((request: SearchLogsRequest) => SearchLogsResponseInput[]) | undefined;
+  /** The nodes that do not confirm a purge. */
+  unpurged: MissingLogs[] = [];
   /** The error that ends a stream of logs after `logs`. */
   breaksLogs: SwarmError | undefined;
   /** What `Init` returns with --force-new-cluster. */
@@ -380,6 +387,13 @@ export class FakeSwarm {
         call.end();
       },
       Watch: (call: WatchCall) => this.#watch(call),
+      SearchLogs: (call: ServerWritableStream<SearchLogsRequest, SearchLogsResponseInput>) => {
+        if (!this.search) return endWithError(call, swarmError('UNIMPLEMENTED', { addr: 'it', method: 'SearchLogs' }));
+        this.requests.push({ method: 'SearchLogs', request: call.request });
+        for (const response of this.search(call.request)) call.write(response);
+        call.end();
+      },
+      PurgeLogs: noted('PurgeLogs', () => ({ pending: this.unpurged })),
       ServiceLogs: (call: ServerWritableStream<ServiceLogsRequest, ServiceLogsResponseInput>) => {
         this.requests.push({ method: 'ServiceLogs', request: call.request });
         for (const response of this.logs) call.write(response);

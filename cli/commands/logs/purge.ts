@@ -1,4 +1,6 @@
 /** `--purge`: deletes what the nodes keep of services, and says what remains. */
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import { someOf } from '../../../lib/some-of.js';
 import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
 import type { Task } from '../../../proto/types.js';
@@ -7,7 +9,6 @@ import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
 import { confirm } from '../shared.js';
-import { limits } from '../../../lib/limits.js';
 
 /** `tasks`: those that the services still have. */
 export async function purgeLogs(
@@ -24,7 +25,11 @@ export async function purgeLogs(
     return exitCodes.failed;
   }
   const timeoutMs = 2 * limits.log_purge_wait_ms;
-  const { pending } = await unary(app.control, 'PurgeLogs', { service_names: names }, { timeoutMs });
+  const { pending } = await unary(app.control, 'PurgeLogs', { service_names: names }, { timeoutMs }).catch(
+    (error: unknown) => {
+      throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('NO_KEPT_LOGS', { what: '--purge' }) : error;
+    },
+  );
   const withContainers = new Set(tasks.filter((task) => task.status.container_status).map((task) => task.service_name));
   io.out(
     asLines([

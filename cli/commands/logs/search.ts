@@ -80,12 +80,10 @@ export class KeptLines {
   #remark({ gaps, missing, notes }: SearchLogsResponse): void {
     const { io } = this.#app;
     const isNews = (text: string): boolean => !this.#said.has(text) && Boolean(this.#said.add(text));
-    const reasons = [
-      ...missing.map(({ message }) => message),
-      ...gaps.map((gap) => gapText(gap, this.#printer.nodeName(gap.node_id), zoneOf(io))),
-    ];
-    for (const reason of reasons.filter(isNews)) this.#printer.lack(reason);
-    for (const note of notes.filter(isNews)) io.err(asLines([`Note: ${note}`]));
+    for (const { message } of missing) if (isNews(message)) this.#printer.lack(message);
+    // Asking again would not fill a gap, so it does not fail the command.
+    const losses = gaps.map((gap) => gapText(gap, this.#printer.nodeName(gap.node_id), zoneOf(io)));
+    for (const note of [...losses, ...notes].filter(isNews)) io.err(asLines([`Note: ${note}`]));
   }
 }
 
