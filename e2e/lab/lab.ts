@@ -215,10 +215,16 @@ export class Lab {
    * clean stop.
    */
   async kill(host: string, what: Daemon, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
+    const pid = await this.signal(host, what, signal);
+    await until(`${what} of ${host} has ended`, () => !hosts.isRunningInside(this.#init(host), pid));
+  }
+
+  /** SIGSTOP makes a daemon hang, until SIGCONT. Returns its process id in the host. */
+  async signal(host: string, what: Daemon, signal: NodeJS.Signals): Promise<string> {
     const pid = this.#pid(host, what);
     if (pid === undefined) throw new Error(`no ${what} is running in ${host}`);
     await this.must(host, ['bash', '-c', `kill -${signal.slice(3)} ${pid}`]);
-    await until(`${what} of ${host} has ended`, () => !hosts.isRunningInside(this.#init(host), pid));
+    return pid;
   }
 
   isRunning(host: string, what: Daemon): boolean {

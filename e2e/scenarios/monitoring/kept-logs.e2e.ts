@@ -1,0 +1,69 @@
+// Tier: promises
+// Promise: Last night's logs are still there
+// Failure: a task dies, ten releases follow, its stack is removed, and all daemons are killed
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { until } from '../../lab/run.js';
+import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+import { printedIn } from '../printed.js';
+
+const HOSTS = ['h1', 'h2'];
+const LAST_WORDS = 'Error: order 4711 has no address';
+const RELEASES = 10;
+
+test('kept logs: the last line of a task outlives its container, its stack and the daemons', async (t) => {
+  const cluster = await Cluster.up(t, HOSTS.length);
+  const { lab } = cluster;
+  await cluster.waitLongForNodes();
+  const chapter = chapters(t);
+  const write = folder(t);
+  const deploy = (host: string, script: string, ...flags: string[]): Promise<string> => {
+    const web = {
+      image: 'busybox',
+      command: ['sh', '-c', script],
+      stop_signal: 'SIGKILL',
+      deploy: {
+        placement: { constraints: [`node.hostname==${host}`] },
+        restart_policy: { condition: 'none' },
+        update_config: { monitor: '1ms' },
+      },
+    };
+    const file = write('shop.yml', JSON.stringify({ services: { web } }));
+    return cluster.swarm('stack', 'deploy', '--resolve-image', 'never', ...flags, '-c', file, 'shop');
+  };
+
+  await chapter('a task prints one line and dies, and ten releases follow', async () => {
+    await deploy('h2', `echo "${LAST_WORDS}"; exit 1`, '--detach');
+    const hasDied = (): boolean => cluster.tasks('shop_web').some(({ status }) => status.state === 'failed');
+    await cluster.until('the task has died', () => cluster.services.length > 0 && hasDied());
+    for (let release = 1; release <= RELEASES; release++)
+      await deploy(release % 2 === 0 ? 'h2' : 'h1', `echo release ${release}; exec sleep 1d`);
+    await cluster.until('the cluster has forgotten the task', () => !hasDied());
+    assert.doesNotMatch(await cluster.swarm('logs', 'shop_web'), /4711/, 'no container has the line');
+  });
+
+  await chapter('the stack is removed, and all daemons are killed and start again', async () => {
+    await cluster.clear();
+    for (const host of HOSTS) await lab.kill(host, 'swarmd');
+    await Promise.all(HOSTS.map((host) => lab.startSwarmd(host)));
+    const search = ['swarm', 'logs', '--since', '1h', 'shop_web'];
+    await until('all nodes answer', async () => (await lab.exec('h1', search)).code === 0);
+  });
+
+  await chapter('the commands of the guide find the line', async () => {
+    const commands = printedIn('logs.md', '# Logs').trim().split('\n');
+    for (const command of commands.filter((line) => line.includes('--grep'))) {
+      const found = await lab.must('h1', ['bash', '-c', command]);
+      assert.match(found, new RegExp(`^(shop_)?web\\.1\\.\\w+@h2 +\\| ${LAST_WORDS}\\n$`), command);
+    }
+  });
+
+  await chapter('the error for the removed stack leads to all its lines, by time across the nodes', async () => {
+    const { stderr } = await cluster.trySwarm('stack', 'logs', 'shop');
+    const advice = /it was removed at .* run "swarm (.*)"/.exec(stderr)?.[1] ?? assert.fail(stderr);
+    const releases = Array.from({ length: RELEASES }, (_, i) => `release ${i + 1}\n`);
+    assert.equal(await cluster.swarm(...advice.split(' '), '--raw'), [`${LAST_WORDS}\n`, ...releases].join(''));
+  });
+});
