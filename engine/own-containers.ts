@@ -12,7 +12,11 @@ export type AnyContainer =
   | { name: string; labels: Readonly<Record<string, string>> }
   | { Names: readonly string[] | null; Labels: Readonly<Record<string, string>> | null };
 
+/** Shows the engine's options for logs. */
+export const LOG_PROBE = 'swarm-log-probe';
+
 const HELPERS = {
+  probe: new RegExp(`^${LOG_PROBE}$`),
   /** Holds a volume during a copy. When that is complete, it is named after the copy's volume. */
   placeholder: /^(swarm-placeholder|copy)-[0-9a-z]{25}(-complete)?$/,
   /** Holds an image while unused ones are removed. */

@@ -34,6 +34,7 @@ import {
   type EventAnswer,
   type InfoAnswer,
 } from './docker-inspect.js';
+import { LogLimit } from './log-limit.js';
 import { jsonLines } from '../../engine/streams/lines.js';
 import { limits } from '../../lib/limits.js';
 import type {
@@ -79,6 +80,7 @@ export class DockerEngine implements Engine {
    */
   readonly #reconnecting: EngineClient;
   readonly #version: VersionChoice;
+  readonly #logLimit: LogLimit;
   readonly #pullSilence: Millis;
   readonly #clock: Clock;
 
@@ -101,6 +103,7 @@ export class DockerEngine implements Engine {
     this.#looking = new EngineClient(options.addr, { guard, version, timeout: look });
     this.#acting = new EngineClient(options.addr, { guard, version, timeout: act });
     this.#reconnecting = new EngineClient(options.addr, { guard, version, timeout: look, keepAlive: false });
+    this.#logLimit = new LogLimit(this.#acting);
     this.#pullSilence = pull;
   }
 
@@ -175,8 +178,9 @@ export class DockerEngine implements Engine {
     }
   }
 
-  async createContainer({ name, ...body }: ContainerConfig): Promise<Created> {
-    const context = { action: 'creating container failed', image: body.Image };
+  async createContainer(config: ContainerConfig): Promise<Created> {
+    const context = { action: 'creating container failed', image: config.Image };
+    const { name, ...body } = await this.#call(context, () => this.#logLimit.apply(config));
     const create = () =>
       this.#acting.post<{ Id: string; Warnings?: string[] | null }>('/containers/create', { query: { name }, body });
     const { Id, Warnings } = await this.#call(context, create);
@@ -440,7 +444,9 @@ export class DockerEngine implements Engine {
   }
   #error(error: unknown, context: Omit<CallContext, 'addr'>) {
     const known = engineError(error, { addr: this.addr, ...context });
-    if (known.code === 'ENGINE_UNREACHABLE') this.#version.forget();
+    if (known.code !== 'ENGINE_UNREACHABLE') return known;
+    this.#version.forget();
+    this.#logLimit.forget();
     return known;
   }
   /** If the engine refuses a request about a registry's image, the cause is the image. */

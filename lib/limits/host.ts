@@ -30,6 +30,12 @@ export const host = {
    * manager, on the disk that the raft log needs.
    */
   log_file_bytes_max: 32 * 1024 * 1024,
+  /**
+   * The files of a container's log, unless its service or the engine sets a size. Docker's `local` driver has the same.
+   * They hold 40 seconds of a flood of 2 MB/s, so the node's store of logs misses nothing over a restart of swarmd.
+   */
+  container_log_file_mb: 20,
+  container_log_files: 5,
   /** Lines of the daemon's own log that wait while the disk is full. Later lines are dropped. */
   log_pending_bytes_max: 1024 * 1024,
   /**

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { EngineFailure, type CallOptions } from '../../engine/client.js';
+import { limitedLog, LogLimit, type LogConfig } from './log-limit.js';
+
+const json = (Config: Record<string, string> = {}): LogConfig => ({ Type: 'json-file', Config });
+const LIMIT = { 'max-size': '20m', 'max-file': '5' };
+const NONE = { Type: '' };
+
+test('log limit: a log that would grow without end gets one, and other options stay', () => {
+  assert.deepEqual(limitedLog(NONE, json()), json(LIMIT));
+  assert.deepEqual(limitedLog({ Type: '', Config: { tag: 't' } }, json({ env: 'A' })), json({ tag: 't', ...LIMIT }));
+  assert.deepEqual(limitedLog(json({ 'max-file': '2' }), json()), json({ ...LIMIT, 'max-file': '2' }));
+  assert.deepEqual(limitedLog(NONE, json({ 'max-file': '9' })), json({ ...LIMIT, 'max-file': '9' }));
+  assert.deepEqual(limitedLog(json(), { Type: 'local', Config: { 'max-size': '1g' } }), json(LIMIT));
+});
+
+test('log limit: the size and the driver of a service or an engine are not overridden', () => {
+  const cases: [LogConfig, LogConfig][] = [
+    [json({ 'max-size': '1g' }), json()],
+    [{ Type: 'syslog' }, json()],
+    [NONE, json({ 'max-size': '1g' })],
+    [json(), json({ 'max-size': '1g' })],
+    [NONE, { Type: 'local', Config: null }],
+    [NONE, { Type: 'journald' }],
+  ];
+  for (const [asked, ofEngine] of cases) assert.equal(limitedLog(asked, ofEngine), asked);
+});
+
+test('log limit: the engine is asked once for each of its starts, and a missing image fails only its own task', async () => {
+  const state = { LogConfig: json(), probes: 0, isThere: true };
+  const limit = new LogLimit({
+    post: <Answer>(_: string, { body }: CallOptions = {}) => {
+      if (JSON.stringify(body).includes('missing')) return Promise.reject(new EngineFailure(404, 'No such image'));
+      if (state.isThere) return Promise.reject(new EngineFailure(409, 'the name is in use'));
+      state.isThere = true;
+      state.probes++;
+      return Promise.resolve({} as Answer);
+    },
+    get: <Answer>() => Promise.resolve({ HostConfig: state } as Answer),
+    delete: () => Promise.resolve((state.isThere = false)),
+  });
+  const logOf = async (Image: string): Promise<unknown> =>
+    (await limit.apply({ name: 'a', Image, Labels: {} })).HostConfig?.LogConfig;
+  const [missing, ...others] = [logOf('missing'), logOf('web'), logOf('db')];
+  await assert.rejects(missing, /No such image/);
+  assert.deepEqual(await Promise.all(others), [json(LIMIT), json(LIMIT)]);
+  assert.deepEqual([state.probes, state.isThere], [1, false]);
+  state.LogConfig = json({ 'max-size': '1g' });
+  limit.forget();
+  assert.deepEqual(await logOf('web'), { Type: '', Config: {} });
+});

@@ -1,0 +1,82 @@
+/**
+ * Gives the log of each new container a size limit, unless its service or the engine has one.
+ *
+ * An engine does not report the `log-opts` of its configuration, and options in a request would override them. But it
+ * writes them into each container. So a container that never starts shows them.
+ */
+import type { ContainerInspectInfo } from 'dockerode';
+import type { EngineClient } from '../../engine/client.js';
+import { LOG_PROBE } from '../../engine/own-containers.js';
+import { limits } from '../../lib/limits.js';
+import { isNotFound } from './docker-errors.js';
+import type { ContainerConfig } from './engine.js';
+
+export interface LogConfig {
+  /** The driver. "": that of the engine. */
+  Type: string;
+  Config?: Record<string, string> | null;
+}
+
+/** The only driver whose files grow without end. `local` and the caches of other drivers have limits of their own. */
+const JSON_FILE = 'json-file';
+
+export const isUnlimited = ({ Type, Config }: LogConfig): boolean => Type === JSON_FILE && !Config?.['max-size'];
+
+/** Returns what to ask for. An engine adds its own options only to containers that have its own driver. */
+export function limitedLog(asked: LogConfig, ofEngine: LogConfig): LogConfig {
+  const Type = asked.Type || ofEngine.Type;
+  const result = { ...(Type === ofEngine.Type && ofEngine.Config), ...asked.Config };
+  if (!isUnlimited({ Type, Config: result })) return asked;
+  const files = result['max-file'] || String(limits.container_log_files);
+  return { Type, Config: { ...asked.Config, 'max-size': `${limits.container_log_file_mb}m`, 'max-file': files } };
+}
+
+export class LogLimit {
+  readonly #engine: Pick<EngineClient, 'get' | 'post' | 'delete'>;
+  #ofEngine: Promise<LogConfig> | undefined;
+
+  constructor(engine: Pick<EngineClient, 'get' | 'post' | 'delete'>) {
+    this.#engine = engine;
+  }
+
+  /** Fails as the creation of the container would, such as for a missing image. */
+  async apply(config: ContainerConfig): Promise<ContainerConfig> {
+    const asked: LogConfig = config.HostConfig?.LogConfig ?? { Type: '' };
+    if (!isUnlimited({ ...asked, Type: asked.Type || JSON_FILE })) return config;
+    const { Type, Config } = limitedLog(asked, await this.#defaults(config.Image));
+    return { ...config, HostConfig: { ...config.HostConfig, LogConfig: { Type, Config: Config ?? {} } } };
+  }
+
+  /** Call it when the engine may have restarted. Only then do its options change. */
+  forget(): void {
+    this.#ofEngine = undefined;
+  }
+
+  async #defaults(image: string): Promise<LogConfig> {
+    while (this.#ofEngine) {
+      // The failure of another caller may be due to its image.
+      const known = await this.#ofEngine.catch(() => undefined);
+      if (known) return known;
+    }
+    this.#ofEngine = this.#probe(image).catch((error: unknown) => {
+      this.forget();
+      throw error;
+    });
+    return this.#ofEngine;
+  }
+
+  async #probe(Image: string): Promise<LogConfig> {
+    await this.#removeProbe(); // of a daemon that has crashed
+    const body = { Image, Cmd: ['none'], HostConfig: { NetworkMode: 'none' } };
+    await this.#engine.post('/containers/create', { query: { name: LOG_PROBE }, body });
+    const { HostConfig } = await this.#engine.get<ContainerInspectInfo>(`/containers/${LOG_PROBE}/json`);
+    await this.#removeProbe();
+    return HostConfig.LogConfig ?? { Type: '' };
+  }
+
+  async #removeProbe(): Promise<void> {
+    await this.#engine.delete(`/containers/${LOG_PROBE}`, { v: true }).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+  }
+}
