@@ -38,7 +38,7 @@ import { Sessions, type Reply } from './session.js';
 import { AgentState } from './state.js';
 import { Preparer } from './task/prepare.js';
 import type { Transport } from './transport.js';
-import { keepRoomForImages } from './room-for-images.js';
+import { keepRoomForImages } from './disk/room-for-images.js';
 import { Shortcomings } from './shortcomings.js';
 import type { Measured } from './usage/measured.js';
 import type { Meter } from './usage/meter.js';

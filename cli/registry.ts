@@ -76,6 +76,11 @@ export const swarmVerbs: readonly Verb[] = [
 
 const nodeVerbs: readonly Verb[] = [
   verb('add', 'Install swarm-ts on hosts by ssh, and make them nodes', () => import('./commands/node/add.js')),
+  verb(
+    'clear-logs',
+    'Free disk space by emptying the logs of tasks on a node',
+    () => import('./commands/node/clear-logs.js'),
+  ),
   verb('inspect', 'Display detailed information on one or more nodes', () => import('./commands/node/inspect.js')),
   verb('ls', 'List nodes in the swarm', () => import('./commands/node/ls.js'), 'list'),
   verb(

@@ -10,7 +10,7 @@ test('own containers: the name decides, whatever labels the image has', () => {
     [`shop_web.1.${ID}`, 'task'],
     [`swarm-load-x.1.${ID}`, 'task'],
     [`swarm-load-${ID}`, 'loader'],
-    [`swarm-pin-${ID}`, 'pin'],
+    ['swarm-log-probe', 'probe'],
     [`copy-${ID}-complete`, 'placeholder'],
     ['swarm-restic-n1-abc', 'restic'],
     ['swarm-proxy.2.n1', 'proxy'],

@@ -19,15 +19,13 @@ const HELPERS = {
   probe: new RegExp(`^${LOG_PROBE}$`),
   /** Holds a volume during a copy. When that is complete, it is named after the copy's volume. */
   placeholder: /^(swarm-placeholder|copy)-[0-9a-z]{25}(-complete)?$/,
-  /** Holds an image while unused ones are removed. */
-  pin: /^swarm-pin-[0-9a-z]{25}$/,
   restic: /^swarm-restic-\w+-\w+$/,
   loader: /^swarm-load-\w+$/,
   proxy: /^swarm-proxy\.\d+\.\w+$/,
 };
 
 export type OwnKind = 'task' | keyof typeof HELPERS;
-type NeverStarted = 'placeholder' | 'pin';
+type NeverStarted = 'placeholder';
 
 /** Of such a container, only the labels that its kind sets itself are true. */
 export function ownKindOf(container: AnyContainer): OwnKind | undefined {
@@ -47,6 +45,7 @@ export const ownName = (names: readonly string[] | null): string =>
   names?.find((name) => name.lastIndexOf('/') === 0)?.slice(1) ?? '';
 
 export interface ListedContainer {
+  Id: string;
   Names: string[];
   Labels: Record<string, string>;
   ImageID: string;
@@ -61,11 +60,11 @@ export interface ListedContainer {
 export async function isOwn(
   engine: Pick<EngineClient, 'find'>,
   container: ListedContainer,
-  { kind, label }: { kind: NeverStarted; label: string },
+  { kind, label }: { kind?: NeverStarted; label: string },
 ): Promise<boolean> {
   if (!(label in container.Labels)) return false;
   const named = ownKindOf(container);
-  if (named !== undefined || container.State !== 'created') return named === kind;
+  if (named !== undefined || container.State !== 'created') return kind !== undefined && named === kind;
   const image = await engine.find<{ Config?: { Labels?: object | null } | null }>(`/images/${container.ImageID}/json`);
   return image !== undefined && !(label in (image.Config?.Labels ?? {}));
 }

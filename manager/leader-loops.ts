@@ -18,6 +18,7 @@ import { sender } from './channels/send.js';
 import { decidingLoops } from './deciding-loops.js';
 import { TakenOver } from './dispatcher/taken-over.js';
 import type { Foundation } from './foundation.js';
+import { ImageCleaner } from './images/cleaner.js';
 import { ImageDistributor } from './images/distributor.js';
 import { imageEngines } from './images/engines.js';
 import type { LayerSupply } from './images/supply.js';
@@ -58,6 +59,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines: imageEngines(supply, (load) => agents.visits.noteLoad(load)) }),
+    new ImageCleaner({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),

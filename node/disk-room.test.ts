@@ -37,6 +37,17 @@ test('disk room: a filling disk is reported once, before it is full', async (t) 
   assert.deepEqual([room.notice, changesSince()], ['', 1]);
 });
 
+test('disk room: the figure follows the disk, but not each small change', async (t) => {
+  const { clock, disk, room } = setUp(t);
+  const told: (string | undefined)[] = [];
+  for (const megabytes of [500, 440, 510, 390, 40, 35, 0]) {
+    disk.free = megabytes * 1e6;
+    await clock.advance(10_000);
+    told.push(/has (.*) free for/.exec(room.notice)?.[1]);
+  }
+  assert.deepEqual(told, ['0.5 GB', '0.5 GB', '0.5 GB', '0.4 GB', '40 MB', '40 MB', '0 MB']);
+});
+
 test('disk room: after a write found no space, there must be some before the manager starts again', async (t) => {
   const { clock, disk, room, changesSince } = setUp(t);
   disk.free = 10e6;

@@ -5,6 +5,8 @@
  * Watches: free bytes, and reports of writes that found no space.
  * Never: stops a manager because of what it measures. Only a failed write does.
  */
+import { fillersText, remediesFor } from '../model/usage/disks.js';
+import type { DiskFiller } from '../proto/gen/swarm/v1/DiskFiller.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
@@ -15,9 +17,18 @@ const LOOK_EVERY: Millis = 10_000;
 /** Hysteresis: the warning stays until this much is free, so that small changes do not repeat it. */
 const ENOUGH = 1.1 * limits.disk_free_advised_bytes;
 
+const sizeOf = (bytes: number): string =>
+  bytes >= 1e8 ? `${(bytes / 1e9).toFixed(1)} GB` : `${Math.floor(bytes / 1e6)} MB`;
+
+/** Each new figure is a write to raft, so only one that is 100 MB away, or half or twice as much, replaces it. */
+const isOutdated = (told: number, free: number): boolean =>
+  sizeOf(told) !== sizeOf(free) && Math.abs(told - free) >= Math.min(1e8, Math.max(told, free) / 2);
+
 interface Options {
   folder: string;
   freeBytes: (folder: string) => number;
+  /** What fills that disk, as far as it is known. */
+  fillers?: () => readonly DiskFiller[];
   clock: Clock;
   log: Log;
   /** Called when `notice` changes, or when there is room again. */
@@ -28,7 +39,8 @@ export class DiskRoom {
   readonly #options: Options;
   #cancel: Cancel = () => undefined;
   #isFull = false;
-  #warning = '';
+  /** The free bytes that the warning names. Undefined: there is none. */
+  #told: number | undefined;
 
   constructor(options: Options) {
     this.#options = options;
@@ -42,11 +54,21 @@ export class DiskRoom {
 
   /** What administrators should know, or "". */
   get notice(): string {
-    return this.#isFull ? `its manager is not running: ${this.refusal.message}` : this.#warning;
+    if (this.#isFull) return `its manager is not running: ${this.#error('').message}`;
+    if (this.#told === undefined) return '';
+    const advised = `${sizeOf(limits.disk_free_advised_bytes)} should be free, and its manager stops when nothing is`;
+    return `its disk has ${sizeOf(this.#told)} free for ${this.#options.folder}: ${advised}`;
   }
+  /** Names what fills the disk, since this may be the only manager. Of the remedies, only that for logs needs none. */
   get refusal(): SwarmError {
+    const fillers = this.#options.fillers?.().slice(0, 3) ?? [];
+    const logs = fillers.filter(({ kind }) => kind === 'task_log').slice(0, 1);
+    const sentences = fillers.length > 0 ? [`The largest parts: ${fillersText(fillers)}`] : [];
+    return this.#error([...sentences, ...remediesFor(logs, 'self')].map((one) => `. ${one}`).join(''));
+  }
+  #error(suggestion: string): SwarmError {
     const { folder } = this.#options;
-    return swarmError('DISK_FULL', { folder, megabytes: limits.disk_free_least_bytes / 1e6 });
+    return swarmError('DISK_FULL', { folder, megabytes: limits.disk_free_least_bytes / 1e6 }, { suggestion });
   }
   /** Reports that a write found no space. */
   ranOut(): void {
@@ -80,14 +102,14 @@ export class DiskRoom {
       ({ message }) => log.warn({ folder, reason: message }, 'cannot check the free space on the disk'),
     );
     if (free === undefined) return;
-    const before = this.#warning;
-    if (free >= ENOUGH) this.#warning = '';
-    else if (free < limits.disk_free_advised_bytes && before === '') {
-      const gigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`;
-      this.#warning = `its disk has ${gigabytes(free)} free for ${folder}: ${gigabytes(limits.disk_free_advised_bytes)} should be free, and its manager stops when nothing is`;
-      log.warn({ folder, free }, 'the disk is nearly full: the manager will stop when it is full');
+    const before = this.#told;
+    if (free >= ENOUGH) this.#told = undefined;
+    else if (free < limits.disk_free_advised_bytes && (before === undefined || isOutdated(before, free))) {
+      this.#told = free;
+      if (before === undefined)
+        log.warn({ folder, free }, 'the disk is nearly full: the manager will stop when it is full');
     }
     const hasRoomAgain = this.#isFull && free >= limits.disk_free_least_bytes;
-    if (this.#warning !== before || hasRoomAgain) this.#options.onChange();
+    if (this.#told !== before || hasRoomAgain) this.#options.onChange();
   }
 }

@@ -72,9 +72,10 @@ export class Member {
     const { stateDir, clock, random, log } = dependencies;
     const file = new NodeFile(dependencies, state);
     const identities = new IdentityStore(stateDir, identity, origin.keys?.cipher);
-    const room = new DiskRoom({
+    const room: DiskRoom = new DiskRoom({
       folder: stateDir,
       freeBytes: dependencies.freeBytes ?? freeBytes,
+      fillers: () => agentHost.agent.measured?.host.state_disk?.fillers ?? [],
       clock,
       log,
       onChange: () => {

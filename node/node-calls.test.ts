@@ -14,7 +14,6 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog as log } from '../lib/log.js';
-import { SystemRandom } from '../lib/random.js';
 import { localStore } from '../manager/testing/store.js';
 import { nodeCalls } from '../manager/volumes/node-calls.js';
 
@@ -23,7 +22,8 @@ async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Par
   const engine = new EngineProxy(fake.addr, nodeClock);
   const calls = new CallServer(handlersOf(fake), { clock: nodeClock, log });
   const server = new NodeServer({
-    random: new SystemRandom(),
+    builtImages: { asked: () => Promise.resolve() },
+    clock: nodeClock,
     engine,
     volumes: fake.copies,
     calls,

@@ -50,8 +50,10 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
   const clock = new SystemClock();
   const engineProxy = new EngineProxy(`tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`, clock);
   const volumes = new Volumes(engineProxy.client, { clock, random: new SystemRandom(), log: silentLog });
+  const asked: string[] = [];
   const nodeServer = new NodeServer({
-    random: new SystemRandom(),
+    builtImages: { asked: (name) => Promise.resolve(void asked.push(name)) },
+    clock,
     engine: engineProxy,
     volumes,
     isTasks: (id) => id === OWN,
@@ -68,7 +70,7 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
   await new Promise<void>((resolve) => tunnels.listen(0, '127.0.0.1', resolve));
   const { port } = tunnels.address() as AddressInfo;
   const dial = () => connect({ host: '127.0.0.1', port, allowHalfOpen: true });
-  return { seen, dial };
+  return { seen, asked, dial };
 }
 
 async function status(dial: () => Duplex, line: string) {
@@ -81,7 +83,7 @@ async function status(dial: () => Duplex, line: string) {
 }
 
 test('node server: a manager can inspect the containers of tasks, and work in them', async (t) => {
-  const { seen, dial } = await node(t);
+  const { seen, asked, dial } = await node(t);
   const wanted = [
     ...['json', 'top', 'logs?stdout=1', 'stats', 'archive?path=%2F'].map((what) => `GET /containers/${OWN}/${what}`),
     `HEAD /containers/${OWN}/archive?path=%2F`,
@@ -92,11 +94,10 @@ test('node server: a manager can inspect the containers of tasks, and work in th
     'GET /images/shop/web%3A7/json',
     'GET /images/shop/web%3A7/get',
     'POST /images/load?quiet=1',
-    'POST /images/prune',
   ];
   for (const line of wanted) assert.match(await status(dial, line), /^200/, line);
-  const own = seen.filter((line) => !line.startsWith('GET /containers/json?')); // see agent/server/pinned-images.ts
-  assert.deepEqual(own, wanted);
+  assert.deepEqual(seen, wanted);
+  assert.deepEqual(asked, ['shop/web:7'], 'a deploy may rely on this image');
 });
 
 test('node server: all other requests are refused, even from a manager', async (t) => {
@@ -129,41 +130,6 @@ test('node server: all other requests are refused, even from a manager', async (
   ])
     assert.match(await status(dial, line), /^403 .*managers may not call/, line);
   assert.deepEqual(seen, []);
-});
-
-test('node server: a prune removes the pins that were left, but no container that has their label from its image', async (t) => {
-  const Labels = { 'com.docker.swarm.spares-image': '' };
-  const listed = (Id: string, name: string, ImageID: string) => ({
-    Id,
-    Names: [`/${name}`],
-    ImageID,
-    Labels,
-    State: 'created',
-  });
-  const { seen, dial } = await node(t, {
-    '/containers/json': [
-      listed('pin', `swarm-pin-${'a'.repeat(25)}`, 'labelled'),
-      listed('earlier', 'sad_hopper', 'plain'),
-      listed('mine', 'happy_turing', 'labelled'),
-    ],
-    '/images/plain/json': { Config: { Labels: null } },
-    '/images/labelled/json': { Config: { Labels } },
-  });
-  assert.match(await status(dial, 'POST /images/prune'), /^200/);
-  assert.deepEqual(seen, ['DELETE /containers/pin?v=1', 'DELETE /containers/earlier?v=1', 'POST /images/prune']);
-});
-
-test('node server: images that must stay get a container while the engine removes unused ones', async (t) => {
-  const { seen, dial } = await node(t);
-  const prune = 'POST /images/prune?keep=shop%2Fweb%3A7&keep=shop%2Fdb%3A1';
-  assert.match(await status(dial, prune), /^200/);
-  const [create, remove] = ['POST /containers/create', `DELETE /containers/${PROGRAM}?v=1`];
-  while (seen.length < 6) await setTimeout(1);
-  assert.match(decodeURIComponent(seen.shift() ?? ''), /^GET \/containers\/json\?.*spares-image/);
-  assert.deepEqual(
-    seen.map((line) => line.replace(/\?name=swarm-pin-\w+$/, '')),
-    [create, create, prune, remove, remove],
-  );
 });
 
 test('node server: lists and events only show containers of tasks', async (t) => {

@@ -52,8 +52,6 @@ export const imageMissing = (image: string, detail: string, cause?: unknown): Sw
 export class RegistrySilence extends Error {}
 
 export const isNotFound = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
-/** Whether something else uses the object. */
-export const isConflict = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 409;
 
 /**
  * Whether the goal of a call is already reached: 304 (nothing to do), a removal in progress, or a network that already

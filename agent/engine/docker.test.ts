@@ -69,10 +69,10 @@ test('docker engine: an engine that never answers is ENGINE_UNREACHABLE after a 
 });
 
 test('docker engine: an image that a container uses is kept, and any other reason is an error', async (t) => {
-  const server = createServer(({ url = '' }, response) => {
+  const server = createServer(({ method, url = '' }, response) => {
     response.setHeader('api-version', '1.41');
-    if (!url.includes('/images/')) return response.end();
-    return response.writeHead(url.includes('used') ? 409 : 500).end('{"message": "no space left on device"}');
+    if (method !== 'DELETE') return response.end('{}');
+    return response.writeHead(url.includes('used') ? 409 : 500).end('{"message": "input/output error"}');
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -80,7 +80,7 @@ test('docker engine: an image that a container uses is kept, and any other reaso
   const { port } = server.address() as AddressInfo;
   const engine = new DockerEngine({ addr: `tcp://127.0.0.1:${port}`, clock: new SystemClock() });
   assert.equal(await engine.removeImage('used@sha256:1'), false);
-  await assert.rejects(engine.removeImage('web@sha256:1'), /no space left on device/);
+  await assert.rejects(engine.removeImage('web@sha256:1'), /input\/output error/);
 });
 
 test('docker engine: each inspection opens a new connection, which an engine refuses while it shuts down', async (t) => {

@@ -6,6 +6,7 @@ import { parseTime, type Cancel, type Clock, type Millis } from '../../lib/clock
 import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { EngineClient, type CallOptions } from '../../engine/client.js';
 import { emulatedArchitectures } from '../../engine/images/emulation.js';
+import { removeName } from '../../engine/images/remove.js';
 import { ONE_SHOT, totalsOf, type ContainerTotals, type StatsAnswer } from '../../engine/stats.js';
 import { readLogs, type EngineLogLine, type LogQuery } from '../../engine/streams/logs.js';
 import { VersionChoice } from '../../engine/version-choice.js';
@@ -13,7 +14,6 @@ import {
   engineError,
   imageMissing,
   isAlreadyDone,
-  isConflict,
   isNotFound,
   RegistrySilence,
   type CallContext,
@@ -167,15 +167,8 @@ export class DockerEngine implements Engine {
     return readUntagged(images);
   }
 
-  async removeImage(image: string): Promise<boolean> {
-    try {
-      await this.#acting.delete(`/images/${image}`);
-      return true;
-    } catch (error) {
-      if (isNotFound(error)) return true;
-      if (isConflict(error)) return false;
-      throw this.#error(error, { action: `removing image ${image} failed` });
-    }
+  removeImage(image: string): Promise<boolean> {
+    return this.#call({ action: `removing image ${image} failed` }, () => removeName(this.#acting, image));
   }
 
   async createContainer(config: ContainerConfig): Promise<Created> {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EngineFailure, type CallOptions } from '../../engine/client.js';
-import { limitedLog, LogLimit, type LogConfig } from './log-limit.js';
+import type { LogConfig } from '../../engine/log-files.js';
+import { limitedLog, LogLimit } from './log-limit.js';
 
 const json = (Config: Record<string, string> = {}): LogConfig => ({ Type: 'json-file', Config });
 const LIMIT = { 'max-size': '20m', 'max-file': '5' };

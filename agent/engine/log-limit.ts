@@ -6,21 +6,11 @@
  */
 import type { ContainerInspectInfo } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
+import { isUnlimited, JSON_FILE, type LogConfig } from '../../engine/log-files.js';
 import { LOG_PROBE } from '../../engine/own-containers.js';
 import { limits } from '../../lib/limits.js';
 import { isNotFound } from './docker-errors.js';
 import type { ContainerConfig } from './engine.js';
-
-export interface LogConfig {
-  /** The driver. "": that of the engine. */
-  Type: string;
-  Config?: Record<string, string> | null;
-}
-
-/** The only driver whose files grow without end. `local` and the caches of other drivers have limits of their own. */
-const JSON_FILE = 'json-file';
-
-export const isUnlimited = ({ Type, Config }: LogConfig): boolean => Type === JSON_FILE && !Config?.['max-size'];
 
 /** Returns what to ask for. An engine adds its own options only to containers that have its own driver. */
 export function limitedLog(asked: LogConfig, ofEngine: LogConfig): LogConfig {

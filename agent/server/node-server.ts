@@ -1,6 +1,6 @@
 /**
  * The requests that managers may send to this node's engine: to inspect the containers of its tasks and work in them,
- * to copy images and remove unused ones, and to work on volumes. All others are refused.
+ * to copy images, to free disk space, and to work on volumes. All others are refused.
  *
  * Owns: the connections that it serves. Never: serves the swarm's API, or shows a container that belongs to no task.
  */
@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Duplex } from 'node:stream';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import type { Random } from '../../lib/random.js';
+import type { Clock } from '../../lib/clock.js';
 import type { EngineProxy } from '../../engine/proxy/proxy.js';
 import { errorAnswer, ok, responseOn, send } from '../../engine/http/answer.js';
 import { Overlays } from '../../engine/overlays.js';
@@ -17,7 +17,9 @@ import { filters, flag, filtersText } from '../../engine/http/query.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
 import { translated, type Question } from '../../engine/proxy/translated.js';
 import { checkedArchive, ImageContents } from './image-contents.js';
-import { ImagePins } from './pinned-images.js';
+import type { BuiltImages } from '../disk/built-images.js';
+import { pruneImages } from '../disk/prune.js';
+import { CLEAR_LOGS, clearLogs } from '../../engine/log-files.js';
 import { targetOf, type Target } from '../../engine/http/target.js';
 import { onUpgrade } from '../../engine/http/upgrades.js';
 import type { Volumes } from '../volumes/volumes.js';
@@ -32,7 +34,8 @@ export interface NodeServerOptions {
   calls?: CallServer;
   /** Whether the container is one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
-  random: Random;
+  builtImages: Pick<BuiltImages, 'asked'>;
+  clock: Clock;
   log: Log;
 }
 
@@ -47,6 +50,7 @@ const CALLS: readonly (readonly [methods: string, pattern: string])[] = [
   ['POST', '/exec/{exec}/(start|resize)'],
   ['GET', '/images/[^/].*/(json|get)'],
   ['POST', '/images/(load|prune)'],
+  ['POST', CLEAR_LOGS],
   ['GET', '/volumes(/[^/]+)?'],
   ['GET PUT', '/volumes/{volume}/archive'],
   ['GET HEAD', '/(_ping|version|info)'],
@@ -55,7 +59,7 @@ const CALLS: readonly (readonly [methods: string, pattern: string])[] = [
 /** Whether the call's connection may switch from HTTP. After that, nothing that they carry is checked. */
 const isUpgradable = ({ method, url = '' }: IncomingMessage): boolean =>
   method === 'POST' && /^[^?]*\/(attach|start|port\/\d+)(\?|$)/.test(url);
-const IMAGE = /^\/images\/.+\/json$/;
+const IMAGE = /^\/images\/(.+)\/json$/;
 const VOLUME = /^\/volumes\/([^/]+)\/archive$/;
 
 /** Answers that this node translates, since only it knows which of its engine's bridges stand for which networks. */
@@ -86,13 +90,11 @@ export class NodeServer {
   readonly #server: Server;
   readonly #streams = new Set<Duplex>();
   readonly #overlays: Overlays;
-  readonly #pins: ImagePins;
   readonly #contents: ImageContents;
 
   constructor(options: NodeServerOptions) {
     this.#options = options;
     this.#overlays = new Overlays(options.engine.client);
-    this.#pins = new ImagePins(options.engine.client, options.random);
     this.#contents = new ImageContents(options.engine.client, options.log);
     this.#server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }); // streams may be silent for days
     this.#server.on('request', (request, response) => {
@@ -116,7 +118,7 @@ export class NodeServer {
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { engine, calls } = this.#options;
+    const { engine, calls, builtImages, clock } = this.#options;
     const call = callOf(request);
     if (calls?.has(call)) return calls.serve(call, request, response);
     const { asked, url, path, query } = await this.#checked(request);
@@ -124,7 +126,10 @@ export class NodeServer {
     const forward = async () => engine.forward(request, response, await engine.pathOf(url, asked));
     const [, volume] = VOLUME.exec(path) ?? [];
     if (volume !== undefined) return this.#copyVolume(volume, query, request, response);
-    if (path === '/images/prune') return this.#pins.keep(query.getAll('keep'), forward);
+    if (path === '/images/prune') return send(response, ok(await pruneImages(engine.client, query, clock.now())));
+    if (path === CLEAR_LOGS) return send(response, ok(await clearLogs(engine.client, query.getAll('service'))));
+    const [, image] = IMAGE.exec(path) ?? [];
+    if (image !== undefined) await builtImages.asked(image);
     if (path === '/images/load') {
       const to = await engine.pathOf(url, asked);
       return engine.forward(request, response, to, checkedArchive(request, query.get('variants')));

@@ -7,6 +7,7 @@
 import { directWay, EngineProxy } from '../../engine/proxy/proxy.js';
 import { Backups } from '../backups/backups.js';
 import type { TaskHost } from '../backups/deps.js';
+import { BuiltImages } from '../disk/built-images.js';
 import type { Engine } from '../engine/engine.js';
 import { receiverCalls } from '../volumes/receiver.js';
 import { Sender } from '../volumes/sender.js';
@@ -58,7 +59,7 @@ export class NodeTunnels {
   constructor(options: NodeTunnelsOptions) {
     this.#options = options;
     this.#engine = new EngineProxy(options.engine, options.clock, directWay(options.engine, options.guard));
-    const { isTasks, random, log } = options;
+    const { isTasks, clock, log } = options;
     this.#volumes = new Volumes(this.#engine.client, options);
     const { work } = this.#volumes;
     this.driverOptions = new DriverOptions(work.engine, options.random);
@@ -66,7 +67,9 @@ export class NodeTunnels {
     this.#sender = new Sender(work, options.clock);
     const parts = { client: this.#engine.client, work, staging: this.#staging };
     this.#backups = new Backups({ ...options, ...options.host, ...parts });
+    const builtImages = new BuiltImages(this.#engine.client, options);
     const handlers = {
+      ...builtImages.calls,
       ...surveyCalls(work, options.clock),
       ...this.#staging.calls,
       ...this.#sender.calls,
@@ -77,7 +80,15 @@ export class NodeTunnels {
       ...options.calls,
     };
     const calls = new CallServer(handlers, options);
-    this.#server = new NodeServer({ engine: this.#engine, volumes: this.#volumes, calls, isTasks, random, log });
+    this.#server = new NodeServer({
+      engine: this.#engine,
+      volumes: this.#volumes,
+      calls,
+      isTasks,
+      builtImages,
+      clock,
+      log,
+    });
   }
 
   open({ id, manager_addr: manager }: TunnelRequest): void {

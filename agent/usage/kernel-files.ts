@@ -42,7 +42,7 @@ export class KernelFiles {
     const disk = await statfs(this.#root + folder).catch(missing);
     if (!disk || disk.blocks === 0) return undefined;
     const used = Math.max(0, disk.blocks - disk.bfree) * disk.bsize;
-    return { used, total: used + disk.bavail * disk.bsize };
+    return { used, total: used + disk.bavail * disk.bsize, fillers: [] };
   }
 }
 

@@ -12,7 +12,7 @@ test('metrics of an agent: the older task has the series of a slot, and a canary
     totals: { cpu },
     use: {},
   });
-  const host = { use: { memory: 7 }, engine_disk: { used: 1, total: 4 }, state_disk: null };
+  const host = { use: { memory: 7 }, engine_disk: { used: 1, total: 4, fillers: [] }, state_disk: null };
   const tasks = [measured(2, '2030-01-02'), measured(50, '2030-01-01'), measured(3, '2030-01-03', true)];
   const text = await metricsText(measuredPrinters({ host, tasks }));
   assert.deepEqual(text.match(/^swarm_.*/gm), [

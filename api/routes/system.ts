@@ -11,6 +11,7 @@ import type { Exchange, Route } from '../exchange.js';
 import { ok } from '../../engine/http/answer.js';
 import { clusterInfoJson } from '../../model/json/swarm.js';
 import type { EngineContainer } from '../../engine/overlays.js';
+import { clearLogs } from '../../engine/log-files.js';
 import { pass, translated } from '../../engine/proxy/translated.js';
 import { NEWEST, OLDEST, versionText } from '../../engine/versions.js';
 import { clusterOf } from './swarm.js';
@@ -114,3 +115,7 @@ async function swarmInfo(exchange: Exchange): Promise<object> {
     return { ...base, Error: inDocker(messageOf(failure)) }; // the engine's part of the answer is still useful
   }
 }
+
+/** Needs no manager, since a full disk stops it. */
+export const clearTaskLogs: Route = async ({ engine, query }) =>
+  ok(await clearLogs(engine.client, query.getAll('service')));

@@ -1,4 +1,5 @@
 /** The requests that we answer. All others go to the engine. */
+import { CLEAR_LOGS } from '../../engine/log-files.js';
 import type { Route } from '../exchange.js';
 import { createContainer, locateContainers, startContainer } from './containers.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
@@ -23,6 +24,7 @@ const ROWS: readonly Row[] = [
   ['GET', '/info', system.info],
   ['GET', '/events', streamEvents],
   ['GET', '/system/df', system.diskUsage],
+  ['POST', CLEAR_LOGS, system.clearTaskLogs],
 
   ['GET', '/swarm', swarm.inspectSwarm],
   ['POST', '/swarm/init', swarm.initSwarm],

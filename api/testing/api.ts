@@ -16,6 +16,7 @@ import type { ClusterApi } from '../../model/cluster-api.js';
 import { EngineProxy } from '../../engine/proxy/proxy.js';
 import type { HostApi } from '../host.js';
 import { DockerApi } from '../server.js';
+import { BuiltImages } from '../../agent/disk/built-images.js';
 import { NodeServer } from '../../agent/server/node-server.js';
 import { bodyOf } from '../../engine/proxy/upgrade-body.js';
 import { Volumes } from '../../agent/volumes/volumes.js';
@@ -149,7 +150,8 @@ export async function tunnelEnd(
   const clock = new SystemClock();
   const engine = new EngineProxy(addr, clock);
   const volumes = new Volumes(engine.client, { clock, random: new SystemRandom(), log: silentLog });
-  const end = new NodeServer({ engine, volumes, isTasks, random: new SystemRandom(), log: silentLog });
+  const builtImages = new BuiltImages(engine.client, { clock, log: silentLog });
+  const end = new NodeServer({ engine, volumes, isTasks, builtImages, clock, log: silentLog });
   const server = createNetServer({ allowHalfOpen: true }, (stream) => end.serve(stream));
   const path = `${socket}.tunnel`;
   await new Promise<void>((resolve) => server.listen(path, resolve));

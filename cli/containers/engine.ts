@@ -50,6 +50,11 @@ export class NodeEngine {
     return this.#reached(this.#client.upgrade(pathOf(place, path), this.#said(options)), place);
   }
 
+  /** Posts to the daemon itself, which needs no manager for that. */
+  postHere<Answer>(path: string): Promise<Answer> {
+    return this.#reached(this.#client.post<Answer>(path, this.#said({})));
+  }
+
   /** Requests something of the whole cluster. */
   ofSwarm<Answer>(path: string, query: CallOptions['query'] = {}): Promise<Answer> {
     return this.#reached(this.#client.get<Answer>(path, query, this.#headers));

@@ -77,6 +77,7 @@ export class TimelineText {
     const aside = asides.length > 0 ? ` ${this.#paint('faint', `(${asides.join(', ')})`)}` : '';
     const below = [
       ...this.#differences(entry).map((line) => this.#paint('plain', line)),
+      ...(this.#style.details ? (facts['text']?.split('\n') ?? []) : []).map((line) => this.#paint('plain', line)),
       ...this.#logLines(entry).map((line) => this.#paint('faint', line)),
     ];
     return [

@@ -17,7 +17,7 @@ const traitOf = (name: string): number => createHash('sha256').update(name).dige
 export function measure(hostname: string, running: Iterable<Task>, at: Millis): Measured {
   const tasks = [...running].map((task) => ({ task, use: useOf(task, at), totals: {} }));
   const use = sumOf([SYSTEM, ...tasks.map((each) => each.use)]);
-  const disk = { used: Math.round((60 + 200 * traitOf(hostname)) * GIB), total: 500 * GIB };
+  const disk = { used: Math.round((60 + 200 * traitOf(hostname)) * GIB), total: 500 * GIB, fillers: [] };
   const load = use.cpu ?? 0;
   return { host: { use, load, memory_total: MACHINE.memoryBytes, engine_disk: disk, state_disk: disk }, tasks };
 }

@@ -12,6 +12,15 @@ export const images = {
    */
   images_free_share: 0.15,
   images_free_bytes: 20e9,
+  /**
+   * Milliseconds that a built image stays after it has arrived or was asked about, though nothing needs it. Its deploy
+   * is stored only when all images have reached all nodes, which may take as long as `image_copy_ms`.
+   */
+  built_image_grace_ms: 7_200_000,
+  /** The same for the last image of a service that is gone or was never stored. Its next upload reuses the layers. */
+  built_image_last_ms: 86_400_000,
+  /** Milliseconds between two looks at a node's builds while nothing changes. They find those of deploys that broke off. */
+  built_image_look_ms: 21_600_000,
   /** Milliseconds that Docker Hub gets to answer swarmd. A firewall may let only the engine's proxy through. */
   hub_answer_ms: 10_000,
   /**

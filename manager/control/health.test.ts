@@ -107,7 +107,7 @@ test('health: tasks without a place or their data, full nodes, managers and back
   const task = world.tasks('db')[0]!;
   const waiting = { ...task, status: { ...task.status, reason_code: 'awaits_volume' } };
   await world.write({ action: 'update', kind: 'task', object: waiting });
-  const [state_disk, engine_disk] = [10, 95].map((used) => ({ used, total: 100 }));
+  const [state_disk, engine_disk] = [10, 95].map((used) => ({ used, total: 100, fillers: [] }));
   world.use.set('n1', { state_disk: state_disk!, engine_disk: engine_disk!, use: { memory: 91 }, memory_total: 100 });
   await world.setNode('n2', { manager_status: { reachability: 'unreachable' } });
   await world.setNode('n3', {

@@ -2,6 +2,7 @@
 import { limits } from '../../lib/limits.js';
 import { anything, fields, id, list, optional, rule } from '../../proto/check.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
+import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Sample } from '../../proto/gen/swarm/v1/Sample.js';
@@ -14,7 +15,11 @@ const measure = optional(amount);
 const use = optional(
   fields<Use>({ cpu: measure, memory: measure, received: measure, sent: measure, read: measure, written: measure }),
 );
-const disk = optional(fields<DiskFill>({ used: amount, total: amount }));
+const name = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
+const filler = fields<DiskFiller>({ kind: name, name, service: name, bytes: amount, is_unlimited: anything });
+const disk = optional(
+  fields<DiskFill>({ used: amount, total: amount, fillers: list(filler, limits.disk_fillers_max) }),
+);
 
 export const sample = fields<Sample>({
   age: anything,

@@ -94,3 +94,5 @@ export const CONFINEMENT_LEVEL = 9;
 export const PASSWORDS_LEVEL = 9;
 /** From this level on, a node keeps the lines of its tasks, and searches them. */
 export const KEPT_LOGS_LEVEL = 9;
+/** Nodes remove the builds that are no longer needed. */
+export const CLEANING_LEVEL = 9;

@@ -1,7 +1,8 @@
 /** The rules in plain words, for those who want to know what they will be told. */
 import { formatSpan } from '../../lib/format.js';
 import type { Incident } from '../../proto/types.js';
-import { FULL, percent } from './nodes.js';
+import { FULL } from '../usage/disks.js';
+import { percent } from './nodes.js';
 import { MOST_FAIL, SOME_FAIL } from './requests.js';
 import { RULES } from './rules.js';
 import { START_MAX } from './slots.js';
@@ -15,7 +16,9 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   manager_unreachable: 'the other managers cannot reach a manager',
   proxy_failed: 'the proxy of a node has failed',
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
+  disk_exhausted: 'a disk of a node is full',
   disk_full: `a node uses more than ${percent(FULL)} of a disk`,
+  log_unlimited: 'the log of a task is large, and has no limit',
   node_notice: 'a manager reports that its disk has too little room',
   memory_full: `a node uses more than ${percent(FULL)} of its memory`,
   certificate_overdue: 'a node has not renewed its certificate in time',
@@ -68,6 +71,6 @@ export const describeRules = ({ delay }: Times): DescribedRule[] =>
       group,
       severity,
       text: WORDS[code],
-      waits: formatSpan(waits * delay),
+      waits: waits === 0 ? 'no time' : formatSpan(waits * delay),
     })),
   );

@@ -110,6 +110,8 @@ class Tracer {
 
   #explanationOf(problem: Problem): Problem | undefined {
     const { kind, id } = problem.subject;
+    const disk = problem.rule.code === 'manager_unreachable' ? this.#fullDiskOf(id) : undefined;
+    if (disk) return disk;
     if (isLoss(problem)) {
       const own = this.#lossOf(id) ?? problem;
       const first = this.#losses.find(({ since }) => own.since - since <= TOGETHER);
@@ -130,6 +132,10 @@ class Tracer {
     if (lack) return lack;
     const direct = problem.rule.topic === 'tasks' ? (this.#doubtOfTasks(state) ?? this.#lossOfTasks(id)) : undefined;
     return direct ?? this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service);
+  }
+
+  #fullDiskOf(id: string): Problem | undefined {
+    return this.#bySubject.get(keyOf({ kind: 'node', id }))?.find(({ rule }) => rule.code === 'disk_exhausted');
   }
 
   #firstWith(problem: Problem): Problem | undefined {

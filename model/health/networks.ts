@@ -4,7 +4,8 @@ import { eachInSteps, type Steps } from '../../lib/slices.js';
 import type { Network } from '../../proto/types.js';
 import { holdsAddresses, isUsable } from '../network/needs.js';
 import { howToMakeRoom } from '../network/room.js';
-import { FULL, percent } from './nodes.js';
+import { FULL } from '../usage/disks.js';
+import { percent } from './nodes.js';
 import type { Facts, Finding, HealthView } from './problem.js';
 
 /** The first and the last address of a subnet, and its gateway. */

@@ -6,10 +6,10 @@ import { someOf } from '../../lib/some-of.js';
 import type { Node, Task } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { nodeReason } from '../reasons.js';
+import { FULL } from '../usage/disks.js';
 import type { Facts, Finding } from './problem.js';
 import { wasLostWith } from './slots.js';
 
-export const FULL = 0.9;
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
 
@@ -47,25 +47,6 @@ export function managerUnreachable(node: Node): Finding | undefined {
     since: parseTime(node.updated_at),
     advice: 'Run "swarm status" on that host. The cluster needs more than half of its managers',
   };
-}
-
-const DISK_ADVICE = 'Free some space there. "docker system df" shows what images and volumes use';
-
-export function diskFull(node: Node, { measured, now }: Facts): Finding | undefined {
-  if (node.status.state === 'down') return undefined;
-  const { engine_disk, state_disk } = measured.ofNode(node.id) ?? {};
-  const part = Math.max(...[engine_disk, state_disk].map((disk) => (disk?.total ? disk.used / disk.total : 0)));
-  if (part <= FULL) return undefined;
-  const title = `the disk of node ${nodeName(node)} is nearly full`;
-  return { title, text: `${title}: ${percent(part)} are used`, since: now, advice: DISK_ADVICE };
-}
-
-/** A manager reports by itself that its disk has too little room, whatever part of the disk that is. */
-export function nodeNotice(node: Node): Finding | undefined {
-  const notice = node.description?.notice;
-  if (!notice || node.status.state === 'down' || node.manager_status?.reachability === 'unreachable') return undefined;
-  const title = `node ${nodeName(node)} needs attention`;
-  return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: DISK_ADVICE };
 }
 
 export function memoryFull(node: Node, { measured, now }: Facts): Finding | undefined {

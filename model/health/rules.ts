@@ -10,8 +10,9 @@ import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
+import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
-import { certificateOverdue, diskFull, managerUnreachable, memoryFull, nodeDown, nodeNotice } from './nodes.js';
+import { certificateOverdue, managerUnreachable, memoryFull, nodeDown } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
 import type { Facts, Problem, Rule, Subject } from './problem.js';
 import { proxyRule } from './proxies.js';
@@ -36,7 +37,9 @@ const NODE_RULES = [
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
   { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: proxyRule('failed') },
   { code: 'proxy_outdated', topic: 'proxy', severity: 'warning', waits: 4, find: proxyRule('outdated') },
+  { code: 'disk_exhausted', topic: 'disk', severity: 'critical', waits: 0, find: diskExhausted },
   { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: diskFull },
+  { code: 'log_unlimited', topic: 'disk', severity: 'warning', waits: 20, find: logUnlimited },
   { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: nodeNotice },
   { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: memoryFull },
   { code: 'certificate_overdue', topic: 'certificate', severity: 'warning', waits: 20, find: certificateOverdue },

@@ -34,6 +34,7 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'managers_backup.failed',
   'cluster.outage',
   'incident.opened',
+  'incident.worsened',
   'task.failed',
   'task.killed',
   'certificate.failed',
@@ -95,7 +96,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'node.role': (e) => `${did(e, fact(e, 'to') === 'manager' ? 'promoted' : 'demoted')} to a ${fact(e, 'to')}`,
   'node.updated': (e) => did(e, 'updated'),
   'node.removed': (e) => did(e, 'removed'),
-  'manager.unreachable': (e) => `manager ${name(e)} stopped answering the leader`,
+  'manager.unreachable': (e) => `manager ${name(e)} stopped answering the leader${why(e)}`,
   'manager.reachable': (e) => `manager ${name(e)} answered again`,
   'leader.elected': (e) => `manager ${name(e)} became the leader`,
 
@@ -127,6 +128,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'cluster.outage': (e) => `the swarm was down for ${between(fact(e, 'from'), fact(e, 'to'))}: it had no leader`,
 
   'incident.opened': (e) => `an incident began: ${fact(e, 'title')}`,
+  'incident.worsened': (e) => `an incident became critical: ${fact(e, 'title')}`,
   'incident.closed': (e) =>
     `an incident ended${after(fact(e, 'since'), fact(e, 'until') || e.time)}: ${fact(e, 'title')}`,
   'silence.created': (e) =>

@@ -37,7 +37,7 @@ type Change =
   | 'node.role' // from, to
   | 'node.updated' // its name, labels, or the version of swarmd or of the engine
   | 'node.removed'
-  | 'manager.unreachable' // the subject is the node
+  | 'manager.unreachable' // the subject is the node. message: what it says about its disk
   | 'manager.reachable'
   | 'leader.elected' // a note; the subject is the node
   | 'secret.created'
@@ -63,8 +63,9 @@ type Change =
   | 'cluster.rotated' // what: worker_token, manager_token, unlock_key or root
   | 'cluster.recovered' // from a backup, or with --force-new-cluster
   | 'cluster.outage' // it had no leader. from, to: times
-  | 'incident.opened' // rule, severity, title, since
-  | 'incident.closed' // the same, and until
+  | 'incident.opened' // rule, severity, title, since, and the text of its message
+  | 'incident.worsened' // it has become critical. The same
+  | 'incident.closed' // the same, with until in place of text
   | 'silence.created' // until, comment; what it silences is the entry's stack, service or node, or else the cluster
   | 'silence.removed'
   | 'alert_channel.created'

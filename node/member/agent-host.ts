@@ -4,14 +4,19 @@
  * Owns: the agent, and the managers' notice for this node's administrator.
  * Writes: the managers' addresses and the permission to read, in node.json.
  */
+import { join } from 'node:path';
 import { Agent, type StopReason } from '../../agent/agent.js';
+import { ContentsMeter } from '../../agent/disk/contents-meter.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import type { CreateProxy } from '../../agent/ingress/proxy.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
 import { hostProbes } from '../../agent/ready/probes.js';
 import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
+import type { Meter } from '../../agent/usage/meter.js';
+import { EngineClient } from '../../engine/client.js';
 import { diskSpace } from '../../lib/disk.js';
+import { limits } from '../../lib/limits.js';
 import { newId } from '../../lib/id.js';
 import { listenersAt } from '../../model/node/listeners.js';
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
@@ -74,7 +79,7 @@ export class AgentHost implements Part, AgentOwner {
       commands: options.commands,
       shortcomings: options.shortcomings,
       disk: diskSpace,
-      meter: options.meter,
+      meter: meterOf(options),
       logHost: logHost(options.stateDir, options),
       clock: options.clock,
       random,
@@ -131,6 +136,12 @@ export class AgentHost implements Part, AgentOwner {
     file.remember({ managers: [...managers], ...(wasCopy && { isCopy: false }) });
     if (wasCopy) roles.changed();
   }
+}
+
+function meterOf({ meter, engineAddr, engine: { unit }, stateDir, clock, log }: Options): Meter | undefined {
+  if (!meter || engineAddr === undefined) return meter;
+  const engine = new EngineClient(engineAddr, { guard: unit?.guard, timeout: limits.engine_act_ms, keepAlive: false });
+  return new ContentsMeter({ meter, engine, keptLogs: join(stateDir, 'logs'), clock, log });
 }
 
 function proxyOf({ proxyDir, identity, engine, commands, clock, random, log }: Options): CreateProxy | undefined {

@@ -8511,6 +8511,35 @@ export const schema: object = {
         "total": {
          "type": "double",
          "id": 2
+        },
+        "fillers": {
+         "rule": "repeated",
+         "type": "DiskFiller",
+         "id": 3
+        }
+       }
+      },
+      "DiskFiller": {
+       "fields": {
+        "kind": {
+         "type": "string",
+         "id": 1
+        },
+        "name": {
+         "type": "string",
+         "id": 2
+        },
+        "service": {
+         "type": "string",
+         "id": 3
+        },
+        "bytes": {
+         "type": "double",
+         "id": 4
+        },
+        "is_unlimited": {
+         "type": "bool",
+         "id": 5
         }
        }
       },

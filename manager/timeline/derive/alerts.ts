@@ -2,11 +2,12 @@
 import { sameMessage } from '../../../proto/objects.js';
 import type { EventOf, Told } from './told.js';
 
-export function ofIncident({ action, object }: EventOf<'incident'>): Told[] {
-  if (action === 'update') return [];
-  const { id, rule, severity, title, since, until, labels } = object;
+export function ofIncident(event: EventOf<'incident'>): Told[] {
+  const { action, object } = event;
+  if (event.action === 'update' && event.old.severity === object.severity) return [];
+  const { id, rule, severity, title, text, since, until, labels } = object;
   const { stack = '', service = '', node = '' } = labels;
-  const type = action === 'create' ? 'incident.opened' : 'incident.closed';
+  const type = ({ create: 'incident.opened', update: 'incident.worsened', remove: 'incident.closed' } as const)[action];
   return [
     {
       type,
@@ -14,7 +15,7 @@ export function ofIncident({ action, object }: EventOf<'incident'>): Told[] {
       stack,
       service,
       node,
-      facts: { rule, severity, title, since, until: action === 'remove' && until },
+      facts: { rule, severity, title, since, text: action !== 'remove' && text, until: action === 'remove' && until },
     },
   ];
 }

@@ -62,8 +62,9 @@ function presence({ status: old }: Node, { status: now }: Node): Told[] {
   return old.state === 'down' ? [{ type: 'node.back', facts: { down_since: old.down_since } }] : [];
 }
 
-function reachability({ manager_status: old }: Node, { manager_status: now }: Node): Told[] {
+function reachability({ manager_status: old }: Node, { manager_status: now, description }: Node): Told[] {
   if (!old || !now || old.reachability === now.reachability) return [];
-  if (now.reachability === 'unreachable') return [{ type: 'manager.unreachable' }];
+  if (now.reachability === 'unreachable')
+    return [{ type: 'manager.unreachable', facts: { message: description?.notice ?? '' } }];
   return old.reachability === 'unreachable' ? [{ type: 'manager.reachable' }] : [];
 }

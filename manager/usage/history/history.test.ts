@@ -46,8 +46,8 @@ const HOST: NodeMinute = {
   last: {
     use: null,
     memory_total: 8 * MIB,
-    engine_disk: { used: 50, total: 1000 },
-    state_disk: { used: 9, total: 10 },
+    engine_disk: { used: 50, total: 1000, fillers: [] },
+    state_disk: { used: 9, total: 10, fillers: [] },
   },
 };
 

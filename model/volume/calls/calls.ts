@@ -6,12 +6,13 @@
  */
 import type { LogCalls } from '../../logs/calls.js';
 import type { BackupCalls } from './backup.js';
+import type { DiskCalls } from './disk.js';
 import type { StagingCalls } from './staging.js';
 import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
 /** Each member has the types `request` and `result`. */
-export type NodeCalls = SurveyCalls & StagingCalls & TransferCalls & BackupCalls & LogCalls;
+export type NodeCalls = DiskCalls & SurveyCalls & StagingCalls & TransferCalls & BackupCalls & LogCalls;
 
 export type CallName = keyof NodeCalls;
 export type RequestOf<Name extends CallName> = NodeCalls[Name]['request'];

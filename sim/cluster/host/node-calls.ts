@@ -39,7 +39,13 @@ export class NodeCalls {
     this.#cluster = cluster;
     this.#around = around;
     const vault = new Vault(around.clock);
-    this.#handlers = { ...volumeCalls(around, observer), ...transferCalls, ...backupCalls(vault), ...logCalls };
+    this.#handlers = {
+      ...volumeCalls(around, observer),
+      ...transferCalls,
+      ...backupCalls(vault),
+      ...logCalls,
+      'image-clean': () => ({}),
+    };
   }
 
   /** Returns the calls of one manager. One that breaks may have done its work. */

@@ -15,6 +15,8 @@ export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'cri
 export const WORDS_OF_RULES: Record<string, string> = {
   node_down: 'Down',
   manager_unreachable: 'Unreachable',
+  disk_exhausted: 'Disk full',
+  log_unlimited: 'Log without limit',
   disk_full: 'Disk nearly full',
   node_notice: 'Disk nearly full',
   memory_full: 'Memory nearly full',

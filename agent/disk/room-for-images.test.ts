@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SimClock } from '../lib/clock.js';
-import { swarmError } from '../lib/errors.js';
-import { silentLog } from '../lib/log.js';
-import { FakeEngine } from './testing/fake-engine.js';
+import { SimClock } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { silentLog } from '../../lib/log.js';
+import { FakeEngine } from '../testing/fake-engine.js';
 import { keepRoomForImages } from './room-for-images.js';
 
 const GB = 1e9;

@@ -1,0 +1,162 @@
+/**
+ * Adds to the readings of a meter what fills the disks.
+ *
+ * Owns: the last results, since measuring may take minutes. Never: delays a sample for long, or fails it.
+ */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { EngineClient } from '../../engine/client.js';
+import { bytesOf, containerLogs, hasUnlimitedLog } from '../../engine/log-files.js';
+import type { Clock, Millis } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { resolvesWithin } from '../../lib/within.js';
+import { isNearlyFull } from '../../model/usage/disks.js';
+import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
+import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
+import type { Folders, Meter, Reading, RunningContainer } from '../usage/meter.js';
+import { bytesIn, engineFillers, filler, largest, logFillers, type DiskUsageAnswer } from './fillers.js';
+
+/** How long a sample waits for a measurement. After that, a later sample gets the result. */
+const WITHIN: Millis = 3_000;
+/** Between two measurements while nothing calls for one. */
+const QUIET: Millis = 300_000;
+/** A measurement is repeated after this many times its duration at the earliest, so it keeps no disk busy. */
+const REST = 20;
+
+export interface ContentsOptions {
+  meter: Meter;
+  engine: Pick<EngineClient, 'get' | 'find'>;
+  /** The folder of the logs that this node keeps. */
+  keptLogs: string;
+  clock: Clock;
+  log: Log;
+}
+
+export class ContentsMeter implements Meter {
+  readonly #options: ContentsOptions;
+  readonly #logs: Measurement;
+  readonly #usage: Measurement;
+  readonly #kept: Measurement;
+  /** The used bytes of the engine's disk when the engine last measured it. */
+  #usedThen = 0;
+
+  constructor(options: ContentsOptions) {
+    this.#options = options;
+    this.#logs = new Measurement(options);
+    this.#usage = new Measurement(options);
+    this.#kept = new Measurement(options);
+  }
+
+  async read(containers: readonly RunningContainer[], folders: Folders): Promise<Reading> {
+    const reading = await this.#options.meter.read(containers, folders);
+    const { engine_disk: engine, state_disk: state } = reading.host;
+    const isShared = await isOneDisk(folders);
+    const [ofEngine, kept] = await Promise.all([
+      engine && folders.engine !== undefined ? this.#ofEngine(engine, folders.engine) : { known: [], isWhole: false },
+      state && isNearlyFull(state) ? this.#kept.of(0, () => this.#keptLogs()) : undefined,
+    ]);
+    const ofState = { known: kept ?? [], isWhole: kept !== undefined };
+    const both = { known: [...ofEngine.known, ...ofState.known], isWhole: ofEngine.isWhole };
+    const engine_disk = engine && withFillers(engine, isShared ? both : ofEngine);
+    const state_disk = state && withFillers(state, isShared ? both : ofState);
+    return { ...reading, host: { ...reading.host, engine_disk, state_disk } };
+  }
+
+  async #ofEngine(disk: DiskFill, root: string): Promise<Contents> {
+    const isUnlimited = ({ is_unlimited }: DiskFiller): boolean => is_unlimited;
+    const measureLogs = () => this.#containerLogs(root, disk);
+    if (!isNearlyFull(disk)) {
+      this.#usage.forget();
+      const logs = await this.#logs.of(this.#logs.last?.some(isUnlimited) ? 0 : QUIET, measureLogs);
+      return { known: logs?.filter(isUnlimited) ?? [], isWhole: false };
+    }
+    const measureUsage = async () => {
+      this.#usedThen = disk.used;
+      return engineFillers(await this.#options.engine.get<DiskUsageAnswer>('/system/df'));
+    };
+    const isSame = this.#usage.last !== undefined && Math.abs(disk.used - this.#usedThen) < disk.total / 100;
+    const [logs, usage] = await Promise.all([
+      this.#logs.of(0, measureLogs),
+      this.#usage.of(isSame ? QUIET : 0, measureUsage),
+    ]);
+    return { known: [...(logs ?? []), ...(usage ?? [])], isWhole: logs !== undefined && usage !== undefined };
+  }
+
+  /** A log counts as unlimited only if it is large, and its task runs. */
+  async #containerLogs(root: string, { total }: DiskFill): Promise<DiskFiller[]> {
+    const { engine } = this.#options;
+    const logs = await containerLogs(engine, root);
+    const large = Math.min(limits.unlimited_log_bytes, total / 10);
+    const unlimited = new Set<string>();
+    for (const { id, task, isRunning, bytes } of logs)
+      if (task && isRunning && bytes >= large && (await hasUnlimitedLog(engine, id))) unlimited.add(id);
+    return logFillers(logs, unlimited);
+  }
+
+  async #keptLogs(): Promise<DiskFiller[]> {
+    const { keptLogs } = this.#options;
+    const names = (await deviceOf(keptLogs)) === undefined ? [] : await readdir(keptLogs);
+    return [filler('kept_logs', await bytesOf(names.map((name) => join(keptLogs, name))))];
+  }
+}
+
+interface Contents {
+  known: DiskFiller[];
+  /** Whether all was measured that we can measure. Only then does the rest belong to others. */
+  isWhole: boolean;
+}
+
+function withFillers(disk: DiskFill, { known, isWhole }: Contents): DiskFill {
+  const rest = isWhole ? [filler('other_files', disk.used - bytesIn(known))] : [];
+  return { ...disk, fillers: largest([...known, ...rest], disk.used) };
+}
+
+const deviceOf = (folder: string): Promise<number | undefined> =>
+  stat(folder).then(
+    ({ dev }) => dev,
+    () => undefined,
+  );
+
+async function isOneDisk({ engine, state }: Folders): Promise<boolean> {
+  return engine !== undefined && (await deviceOf(engine)) === (await deviceOf(state));
+}
+
+/** Something that is measured again and again, but never twice at once. */
+class Measurement {
+  /** Undefined: there is no result yet, or the last attempt has failed. */
+  last: DiskFiller[] | undefined;
+  readonly #options: Pick<ContentsOptions, 'clock' | 'log'>;
+  #isRunning = false;
+  #endedAt = -Infinity;
+  #took: Millis = 0;
+
+  constructor(options: Pick<ContentsOptions, 'clock' | 'log'>) {
+    this.#options = options;
+  }
+
+  /** Measures again if the last result is older than `maxAge`. Returns the latest one. */
+  async of(maxAge: Millis, measure: () => Promise<DiskFiller[]>): Promise<DiskFiller[] | undefined> {
+    const { clock } = this.#options;
+    const isDue = clock.monotonic() - this.#endedAt >= Math.max(maxAge, REST * this.#took);
+    if (isDue && !this.#isRunning) await resolvesWithin(clock, WITHIN, this.#run(measure));
+    return this.last;
+  }
+
+  forget(): void {
+    this.last = undefined;
+  }
+
+  async #run(measure: () => Promise<DiskFiller[]>): Promise<void> {
+    const { clock, log } = this.#options;
+    const began = clock.monotonic();
+    this.#isRunning = true;
+    this.last = await measure().catch(
+      (error: unknown) => void log.debug({ reason: messageOf(error) }, 'cannot measure what fills the disk'),
+    );
+    this.#isRunning = false;
+    this.#endedAt = clock.monotonic();
+    this.#took = this.#endedAt - began;
+  }
+}

@@ -1,0 +1,28 @@
+/** Finds the images that no container has. */
+import type { EngineClient } from '../../engine/client.js';
+import type { NamedImage } from '../../engine/images/remove.js';
+import { isOwn, type ListedContainer } from '../../engine/own-containers.js';
+import { removePlaceholder } from '../../engine/placeholders.js';
+
+export type ImageEngine = Pick<EngineClient, 'get' | 'find' | 'ask' | 'delete'>;
+
+export interface ListedImage extends NamedImage {
+  /** Seconds since 1970. */
+  Created: number;
+  Size: number;
+  Labels: Record<string, string> | null;
+}
+
+/** Versions before 0.10.0 held images by such containers during a prune. A crash may have left some. */
+const PIN_LABEL = 'com.docker.swarm.spares-image';
+
+/** The newest comes first, since an image cannot be removed before those that were built from it. */
+export async function unusedImages(engine: ImageEngine): Promise<ListedImage[]> {
+  const images = await engine.get<ListedImage[]>('/images/json');
+  const used = new Set<string>();
+  for (const container of await engine.get<ListedContainer[]>('/containers/json', { all: true })) {
+    if (await isOwn(engine, container, { label: PIN_LABEL })) await removePlaceholder(engine, container.Id);
+    else used.add(container.ImageID);
+  }
+  return images.filter(({ Id }) => !used.has(Id)).sort((a, b) => b.Created - a.Created);
+}

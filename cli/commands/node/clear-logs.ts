@@ -1,0 +1,44 @@
+import { CLEAR_LOGS, type ClearedLogs } from '../../../engine/log-files.js';
+import { swarmError } from '../../../lib/errors.js';
+import { bytesSize } from '../../../lib/human.js';
+import { NodeEngine } from '../../containers/engine.js';
+import { spotOf } from '../../containers/node-engines.js';
+import { exitCodes } from '../../exit-codes.js';
+import { confirm, getNode, type AddCommand } from '../shared.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<node>', 'A node, or "self"')
+    .argument('[service...]', 'Default: all services')
+    .option('-f, --force', 'Do not prompt for confirmation')
+    .addHelpText(
+      'after',
+      `
+It empties the files in which the node's engine keeps the output of tasks, also of those that have ended. The tasks keep
+running, and the lines that the node has kept for searches stay. This works on a full disk, and with "self" also while
+the manager on this host is not running.
+
+Example: swarm node clear-logs worker-2 shop_web`,
+    )
+    .action(
+      app.action<{ force?: boolean }>(async ([ref = '', ...services], { force = false }) => {
+        const node = ref === 'self' ? undefined : spotOf(await getNode(app, ref));
+        const where = node?.name ?? 'this node';
+        const whose = services.length > 0 ? services.join(', ') : 'all services';
+        const warning = `WARNING! This will empty the logs of ${whose} on ${where}.\nAre you sure you want to continue?`;
+        if (!force && !(await confirm(app, warning)))
+          throw swarmError('USAGE', { why: 'node clear-logs has been cancelled' });
+        const path = `${CLEAR_LOGS}?${services.map((name) => `service=${encodeURIComponent(name)}`).join('&')}`;
+        const engine = new NodeEngine(app);
+        const cleared = await (node ? engine.post<ClearedLogs>(node, path) : engine.postHere<ClearedLogs>(path));
+        app.io.out(`Total reclaimed space: ${bytesSize(cleared.SpaceReclaimed)}\n`);
+        for (const name of cleared.Unlimited)
+          app.io.err(
+            `Warning: the log of ${name} has no limit. Use "swarm service update --force ${name}" to give it one\n`,
+          );
+        const absent = services.filter((name) => !cleared.Services.includes(name));
+        for (const name of absent) app.io.err(`Error: ${where} has no container of a service named ${name}\n`);
+        return absent.length > 0 ? exitCodes.failed : exitCodes.done;
+      }),
+    );
+};

@@ -1,0 +1,47 @@
+/** Removes images, also from a disk with no byte free. All functions throw the errors of EngineClient.delete. */
+import { isDiskFull } from '../../lib/disk.js';
+import { EngineFailure, type EngineClient } from '../client.js';
+
+export type ImageRemover = Pick<EngineClient, 'get' | 'delete'>;
+
+/** An image as an engine lists or describes it. */
+export interface NamedImage {
+  Id: string;
+  RepoTags?: string[] | null | undefined;
+  RepoDigests?: string[] | null | undefined;
+}
+
+/** Engines before 25 write "<none>" for missing names. */
+const real = (names: NamedImage['RepoTags']): string[] => (names ?? []).filter((name) => !name.includes('<none>'));
+
+/** Engines that store images in containerd list a name with a digest as a tag. */
+export const tagsOf = ({ RepoTags }: NamedImage): string[] => real(RepoTags);
+export const namesOf = (image: NamedImage): string[] => [...new Set([...tagsOf(image), ...real(image.RepoDigests)])];
+
+const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof EngineFailure && error.statusCode === status;
+
+/** Removes a name, and with the last one the image. Resolves to false if a container or another image needs it. */
+export async function removeName(engine: ImageRemover, name: string): Promise<boolean> {
+  try {
+    const { Id } = await engine.get<NamedImage>(`/images/${name}/json`);
+    await engine.delete(`/images/${name}`).catch(async (error: unknown) => {
+      if (!isDiskFull(error)) throw error;
+      // The engine has dropped the name, and has failed to write that down. An image without names needs no write.
+      const left = namesOf(await engine.get<NamedImage>(`/images/${Id}/json`));
+      if (left.includes(name)) throw error;
+      if (left.length === 0) await engine.delete(`/images/${Id}`);
+    });
+    return true;
+  } catch (error) {
+    if (hasStatus(error, 409)) return false;
+    if (hasStatus(error, 404)) return true;
+    throw error;
+  }
+}
+
+/** Removes it with all its names. The caller has checked that no container has it, since that protects only the last. */
+export async function removeImage(engine: ImageRemover, image: NamedImage): Promise<boolean> {
+  for (const name of [...namesOf(image), image.Id]) if (!(await removeName(engine, name))) return false;
+  return true;
+}

@@ -1,0 +1,83 @@
+/** When a disk counts as full, and the words for what fills it. */
+import { formatBytes } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
+import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
+import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
+
+type Fill = Pick<DiskFill, 'used' | 'total'>;
+
+/** The part of a disk, a memory or a network from which it is nearly full. */
+export const FULL = 0.9;
+
+export const partOf = ({ used, total }: Fill): number => (total > 0 ? used / total : 0);
+export const isNearlyFull = (disk: Fill): boolean => partOf(disk) > FULL;
+/** Writes fail, or will within moments. */
+export const isExhausted = ({ used, total }: Fill): boolean =>
+  total - used < Math.min(limits.disk_free_least_bytes, total / 100);
+
+interface Words {
+  name: (filler: DiskFiller) => string;
+  /** What frees the space. Missing: nothing that is harmless. */
+  remedy?: (filler: DiskFiller, node: string) => string;
+}
+
+const KINDS = {
+  task_log: {
+    name: ({ name }) => `the log of task ${name}`,
+    remedy: ({ service, is_unlimited }, node) =>
+      `Use "swarm node clear-logs ${node} ${service}" to empty its logs` +
+      (is_unlimited ? `, and then "swarm service update --force ${service}" to give them a limit` : ''),
+  },
+  other_logs: {
+    name: () => 'the logs of containers that are no tasks',
+    remedy: () => 'Find those containers with "docker ps --all" on that host, and create them again with a log limit',
+  },
+  kept_logs: {
+    name: () => 'kept logs',
+    remedy: () => 'Use "swarm update --keep-logs-size SIZE" to keep fewer logs on all nodes',
+  },
+  unused_images: {
+    name: () => 'unused images',
+    remedy: (_, node) =>
+      `Use "swarm image prune --all --node ${node}" to remove images, with --revisions also those for rollbacks`,
+  },
+  images: { name: () => 'images in use' },
+  volume: {
+    name: ({ name }) => `volume ${name}`,
+    remedy: ({ name }) => `Delete data in ${name}, or move it to a larger node with "swarm volume move"`,
+  },
+  task_files: {
+    name: ({ name }) => `files that task ${name} has written into its container`,
+    remedy: ({ name }) => `Use "swarm exec ${name} sh" to delete them, and give such files a volume`,
+  },
+  build_cache: {
+    name: () => 'the cache of builds',
+    remedy: () => 'Use "docker builder prune" on that host',
+  },
+  other_files: {
+    name: () => 'other files of the host',
+    remedy: () => 'Look for large files on that host, as with "du -xh --max-depth 3 / | sort -h"',
+  },
+} satisfies Record<string, Words>;
+
+export type FillerKind = keyof typeof KINDS;
+
+/** A newer node may report other kinds. */
+const WORDS: ReadonlyMap<string, Words> = new Map(Object.entries(KINDS));
+
+export const sizeText = (bytes: number): string =>
+  formatBytes(bytes, { round: (value) => String(Number(value.toFixed(value < 10 ? 1 : 0))) });
+
+/** Returns "the log of task web.1 (480 MiB, without a limit), unused images (12 MiB)", or "". */
+export const fillersText = (fillers: readonly DiskFiller[]): string =>
+  fillers
+    .map((filler) => {
+      const name = WORDS.get(filler.kind)?.name(filler) ?? filler.kind;
+      return `${name} (${sizeText(filler.bytes)}${filler.is_unlimited ? ', without a limit' : ''})`;
+    })
+    .join(', ');
+
+/** Returns what frees each of them, in their order. */
+export const remediesFor = (fillers: readonly DiskFiller[], node: string): string[] => [
+  ...new Set(fillers.flatMap((filler) => WORDS.get(filler.kind)?.remedy?.(filler, node) ?? [])),
+];

@@ -1,0 +1,9 @@
+import type { Millis } from '../../../lib/clock.js';
+
+export interface DiskCalls {
+  /**
+   * Removes the images of `--build` that are not in `needed`, unless a container has them or a deploy may be about to
+   * need them. `again`: when the next of the latter can go. Missing if none waits.
+   */
+  'image-clean': { request: { needed: string[] }; result: { again?: Millis } };
+}
