@@ -21,7 +21,7 @@ test('flood: logs have a limit, and a full disk is named with a command that fre
   await cluster.swarm('alert', 'add', ...receiver.args);
   await cluster.swarm('update', '--alert-delay', '5s');
   const create = (name: string, host: string, ...rest: string[]): Promise<string> => {
-    const flags = ['--resolve-image', 'never', '--stop-grace-period', '0s', '--constraint', `node.hostname==${host}`];
+    const flags = ['--no-resolve-image', '--stop-grace-period', '0s', '--constraint', `node.hostname==${host}`];
     return cluster.swarm('service', 'create', '--name', name, ...flags, ...rest);
   };
   const idOf = async (host: string, service: string): Promise<string> =>

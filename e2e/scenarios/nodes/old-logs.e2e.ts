@@ -20,7 +20,7 @@ test('old logs: an upgrade restarts no task, and status leads to a log with a li
   const disk = await SmallDisk.on(lab, 'h1', 400);
   lab.install('h1', old);
   await cluster.form(1, 1);
-  const flags = ['--name', 'web', '--resolve-image', 'never', '--stop-grace-period', '0s'];
+  const flags = ['--name', 'web', '--no-resolve-image', '--stop-grace-period', '0s'];
   await cluster.swarm('service', 'create', ...flags, 'busybox', 'sleep', '1d');
   const running = async (): Promise<string> =>
     (await cluster.containers('h1', 'web')).find((container) => container.running)?.id ?? '';
