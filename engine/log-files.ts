@@ -1,6 +1,7 @@
 /** The files in which this host's engine keeps the logs of containers. Its API can neither measure nor empty them. */
 import { readdir, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
+import { limits } from '../lib/limits.js';
 import type { EngineClient } from './client.js';
 import { SERVICE_NAME_LABEL } from './labels.js';
 import { isOfTask, ownName, type ListedContainer } from './own-containers.js';
@@ -86,13 +87,23 @@ export async function clearLogs(
   const { DockerRootDir } = await engine.get<{ DockerRootDir: string }>('/info');
   const [found, unlimited] = [new Set<string>(), new Set<string>()];
   let reclaimed = 0;
-  for (const { id, task, isRunning, files, bytes } of await containerLogs(engine, DockerRootDir)) {
+  for (const { id, task, isRunning, files } of await containerLogs(engine, DockerRootDir)) {
     if (!task || (services.length > 0 && !services.includes(task.service))) continue;
-    // The engine holds the present part open, so its removal would free nothing.
-    for (const file of files) await (isPresentPart(file) ? truncate(file) : rm(file)).catch(unlessMissing);
-    reclaimed += bytes;
     found.add(task.service);
-    if (isRunning && (await hasUnlimitedLog(engine, id))) unlimited.add(task.service);
+    const isEndless = isRunning && (await hasUnlimitedLog(engine, id));
+    if (isEndless) unlimited.add(task.service);
+    for (const file of files) reclaimed += await clearPart(file, { mayRotate: isRunning && !isEndless });
   }
   return { SpaceReclaimed: reclaimed, Services: [...found].sort(), Unlimited: [...unlimited].sort() };
+}
+
+/** Returns the bytes that have become free. */
+async function clearPart(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
+  const bytes = await bytesOf([file]);
+  if (!isPresentPart(file)) await rm(file, { force: true });
+  // After a rotation, the engine writes on at its old offset, and cannot read past the hole. That is worth some space.
+  else if (mayRotate && bytes <= limits.log_part_spared_bytes) return 0;
+  // The engine holds the file open, so its removal would free nothing.
+  else await truncate(file).catch(unlessMissing);
+  return bytes;
 }

@@ -45,7 +45,7 @@ test('image cleaner: nodes learn all builds that a task has or can get, and are 
     {
       action: 'create',
       kind: 'service_revision',
-      object: makeServiceRevision({ id: 'r', service_id: 's', spec: spec(web('c')) }),
+      object: makeServiceRevision({ id: 'r', service_id: 's', spec_version: { index: 1 }, spec: spec(web('c')) }),
     },
     {
       action: 'create',

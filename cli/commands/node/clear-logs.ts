@@ -1,6 +1,7 @@
 import { CLEAR_LOGS, type ClearedLogs } from '../../../engine/log-files.js';
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
+import { limits } from '../../../lib/limits.js';
 import { NodeEngine } from '../../containers/engine.js';
 import { spotOf } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
@@ -17,6 +18,9 @@ export const addCommand: AddCommand = (command, app) => {
 It empties the files in which the node's engine keeps the output of tasks, also of those that have ended. The tasks keep
 running, and the lines that the node has kept for searches stay. This works on a full disk, and with "self" also while
 the manager on this host is not running.
+
+If the log of a running task has a limit, its newest file stays unless it has more than ${limits.log_part_spared_bytes / 1e6} MB. After a larger one was
+emptied, the engine may show new lines only with --tail or --follow, until the task is replaced.
 
 Example: swarm node clear-logs worker-2 shop_web`,
     )

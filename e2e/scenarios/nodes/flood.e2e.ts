@@ -43,11 +43,20 @@ test('flood: logs have a limit, and a full disk is named with a command that fre
     await untilPrinted(lab, 'h2', await idOf('h2', 'noisy'));
     assert.ok((await disk.free()) > 150 * MIB);
     assert.equal(cluster.service('noisy').spec.task_template.log_driver, null);
+    assert.deepEqual(await logOptionsOf('h2', 'noisy'), { 'max-file': '5', 'max-size': '20m' });
+  });
+
+  await chapter('after that log is cleared, the engine can still read it', async () => {
+    assert.match(await cluster.swarm('node', 'clear-logs', '--force', 'h2'), /reclaimed space: 7\d(\.\d+)?MiB/);
+    const id = await idOf('h2', 'noisy');
+    await lab.must('h2', ['docker', 'exec', id, 'sh', '-c', '(echo; echo later) >/proc/1/fd/1']);
+    const lastLine = (): Promise<string> => lab.must('h2', ['sh', '-c', `docker logs ${id} | tail -1`]);
+    await until('it shows the next line', async () => (await lastLine()) === 'later\n');
     await cluster.swarm('service', 'rm', 'noisy');
     await until('its container has gone', async () => (await cluster.containers('h2', 'noisy')).length === 0);
   });
 
-  const NAMED = /the disk of node h2 is full: .* The largest parts: the log of task big\.1 \(2\d\d MiB\)/;
+  const NAMED = /the disk of node h2 is full.* The largest parts: the log of task big\.1 \(2\d\d MiB\)/;
   await chapter('a service with a larger limit fills it: status, alert and timeline name the task', async () => {
     await disk.addImage('unused:1', 10);
     await create('big', 'h2', '--log-opt', 'max-size=10g', 'busybox', ...FLOOD);
