@@ -1,16 +1,16 @@
 /** Finds the layers of an image that this node's engine has. */
 import type { EngineClient } from '../../engine/client.js';
 import type { InspectedImage } from '../../engine/images/answers.js';
+import type { NamedImage } from '../../engine/images/remove.js';
 import { isBuiltFor } from '../../model/image/built.js';
 import type { ResultOf } from '../../model/volume/calls/calls.js';
+import type { BuiltImages } from '../disk/built-images.js';
 import type { CallHandlers } from './calls.js';
 
-interface ListedImage {
-  Id: string;
-  RepoTags?: string[] | null;
-}
-
-export function layerCalls(engine: Pick<EngineClient, 'find'>): CallHandlers<'image-layers'> {
+export function layerCalls(
+  engine: Pick<EngineClient, 'find'>,
+  builtImages: Pick<BuiltImages, 'asked'>,
+): CallHandlers<'image-layers'> {
   /** By the ids of images, whose layers never change. */
   const known = new Map<string, readonly string[]>();
   const layersOf = async (id: string, signal: AbortSignal): Promise<readonly string[]> => {
@@ -21,7 +21,7 @@ export function layerCalls(engine: Pick<EngineClient, 'find'>): CallHandlers<'im
   };
   return {
     'image-layers': async ({ layers, stacks }, { signal }) => {
-      const images = (await engine.find<ListedImage[]>('/images/json', { signal })) ?? [];
+      const images = (await engine.find<NamedImage[]>('/images/json', { signal })) ?? [];
       const ids = new Set(images.map(({ Id }) => Id));
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
       let best: ResultOf<'image-layers'> = { held: 0, image: '' };
@@ -29,9 +29,12 @@ export function layerCalls(engine: Pick<EngineClient, 'find'>): CallHandlers<'im
         if (stacks && !names?.some((name) => stacks.some((stack) => isBuiltFor(stack, name)))) continue;
         const own = await layersOf(image, signal);
         const differs = layers.findIndex((id, index) => id !== own[index]);
-        if (differs < 0) return { held: layers.length, image };
-        if (differs > best.held) best = { held: differs, image };
+        const held = differs < 0 ? layers.length : differs;
+        if (held > best.held) best = { held, image };
+        if (differs < 0) break;
       }
+      // The manager will leave out these layers, so their image must stay.
+      for (const name of images.find(({ Id }) => Id === best.image)?.RepoTags ?? []) await builtImages.asked(name);
       return best;
     },
   };

@@ -75,7 +75,7 @@ export class NodeTunnels {
       ...this.#sender.calls,
       ...receiverCalls(this.#staging, work.engine, options.clock),
       ...imageCalls(this.#engine.client, options.pullImage),
-      ...layerCalls(this.#engine.client),
+      ...layerCalls(this.#engine.client, builtImages),
       ...this.#backups.calls,
       ...options.calls,
     };

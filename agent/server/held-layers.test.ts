@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import test from 'node:test';
+import { DAY, SimClock } from '../../lib/clock.js';
+import { silentLog } from '../../lib/log.js';
+import { BuiltImages } from '../disk/built-images.js';
+import { FakeImages } from '../testing/fake-images.js';
+import { layerCalls } from './held-layers.js';
+
+const web = (tag: string): string => `swarm.internal/shop/web:${tag}`;
+
+test('held layers: an old build stays while a deploy relies on its layers', async () => {
+  const [clock, engine] = [new SimClock(), new FakeImages()];
+  for (const tag of ['1', '2', '3']) engine.add(tag, [web(tag)], { RootFS: { Layers: ['base', tag] } } as object);
+  const built = new BuiltImages(engine, { clock, log: silentLog });
+  const { signal } = new AbortController();
+  const context = { signal, progress: () => undefined, upload: Readable.from([]), download: () => Promise.resolve() };
+  const clean = () => built.clean(new Set([web('3')]), signal);
+  await clean();
+  await clock.advance(DAY);
+  const answer = await layerCalls(engine, built)['image-layers']({ layers: ['base', '1', 'new'] }, context);
+  assert.deepEqual(answer, { held: 2, image: '1' });
+  await clean();
+  assert.deepEqual(engine.ids, ['1', '3']);
+});
