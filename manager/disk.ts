@@ -17,9 +17,11 @@ export interface ManagerDisk {
   layersFolder: string;
 }
 
+export const layersFolderIn = (dir: string): string => join(dir, 'layers');
+
 /** Sealed LevelDBs in one folder, so that the histories are removed together with the raft log. */
 export const levelDisk = (options: { dir: string; cipher: Cipher; clock: Clock; log: Log }): ManagerDisk => ({
   raftLog: () => new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher }),
   history: (name, onLost) => new SealedDb({ ...options, dir: join(options.dir, name), onLost }),
-  layersFolder: join(options.dir, 'layers'),
+  layersFolder: layersFolderIn(options.dir),
 });

@@ -5,10 +5,11 @@
  * Never: decides when a manager runs, except for the founder's; membership/role-reconciler.ts does.
  */
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { isDiskFull } from '../../lib/disk.js';
-import { hasCode } from '../../lib/errors.js';
+import { hasCode, messageOf } from '../../lib/errors.js';
 import { isOutOfFiles } from '../../lib/system-errors.js';
-import { levelDisk } from '../../manager/disk.js';
+import { layersFolderIn, levelDisk } from '../../manager/disk.js';
 import { Manager } from '../../manager/manager.js';
 import { Admission } from '../../manager/members/admission.js';
 import type { ManagerStart } from '../../manager/options.js';
@@ -111,7 +112,7 @@ export class ManagerHost implements Part {
       if (this.#isLogOld) await this.#removeOldLog();
       await this.#openManager(start);
     } catch (error) {
-      if (isDiskFull(error)) room.ranOut();
+      if (isDiskFull(error)) this.#ranOut();
       this.#isLogOld ||= hasCode(error, 'RAFT_LOG_OLD');
       throw logDamaged(error, identity.current.nodeId, this.#others());
     }
@@ -143,11 +144,20 @@ export class ManagerHost implements Part {
 
   /** Agent and containers continue without space on the disk, or files to open. A manager cannot: it opens again. */
   #failed(error: unknown): void {
-    const { room, onFatal, onHalted } = this.#options;
+    const { onFatal, onHalted } = this.#options;
     if (hasCode(error, 'RAFT_LOG_OLD')) this.#isLogOld = true;
-    else if (isDiskFull(error)) room.ranOut();
+    else if (isDiskFull(error)) this.#ranOut();
     else if (!isOutOfFiles(error)) return onFatal(error);
     onHalted();
+  }
+
+  /** A manager that is closed cannot shrink its cache, which may hold the room that it waits for. */
+  #ranOut(): void {
+    const { stateDir, room, log } = this.#options;
+    room.ranOut();
+    rm(layersFolderIn(raftFolder(stateDir)), { recursive: true, force: true }).catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'cannot remove the cache of layers'),
+    );
   }
 
   async #removeOldLog(): Promise<void> {

@@ -7,6 +7,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 
 const STATE = '/var/lib/swarm';
+const LAYERS = `${STATE}/raft/layers`;
 
 test('full disk: the manager stops with a reason, its tasks run on, and it returns when there is space', async (t) => {
   const cluster = await Cluster.up(t, 3, 2, 2);
@@ -27,12 +28,14 @@ test('full disk: the manager stops with a reason, its tasks run on, and it retur
   );
 
   await chapter('it stops, its daemon does not', async () => {
+    await shell(`mkdir -p ${LAYERS} && touch ${LAYERS}/cached`);
     await shell(`cat /dev/zero > ${STATE}/filler 2>/dev/null || true`);
     await until('its manager has found no room', async () => {
       await cluster.swarm('service', 'update', '--detach', '--label-add', `at=${Date.now()}`, 'web');
       return /Error: the disk is full: free up 100 MB for/.test(await cluster.on('h3', 'info'));
     });
     assert.ok(lab.isRunning('h3', 'swarmd'));
+    await until('its cache of layers has gone', async () => (await lab.exec('h3', ['test', '-e', LAYERS])).code === 1);
     assert.match(
       (await cluster.tryOn('h3', 'node', 'ls')).stderr,
       /manager on this node is not running: the disk is full/,
