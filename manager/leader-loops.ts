@@ -21,6 +21,7 @@ import type { Foundation } from './foundation.js';
 import { ImageCleaner } from './images/cleaner.js';
 import { ImageDistributor } from './images/distributor.js';
 import { imageEngines } from './images/engines.js';
+import { RevisionCopier } from './images/revision-copier.js';
 import type { LayerSupply } from './images/supply.js';
 import type { LoopOptions } from './keyed-loop.js';
 import type { LeaderTerm } from './leadership.js';
@@ -53,12 +54,14 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
   const cpuUse = new CpuUse({ recent: recentUse, view: store.view, dial, clock, log });
+  const engines = imageEngines(supply, (load) => agents.visits.noteLoad(load));
   return [
     recentUse,
     ...decidingLoops({ ...asLeader, answers: recentUse.requests }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
-    new ImageDistributor({ ...asLeader, engines: imageEngines(supply, (load) => agents.visits.noteLoad(load)) }),
+    new ImageDistributor({ ...asLeader, engines }),
+    new RevisionCopier({ ...asLeader, engines, measured: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
