@@ -32,7 +32,10 @@ const KINDS = {
     name: () => 'the logs of containers that are no tasks',
     remedy: () => 'Find those containers with "docker ps --all" on that host, and create them again with a log limit',
   },
-  kept_logs: { name: () => 'kept logs' },
+  kept_logs: {
+    name: () => 'kept logs',
+    remedy: () => 'Use "swarm update --keep-logs-size SIZE" to keep fewer logs on all nodes',
+  },
   unused_images: {
     name: () => 'unused images',
     remedy: (_, node) =>

@@ -4,7 +4,6 @@
  * Owns: the agent, and the managers' notice for this node's administrator.
  * Writes: the managers' addresses and the permission to read, in node.json.
  */
-import { join } from 'node:path';
 import { Agent, type StopReason } from '../../agent/agent.js';
 import { ContentsMeter } from '../../agent/disk/contents-meter.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
@@ -30,6 +29,7 @@ import { logHost } from '../log-host.js';
 import type { RoleReconciler } from '../membership/role-reconciler.js';
 import type { Part } from '../parts.js';
 import type { RemoteReads } from '../remote-reads.js';
+import { logsFolder } from '../state/directory.js';
 import type { NodeFile } from '../state/node-file.js';
 import type { CopyGuard } from './copy-guard.js';
 import type { MemberDependencies } from './dependencies.js';
@@ -141,7 +141,7 @@ export class AgentHost implements Part, AgentOwner {
 function meterOf({ meter, engineAddr, engine: { unit }, stateDir, clock, log }: Options): Meter | undefined {
   if (!meter || engineAddr === undefined) return meter;
   const engine = new EngineClient(engineAddr, { guard: unit?.guard, timeout: limits.engine_act_ms, keepAlive: false });
-  return new ContentsMeter({ meter, engine, keptLogs: join(stateDir, 'logs'), clock, log });
+  return new ContentsMeter({ meter, engine, keptLogs: logsFolder(stateDir), clock, log });
 }
 
 function proxyOf({ proxyDir, identity, engine, commands, clock, random, log }: Options): CreateProxy | undefined {
