@@ -125,7 +125,7 @@ test('stats --since: names the flag that is wrong', async (t) => {
   for (const [args, message] of [
     ['--until 1h', /--until requires --since/],
     ['--since soon', /invalid --since "soon"/],
-    ['--since 1h --until 2h', /a time before --until/],
+    ['--since 1h --until 2h', /--since 1h is later than --until 2h/],
     ['--since 1h a b', /name one service, stack or node/],
     ['--since 1h --node host-1', /--node cannot be used with --since/],
     ['--since 1h --format {{.Name}}', /one of table, json/],
