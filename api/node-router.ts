@@ -39,7 +39,7 @@ interface Options extends EnginesOptions {
 export type LocalAnswer = (target: Target, node?: Pick<Backend, 'engine' | 'nodeStatus'>) => Promise<void>;
 
 /** The only requests of a holder below `admin` whose connections may leave HTTP, after which nothing is checked. */
-const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/port\/\d+)$/;
+const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port\/\d+))$/;
 
 /** `answer` and `upgrade` throw the refusals of roles, CONTAINER_CLOSED, VOLUME_CLOSED, ENGINE_UNREACHABLE, and NOT_FOUND for a node. */
 export class NodeRouter {

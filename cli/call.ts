@@ -16,9 +16,9 @@ import { commandFor, kindOf, outcomeOf, sameSpec, type Change, type Stored } fro
 export interface CallOptions<Response> {
   /** For calls whose answer takes long even on an idle machine. */
   timeoutMs?: Millis;
-  /** Message for the user when the answer takes long. */
+  /** Message for the user when the answer takes long. "": none. */
   notice?: string;
-  /** This request changes nothing, although others of its method do. */
+  /** This request changes nothing, or may be repeated without harm. */
   readsOnly?: boolean;
   /** Returns whether the object is as this request makes it. Default: whether it has the request's specification. */
   isMade?: (now: Response) => boolean;
@@ -73,7 +73,7 @@ async function ask<C extends Client, M extends UnaryMethod<C>>(
   const tell = (): void => {
     // The notice would disturb a question of ssh.
     if (endpoint.isOpening) cancel = systemClock.after(patience.noticeMs, tell);
-    else err(`${notice}\n`);
+    else if (notice !== '') err(`${notice}\n`);
   };
   let cancel = systemClock.after(patience.noticeMs, tell);
   try {

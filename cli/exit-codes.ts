@@ -23,6 +23,6 @@ export const exitCodes = {
 } as const;
 
 export function exitCodeOf(error: unknown): ExitCode {
-  if (hasCode(error, 'CONNECTION_LOST')) return exitCodes.broken;
+  if (hasCode(error, 'CONNECTION_LOST') || hasCode(error, 'RUN_FAILED')) return exitCodes.broken;
   return hasCode(error, 'CANCELLED') ? exitCodes.interrupted : exitCodes.failed;
 }

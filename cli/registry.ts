@@ -58,6 +58,11 @@ export const swarmVerbs: readonly Verb[] = [
     () => import('./commands/container/port-forward.js'),
   ),
   verb(
+    'run',
+    'Run a command in a new task with the settings of a service',
+    () => import('./commands/container/run.js'),
+  ),
+  verb(
     'stats',
     'Display the resource usage of tasks on all nodes, live or as a history',
     () => import('./commands/container/stats.js'),

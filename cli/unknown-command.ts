@@ -16,7 +16,6 @@ export const SAID_HERE: ReadonlyMap<string, string> = new Map([
   ['activate', 'swarm node update --availability active NODE'],
   ['uncordon', 'swarm node update --availability active NODE'],
   ['restart', 'swarm service update --force SERVICE'],
-  ['run', 'swarm service create IMAGE'],
   ['compose', 'swarm stack deploy'],
   ['stack create', 'swarm stack deploy'],
   ['stack update', 'swarm stack deploy'],

@@ -158,6 +158,7 @@ interface Answers {
 
   AddCertificateResponse: { grant: Grant; certificate: Buffer; root: Buffer };
   AddGrantResponse: { grant: Grant; token: string };
+  PrepareRunResponse: { task: Task; read_only: string[]; writers: string[] };
   DeployStackResponse: { revision: StackRevision | null };
   Grants: { grants: Grant[] };
   ListBackupTargetsResponse: { targets: BackupTarget[] };

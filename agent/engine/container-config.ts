@@ -62,6 +62,7 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
     ...(spec.domainname !== '' && { Domainname: spec.domainname }),
     Tty: spec.tty,
     OpenStdin: spec.open_stdin,
+    ...(task.run && { StdinOnce: true }), // the end of the user's input reaches the program
     ExposedPorts: Object.fromEntries(hostPorts.map((port) => [portKey(port), {}])),
     ...(spec.stop_signal !== '' && { StopSignal: spec.stop_signal }),
     // Whole seconds, because the engine supports nothing finer. Rounded up, because the period must not get shorter.

@@ -11,6 +11,16 @@ export const releases = {
     'RESOURCE_EXHAUSTED',
   ),
   DEPLOY_NEEDS_REVISION: row('cannot use {what}, since this deploy can have no revision: {why}', 'FAILED_PRECONDITION'),
+  RUN_CLOSED: row('running a command for service {name} is not allowed: {why}', 'PERMISSION_DENIED'),
+  RUN_WITHOUT_DATA: row(
+    'cannot run a command with the data of service {name}: {why}. Use "--volumes none" to run it without',
+    'FAILED_PRECONDITION',
+  ),
+  RUN_FAILED: row('the command {what}: {why}', 'ABORTED'),
+  RUN_TOO_NEW: row(
+    '"swarm run" needs swarm-ts 0.10 or later on the managers. Use "swarm upgrade", or "swarm exec" in a running task',
+    'UNIMPLEMENTED',
+  ),
   NO_CANARIES: row('{what} has no canaries that wait for a promotion', 'FAILED_PRECONDITION'),
   CANARIES_NOT_UP: row(
     'not all canaries of service {name} serve at present. Use "swarm service ps {name}" to see why, and promote them when they do',

@@ -27,4 +27,10 @@ export const orchestration = {
    * must not move anything.
    */
   rebalance_settling_ms: 30_000,
+  /** Milliseconds after which the leader ends a `swarm run` whose command is silent. A short outage must not end a script. */
+  run_lease_ms: 60_000,
+  /** Milliseconds between two signs of life of that command. Each is an entry in the log. */
+  run_renewal_ms: 10_000,
+  /** Tasks of `swarm run` for one service at a time. They reserve nothing, so a script in a loop could fill the nodes. */
+  runs_per_service_max: 50,
 } as const;

@@ -15,6 +15,8 @@ export function confinementOf(view: StoreView, holder: Holder | undefined): Conf
 }
 
 export function confined(view: StoreView, change: StoreChange, holder: Holder): StoreChange {
+  if (change.kind === 'task' && change.action === 'create')
+    return { ...change, object: { ...change.object, confinement: confinementOf(view, holder) } };
   if (change.kind !== 'service' || change.action === 'remove') return change;
   return { ...change, object: { ...change.object, confinement: confinementOf(view, holder) } };
 }

@@ -18,6 +18,7 @@ import { resolveConfig, resolveSecret, resolveService } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { confined } from './confined.js';
 import { OwnStacks, type Named } from './own-stacks.js';
+import { resolveOrigin } from '../runs/origin.js';
 
 /** Returns the same store, which refuses all changes but those of the holder's stacks, and confines their services. */
 export function limitedTo(holder: Holder, store: Store): Store {
@@ -38,6 +39,7 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { nam
   const { action, kind, object } = change;
   if (kind === 'service_revision') return; // it is only written together with its service
   if (kind === 'stack_revision') return checkRevision(own, view, object, action);
+  if (kind === 'task' && object.run) return own.checkTask(object);
   if (kind !== 'service' && kind !== 'secret' && kind !== 'config' && kind !== 'network')
     throw swarmError('ACCESS_REFUSED', { what: `a change of a ${kind}`, needed: 'admin', name, role });
   const before: Named | undefined = view[`${kind}s`].get(object.id)?.spec;
@@ -70,6 +72,11 @@ type Check<Name extends keyof ClusterApi> = ClusterApi[Name] extends (request: i
 /** All that such a call does is to write. */
 const byItsWrites = (): void => undefined;
 
+function ofOwnRun({ id }: { id: string }, own: OwnStacks, view: StoreView): void {
+  const task = view.tasks.get(id);
+  if (task) own.checkOwn('service', { name: task.service_name, labels: task.service_labels });
+}
+
 const asStored = (view: StoreView, input: Parameters<typeof readSpec>[0]) => withStoredIds(view, readSpec(input));
 
 /**
@@ -85,6 +92,9 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name>
   removeService: byItsWrites,
   promote: byItsWrites,
   setStopped: ({ refs }, own, view) => refs.forEach((ref) => own.checkOwn('service', resolveService(view, ref).spec)),
+  prepareRun: ({ ref }, own, view) => own.checkOwn('service', resolveOrigin(view, ref).service.spec),
+  followRun: ofOwnRun,
+  endRun: ofOwnRun,
   deployStack: ({ stack, services }, own, view) => {
     own.checkStack(stack);
     for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));

@@ -49,6 +49,10 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
     return { revisions: revisions.map((one) => (own.owns(one.spec) ? one : { ...one, spec: hide(one.spec) })) };
   },
 
+  prepareRun: asItIs,
+  followRun: task,
+  endRun: asItIs,
+
   listStackRevisions: ({ revisions }, own, view) => {
     const hide = hiderOn(view);
     return { revisions: revisions.map((one) => stackRevision(one, own, hide)) };

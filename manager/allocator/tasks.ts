@@ -36,7 +36,7 @@ export function allocated(
     task: message === '' ? undefined : told(task, message),
     awaited: [task.service_id, ...awaited],
   });
-  if (!service) return waits([]);
+  if (!service && !task.run) return waits([]);
   const wanted = attachmentsOf(task, draft);
   for (const { target } of wanted) {
     const network = view.networks.get(target);
@@ -44,8 +44,8 @@ export function allocated(
     if (!isUsable(network))
       return waits([addressesIn(network)], network.state ? `network ${network.spec.name}: ${network.state.err}` : '');
   }
-  const { isReady, shortage } = endpointOf(service);
-  if (!isReady) return waits([], shortage);
+  const endpoint = service && endpointOf(service);
+  if (endpoint && !endpoint.isReady) return waits([], endpoint.shortage);
   const taken = draft.take(wanted.map(({ target }) => target));
   if ('exhausted' in taken) {
     const { of, message } = draft.shortageIn(must(view.networks.get(taken.exhausted), 'a network'));

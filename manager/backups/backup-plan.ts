@@ -77,7 +77,7 @@ function passOf(view: StoreView, volume: Volume, policy: BackupPolicy): BackupPl
 function containerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): string {
   const closed = whyVolumeClosed(view, volume.name);
   if (closed) throw impossible(volume, `its backup runs commands in a container, but ${closed}`);
-  const task = tasksOn(view, volume).find((each) => each.service_name === service && serves(each, view));
+  const task = tasksOn(view, volume).find((each) => each.service_name === service && !each.run && serves(each, view));
   const id = task?.status.container_status?.container_id;
   if (id) return id;
   if (view.services.byName(service)?.stopped)

@@ -72,6 +72,6 @@ function stopsService(view: StoreView, service: string): boolean {
 function awaitsStart(view: StoreView, volume: Volume, { service, method, before, after }: BackupPolicy): boolean {
   if (method !== 'dump' && before.length + after.length === 0) return false;
   if (view.services.byName(service)?.stopped) return true;
-  const tasks = [...view.tasks.byVolume(volume.name)].filter((task) => task.service_name === service);
+  const tasks = [...view.tasks.byVolume(volume.name)].filter((task) => task.service_name === service && !task.run);
   return endedWithService(tasks.findLast((task) => task.running_since !== '' || hasEnded(task)));
 }

@@ -54,6 +54,7 @@ import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
 import { SilenceApi } from './silences.js';
 import { StackApi } from './stacks.js';
+import { prepareRun, endRun, followRun } from './runs.js';
 import { setStopped } from './stop-start.js';
 import { TaskApi } from './tasks.js';
 import { revisionNeeds } from '../revisions/needs.js';
@@ -177,6 +178,10 @@ function handlers(options: Options): Handlers {
     setStopped: (request) => setStopped(options, request),
     getRevisionNeeds: () => revisionNeeds(store.view),
     listServiceRevisions: ({ ref }) => ({ revisions: services.revisions(ref) }),
+
+    prepareRun: (request) => prepareRun(options, request),
+    followRun: (request, { signal }) => followRun(options, request, signal),
+    endRun: ({ id }) => endRun(options, id),
 
     listStackRevisions: (request) => ({ revisions: stacks.revisions(request) }),
     deployStack: async (request, { author, caller }) => ({

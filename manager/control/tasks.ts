@@ -63,7 +63,10 @@ export class TaskApi {
     const found = filterTasks(candidates(view, filters.service?.values, filters.node?.values), { filters });
     const isAsked = (task: Task): boolean =>
       upToDate?.values.some((value) => ['true', '1'].includes(value) === isUpToDate(task, view)) ?? true;
-    return mapLazily(found.filter(isAsked), shownTask);
+    return mapLazily(
+      found.filter((task) => !task.run && isAsked(task)),
+      shownTask,
+    );
   }
 }
 

@@ -181,6 +181,7 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
     case 'service':
       return isMeant(object.id) && isIn(stack, object.spec.labels) ? { action, service: object } : undefined;
     case 'task':
+      if (object.run) return undefined; // readers look for the service of each task
       return isMeant(object.service_id) && isIn(stack, object.service_labels) ? { action, task: object } : undefined;
     case 'node':
       return { action, node: object };

@@ -24,7 +24,7 @@ export function outcomeOf(event: StoreEvent): Outcome | undefined {
   if (event.action === 'remove') return undefined;
   if (event.kind === 'stack_revision') return ofDeploy(event.action === 'update' ? event.old : undefined, event.object);
   if (event.action === 'create') return undefined;
-  if (event.kind === 'task') return ofTask(event.old, event.object);
+  if (event.kind === 'task') return event.object.run ? undefined : ofTask(event.old, event.object);
   if (event.kind === 'service') return ofUpdate(event.old, event.object);
   if (event.kind === 'volume') return ofBackup(event.old, event.object);
   return event.kind === 'backup_target' ? ofManagersBackup(event.old, event.object) : undefined;

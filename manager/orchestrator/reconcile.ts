@@ -40,7 +40,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   endTasksOfLeftNodes(plan, view.tasks.byService(serviceId));
   if (plan.changes.length > 0) return plan;
   if (!service) {
-    removeAll(plan, view.tasks.byService(serviceId));
+    if (!view.tasks.get(serviceId)?.run) removeAll(plan, view.tasks.byService(serviceId)); // see manager/runs
     return plan;
   }
   if (noteZoneWarning(plan, service, zoneWarning)) return plan;

@@ -19,7 +19,7 @@ export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
   const isAboutToStart = (task: Task): boolean =>
     isWanted(task) && isAtLeast(task.status.state, 'assigned') && !isAtLeast(task.status.state, 'running');
   const tasks = [...view.tasks.values()]
-    .filter((task) => isAboutToStart(task) && volumesUsedBy(task, view).length > 0)
+    .filter((task) => isAboutToStart(task) && (task.run !== null || volumesUsedBy(task, view).length > 0))
     .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } }));
   return [...volumes, ...tasks];
 }

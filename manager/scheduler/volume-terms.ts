@@ -27,6 +27,7 @@ import {
   awaitsFreeNode,
   awaitsRelease,
   awaitsReunion,
+  awaitsRun,
   awaitsVolume,
   whereIs,
 } from '../volumes/waits.js';
@@ -144,6 +145,8 @@ export class VolumeTerms {
 
   /** Returns what the node must find in the task's volumes, or put there. `writes`: those of the assignment. */
   expectedOn(nodeId: string, writes: readonly VolumeWrite[]): Pick<Task, 'expected_volumes' | 'volume_marks'> {
+    const { run, expected_volumes, volume_marks } = this.#task;
+    if (run) return { expected_volumes, volume_marks };
     const here = this.#bonds.flatMap((bond) => {
       const volume = writes.find(({ from }) => from === bond.volume)?.to;
       return volume?.node_id === nodeId ? [{ ...bond, volume }] : [];
@@ -164,7 +167,7 @@ export class VolumeTerms {
 
   #delay(needs: readonly Need[]): Delay | undefined {
     // Only the service tells which records bind the task. The orchestrator is about to remove it.
-    if (!this.#service && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
+    if (!this.#service && !this.#task.run && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
       return quiet('its service was removed');
     const doubted = needs.flatMap(
       ({ volume, isStrict }) => (volume && awaitsCertainty(this.#view, volume, isStrict)) ?? [],
@@ -176,6 +179,12 @@ export class VolumeTerms {
       isRelocating(volume) && (!home || volume.missing !== 'present');
     const blocked = this.awaitedHold ?? this.#bonds.find(isFilled)?.volume;
     if (blocked) return { text: `it is ${awaitsRelease(blocked).err}`, error: awaitsRelease(blocked) };
+    const taken = this.#bonds.find(({ volume, name }) =>
+      tasksOn(this.#view, volume).some(
+        (other) => other.run?.exclusive && isAlive(other, this.#view) && bothWrite(other, this.#task, name),
+      ),
+    );
+    if (taken) return { text: `it is ${awaitsRun(taken.volume).err}`, error: awaitsRun(taken.volume) };
     const busy = this.#bonds.find((bond) => tasksOn(this.#view, bond.volume).some((old) => this.#follows(old, bond)));
     return busy && quiet(`an earlier task still writes to volume ${busy.name}, and is being stopped`);
   }
@@ -221,6 +230,7 @@ export class VolumeTerms {
     const stays = (other: Task): boolean =>
       other.service_id !== this.#task.service_id &&
       other.job_iteration === null &&
+      !other.run &&
       isWanted(other) &&
       isAlive(other, this.#view);
     // Another service that works on the true copy must find it there again after a restart.

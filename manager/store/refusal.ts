@@ -8,6 +8,7 @@ import { danglingReference, extensionsOf, ingressOf, userOf, type Lookup, type R
 import { routeConflict, type RouteLookup } from './routes.js';
 import type { LoggedChange } from './transaction.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
+import { sourceOf } from '../../model/task/run.js';
 
 /** Returns why the changes may not be applied to what is stored, or undefined. */
 export function refusalOf(changes: readonly LoggedChange[], view: StoreView): SwarmError | undefined {
@@ -55,8 +56,8 @@ class Overlay implements Lookup, RouteLookup {
     const stored = tableOf(this.#view, kind).get(id);
     if (action === 'create') {
       if (stored) return swarmError('NAME_CONFLICT', { kind, name: id });
-      if (kind === 'task' && !this.has('service', object.service_id)) {
-        return swarmError('NOT_FOUND', { kind: 'service', ref: object.service_id });
+      if (kind === 'task' && !this.has('service', sourceOf(object))) {
+        return swarmError('NOT_FOUND', { kind: 'service', ref: sourceOf(object) });
       }
       if (kind === 'task' && change.isAbridged) return this.#refusalOfSpec(object.service_id, expectedVersion);
     } else if (stored?.version.index !== expectedVersion) {

@@ -245,6 +245,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     confinement: task.confinement,
     canary: task.canary,
     route_ports: task.route_ports,
+    run: task.run,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset
   } satisfies Record<Exclude<keyof Task, Origin | 'version'>, unknown>;
 }

@@ -95,7 +95,8 @@ function noteOf(view: StoreView, { action, container_id: id, attributes, time }:
   const { user: author = '', task: name = '', node = '', command } = attributes;
   const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
   return {
-    type: 'task.visited',
+    // A run has entries of its own, and its command attaches before the start.
+    type: task?.run && task.desired_state === 'ready' ? 'touched' : 'task.visited',
     ...(task ? aboutTask(view, task) : { subject: { kind: 'task', name }, node }),
     time,
     author,

@@ -9,6 +9,7 @@ import { containerName, mayName, taskName } from '../../model/task/name.js';
 import { EXEC_LABEL, isExecOff } from '../../model/labels.js';
 import { nodeName, resolveNode, resolveService } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
+import { sourceOf } from '../../model/task/run.js';
 
 /** A shorter beginning of an id could also mean another container on the user's host. */
 const ID_DIGITS_MIN = 12;
@@ -91,7 +92,7 @@ function isMeant(view: StoreView, task: Task, ref: string): boolean {
 
 /** Returns a name such as "web.2". For a global service, the node's name replaces the number. */
 function shownName(view: StoreView, task: Task): string {
-  const node = task.slot > 0 ? undefined : view.nodes.get(task.node_id);
+  const node = task.slot > 0 || task.run ? undefined : view.nodes.get(task.node_id);
   return node ? `${task.service_name}.${nodeName(node)}` : taskName(task);
 }
 
@@ -110,8 +111,9 @@ function containerOf(view: StoreView, task: Task): TaskContainer {
   };
 }
 
-function whyClosed(view: StoreView, task: Task): string | undefined {
-  const labels = view.services.get(task.service_id)?.spec.labels ?? task.service_labels;
+/** Returns why nobody may work in the task's container. */
+export function whyClosed(view: StoreView, task: Task): string | undefined {
+  const labels = view.services.get(sourceOf(task))?.spec.labels ?? task.service_labels;
   return (
     whyAllClosed(view) ?? (isExecOff(labels) ? `the label ${EXEC_LABEL}=off of its service forbids it` : undefined)
   );

@@ -81,6 +81,10 @@ export const writesTo = (task: Mounter, name: string): boolean =>
     ({ type, source, read_only }) => type === 'volume' && !read_only && lastingName(source, task) === name,
   );
 
+/** A backup need not end a console that only reads. */
+export const staysDuringHold = (task: Task, volume: Volume): boolean =>
+  task.run !== null && !isRelocating(volume) && !writesTo(task, volume.name);
+
 /** Whether both tasks write to the volume, so that they must not run on one copy at the same time. */
 export const bothWrite = (a: Mounter, b: Mounter, name: string): boolean => writesTo(a, name) && writesTo(b, name);
 

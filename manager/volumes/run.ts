@@ -19,6 +19,7 @@ import { waitsUntil } from '../orchestrator/wait.js';
 import type { Store, StoreView } from '../store/types.js';
 import { tasksOn } from './find.js';
 import { ended, markOf, released, sharingOperation, updated } from './operation.js';
+import { staysDuringHold } from './needs.js';
 
 export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
 
@@ -163,7 +164,9 @@ export class Run {
 
   /** Tasks of a node that is down report no end. */
   #users(): Task[] {
-    return this.volumes.flatMap((volume) => tasksOn(this.view, volume)).filter((task) => !isLost(task, this.view));
+    return this.volumes
+      .flatMap((volume) => tasksOn(this.view, volume).filter((task) => !staysDuringHold(task, volume)))
+      .filter((task) => !isLost(task, this.view));
   }
 
   #limitHold(since: Millis, max: Millis): void {

@@ -27,7 +27,12 @@ export const awaitsRelease = (volume: Volume): TaskError => ({
   reason_code: 'volume_held',
 });
 
-export const leftCopy = ({ name }: Volume): TaskError => ({
+export const awaitsRun = ({ name }: Volume): TaskError => ({
+  err: `waiting for the end of a "swarm run" that writes to volume ${name}`,
+  reason_code: 'volume_held',
+});
+
+export const leftCopy = ({ name }: Pick<Volume, 'name'>): TaskError => ({
   err: `its copy of volume ${name} is not the true one any more`,
   reason_code: 'volume_replaced',
 });

@@ -30,6 +30,10 @@ export const CLUSTER_CALLS = {
   getRevisionNeeds: 'view',
   listServiceRevisions: 'view',
 
+  prepareRun: 'deploy',
+  followRun: 'deploy',
+  endRun: 'deploy',
+
   listStackRevisions: 'view',
   deployStack: 'deploy',
 
@@ -176,6 +180,8 @@ export const DOCKER_REQUESTS = {
   'GET /containers/{task}/json': 'deploy',
   'GET /containers/{task}/top': 'deploy',
   'POST /containers/{task}/port/{port}': 'deploy',
+  'POST /containers/{task}/attach': 'deploy',
+  'POST /containers/{task}/resize': 'deploy',
   'POST /containers/{task}/exec': 'deploy',
   'POST /exec/{exec}/start': 'deploy',
   'POST /exec/{exec}/resize': 'deploy',

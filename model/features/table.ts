@@ -54,6 +54,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the timeout of a route', level: 9, marks: ['Route.idle_timeout'] },
   { name: 'the settings for kept logs', level: 9, marks: ['ClusterSpec.log_retention', 'ServiceSpec.keep_logs_off'] },
   { name: 'the request log of a route', level: 9, marks: ['Route.log_requests'] },
+  { name: 'swarm run', level: 9, marks: ['Task.run'] },
   { name: '--rollback-within', level: 9, marks: ['DeployStackRequest.rollback_within'] },
   {
     name: 'the names and faults of releases',

@@ -18,7 +18,9 @@ export const isExcused = ({ spec, status, manager_status }: Node): boolean =>
   manager_status === null && (status.has_left || spec.availability === 'drain');
 
 export const tasksLostWith = (node: Node, facts: Facts): Task[] =>
-  [...facts.view.tasks.byNode(node.id)].filter((task) => task.service_id !== '' && wasLostWith(task, facts));
+  [...facts.view.tasks.byNode(node.id)].filter(
+    (task) => task.service_id !== '' && !task.run && wasLostWith(task, facts),
+  );
 
 export function nodeDown(node: Node, facts: Facts): Finding | undefined {
   const { state, message, down_since } = node.status;

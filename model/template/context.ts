@@ -2,6 +2,7 @@ import { SwarmError } from '../../lib/errors.js';
 import { containerName } from '../task/name.js';
 import { expandTemplate, type TemplateContext } from './template.js';
 import type { Node, Task } from '../../proto/types.js';
+import { sourceOf } from '../task/run.js';
 
 /** The task's node, as the engine there describes it. */
 export interface TemplateNode {
@@ -13,11 +14,11 @@ export interface TemplateNode {
 
 /** Returns the values that the templates of a task may use. */
 export function templateContext(
-  task: Pick<Task, 'id' | 'node_id' | 'slot' | `service_${'id' | 'name' | 'labels'}`>,
+  task: Pick<Task, 'id' | 'node_id' | 'slot' | `service_${'id' | 'name' | 'labels'}`> & Partial<Pick<Task, 'run'>>,
   { id, hostname, architecture, os }: TemplateNode,
 ): TemplateContext {
   return {
-    Service: { ID: task.service_id, Name: task.service_name, Labels: task.service_labels },
+    Service: { ID: sourceOf(task), Name: task.service_name, Labels: task.service_labels },
     Node: { ID: id, Hostname: hostname, Platform: { Architecture: architecture, OS: os } },
     Task: { ID: task.id, Name: containerName(task), Slot: task.slot === 0 ? id : String(task.slot) },
   };

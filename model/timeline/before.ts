@@ -66,6 +66,7 @@ export const CAUSES: readonly EntryType[] = [
   'cluster.rotated',
   'cluster.recovered',
   'task.visited',
+  'run.started',
 ];
 
 const OF_A_RELATION_MAX = 3;

@@ -13,6 +13,7 @@ const OTHERS: ReadonlyMap<string, Kind> = new Map([
   ['cluster.outage', 'nodes'],
   ['task', 'tasks'],
   ['job', 'tasks'],
+  ['run', 'tasks'],
   ['incident', 'alerts'],
   ['silence', 'alerts'],
   ['alert', 'alerts'],

@@ -84,6 +84,8 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
       : `${name(e)} was killed${onNode(e)}: its host or engine has stopped`,
   'task.last_lines': (e) => `the last lines of ${name(e)}${onNode(e)}`,
   'task.visited': visited,
+  'run.started': runStarted,
+  'run.ended': runEnded,
   'image.sent': imageSent,
   'job.started': (e) => `${did(e, 'started', `job ${name(e)}`)}${times(e)}`,
   'job.completed': (e) =>
@@ -243,6 +245,17 @@ function visited(e: TimelineEntry): string {
   const command = fact(e, 'command');
   const verb = VISITS[fact(e, 'action')] ?? 'worked in';
   return `${e.author || 'somebody'} ${verb} ${name(e)}${onNode(e)}${times(e)}${command && `: ${command}`}`;
+}
+
+function runStarted(e: TimelineEntry): string {
+  const command = fact(e, 'command');
+  return `${e.author || 'somebody'} started ${name(e)}${onNode(e)}${command && `: ${command}`}`;
+}
+
+function runEnded(e: TimelineEntry): string {
+  const reason = fact(e, 'reason');
+  const how = reason ? `was stopped: ${reason}` : `ended with exit code ${fact(e, 'exit_code') || 0}`;
+  return `${name(e)}${onNode(e)} ${how}`;
 }
 
 function operation(e: TimelineEntry): string {

@@ -74,6 +74,8 @@ type Change =
   | 'grant.created' // role, stacks, credential
   | 'grant.used' // role, stacks
   | 'grant.removed' // credential: link, sign_in or certificate
+  | 'run.started' // of `swarm run`. command
+  | 'run.ended' // exit_code; reason: why it was stopped
   | 'alert.sent' // a note
   | 'image.sent' // a note, about the entry's node. others: more names in the same archive
   | 'task.visited'; // a note. action: as in engine/audited-calls.ts; command

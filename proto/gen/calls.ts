@@ -17,6 +17,9 @@ export interface ControlCalls {
   SetStopped: { request: import("./swarm/v1/SetStoppedRequest.js").SetStoppedRequest; answer: import("./swarm/v1/SetStoppedResponse.js").SetStoppedResponse; answerName: "SetStoppedResponse"; isStream: false };
   GetRevisionNeeds: { request: import("./swarm/v1/GetRevisionNeedsRequest.js").GetRevisionNeedsRequest; answer: import("./swarm/v1/RevisionNeeds.js").RevisionNeeds; answerName: "RevisionNeeds"; isStream: false };
   ListServiceRevisions: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/ListServiceRevisionsResponse.js").ListServiceRevisionsResponse; answerName: "ListServiceRevisionsResponse"; isStream: false };
+  PrepareRun: { request: import("./swarm/v1/PrepareRunRequest.js").PrepareRunRequest; answer: import("./swarm/v1/PrepareRunResponse.js").PrepareRunResponse; answerName: "PrepareRunResponse"; isStream: false };
+  FollowRun: { request: import("./swarm/v1/FollowRunRequest.js").FollowRunRequest; answer: import("./swarm/v1/Task.js").Task; answerName: "Task"; isStream: false };
+  EndRun: { request: import("./swarm/v1/EndRunRequest.js").EndRunRequest; answer: import("./swarm/v1/EndRunResponse.js").EndRunResponse; answerName: "EndRunResponse"; isStream: false };
   ListStackRevisions: { request: import("./swarm/v1/ListStackRevisionsRequest.js").ListStackRevisionsRequest; answer: import("./swarm/v1/ListStackRevisionsResponse.js").ListStackRevisionsResponse; answerName: "ListStackRevisionsResponse"; isStream: false };
   DeployStack: { request: import("./swarm/v1/DeployStackRequest.js").DeployStackRequest; answer: import("./swarm/v1/DeployStackResponse.js").DeployStackResponse; answerName: "DeployStackResponse"; isStream: false };
   ListTasks: { request: import("./swarm/v1/ListRequest.js").ListRequest; answer: import("./swarm/v1/ListTasksResponse.js").ListTasksResponse; answerName: "ListTasksResponse"; isStream: false };

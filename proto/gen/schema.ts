@@ -729,6 +729,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "uint32",
          "id": 32
+        },
+        "run": {
+         "type": "Run",
+         "id": 35
         }
        },
        "nested": {
@@ -749,6 +753,26 @@ export const schema: object = {
           "remove": 800,
           "orphaned": 832
          }
+        }
+       }
+      },
+      "Run": {
+       "fields": {
+        "service_id": {
+         "type": "string",
+         "id": 1
+        },
+        "renewed_at": {
+         "type": "string",
+         "id": 2
+        },
+        "exclusive": {
+         "type": "bool",
+         "id": 3
+        },
+        "end_reason": {
+         "type": "string",
+         "id": 4
         }
        }
       },
@@ -4441,6 +4465,99 @@ export const schema: object = {
         }
        }
       },
+      "PrepareRunRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "args": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "entrypoint": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "env": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "user": {
+         "type": "string",
+         "id": 5
+        },
+        "dir": {
+         "type": "string",
+         "id": 6
+        },
+        "tty": {
+         "type": "bool",
+         "id": 7
+        },
+        "volumes": {
+         "type": "Volumes",
+         "id": 8
+        }
+       },
+       "nested": {
+        "Volumes": {
+         "values": {
+          "volumes_auto": 0,
+          "volumes_write": 1,
+          "volumes_none": 2
+         }
+        }
+       }
+      },
+      "PrepareRunResponse": {
+       "fields": {
+        "task": {
+         "type": "Task",
+         "id": 1
+        },
+        "read_only": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "writers": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "FollowRunRequest": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "seen": {
+         "type": "uint64",
+         "id": 2
+        },
+        "start": {
+         "type": "bool",
+         "id": 3
+        }
+       }
+      },
+      "EndRunRequest": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "EndRunResponse": {
+       "fields": {}
+      },
       "Grant": {
        "fields": {
         "id": {
@@ -6048,6 +6165,18 @@ export const schema: object = {
         "ListServiceRevisions": {
          "requestType": "GetRequest",
          "responseType": "ListServiceRevisionsResponse"
+        },
+        "PrepareRun": {
+         "requestType": "PrepareRunRequest",
+         "responseType": "PrepareRunResponse"
+        },
+        "FollowRun": {
+         "requestType": "FollowRunRequest",
+         "responseType": "Task"
+        },
+        "EndRun": {
+         "requestType": "EndRunRequest",
+         "responseType": "EndRunResponse"
         },
         "ListStackRevisions": {
          "requestType": "ListStackRevisionsRequest",

@@ -1,5 +1,6 @@
 /** `x-pre-deploy` is short for a job with the settings of its service, and a `depends_on` that waits for the job. */
 import { EXEC_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
+import { companionTemplate } from '../../model/service/companion.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Project } from '../project.js';
 
@@ -24,23 +25,13 @@ const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_L
 export function withPreDeploy(service: ServiceSpecInput, command: string[]): ServiceSpecInput[] {
   const { name = '', labels = {} } = service;
   const depends_on = (service.depends_on ?? []).filter((dependency) => dependency.service !== preDeployName(name));
-  const { container_spec, resources, placement, log_driver = null, networks = [] } = service.task_template ?? {};
   const shared = Object.entries(labels).filter(([key]) => SHARED_LABELS.includes(key));
   const job = {
     name: preDeployName(name),
     labels: { ...Object.fromEntries(shared), [PRE_DEPLOY_LABEL]: name },
     mode: { replicated_job: {} },
     depends_on,
-    task_template: {
-      container_spec: { ...container_spec, args: command, healthcheck: { test: ['NONE'] } },
-      // The old tasks still hold their reservations, so a full cluster would have no room for the job.
-      resources: { ...resources, reservations: null },
-      restart_policy: { condition: 'none' },
-      placement: { constraints: placement?.constraints ?? [], platforms: placement?.platforms ?? [] },
-      log_driver,
-      // With the aliases, it would get connections that are meant for the service.
-      networks: networks.map((network) => ({ ...network, aliases: [] })),
-    },
+    task_template: companionTemplate(service.task_template ?? {}, command),
   } satisfies ServiceSpecInput;
   return [
     { ...service, depends_on: [...depends_on, { service: job.name, condition: 'completed', required: true }] },

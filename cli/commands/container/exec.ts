@@ -105,7 +105,7 @@ async function execute(session: Session, words: readonly string[], options: Opti
   return programCode(await exitCodeOf(place, engine.get<ExecState>(place, `/exec/${id}/json`)));
 }
 
-function environmentOf({ io }: App, { env = [], envFile = [] }: Options): string[] {
+export function environmentOf({ io }: App, { env = [], envFile = [] }: Pick<Options, 'env' | 'envFile'>): string[] {
   const fromFiles = envFile.flatMap((path) => readEnvFile(path, io.readFile(path), io.env));
   return addEnv('--env', fromFiles, env, io.env);
 }

@@ -80,7 +80,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
   await t.test('deploy works in its own stacks', async () => {
     await ci.does('swarm stack deploy -c stack.yml shop');
     await ci.does('docker stack deploy --detach=false -c stack.yml blog');
-    for (const line of ['swarm exec shop_web', 'docker exec blog_web.1'])
+    for (const line of ['swarm exec shop_web', 'swarm run shop_web', 'docker exec blog_web.1'])
       assert.equal(await ci.does(`${line} cat /run/secrets/key`), 'the key');
     assert.match(await ci.does('swarm top shop_web'), /sleep 100000/);
     assert.match(await ci.does('swarm service inspect shop_web'), /KEY=hunter2/);
@@ -97,6 +97,7 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await ci.isRefused('docker stack deploy -c root.yml blog', /blog_web: it mounts \/ of its node/);
     for (const line of ['swarm stack deploy -c stack.yml bank', 'swarm stack rm bank', 'swarm exec bank_web id'])
       await ci.isRefused(line, /ci may change only the stacks shop, blog/);
+    await ci.isRefused('swarm run bank_web id', /ci may change only/);
     await ci.isRefused('docker exec bank_web.1 id', /ci may change only/);
     for (const line of [
       'swarm exec --privileged shop_web id',

@@ -67,7 +67,7 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
       mac: macOf(plain[0] ?? ''),
       aliases: [],
       serving,
-      lasting_names: isOfMesh ? [] : lastingNames(task, network_id, node),
+      lasting_names: isOfMesh || task.run ? [] : lastingNames(task, network_id, node),
     };
     const own = serving === servesHere ? value : { ...value, serving: servesHere };
     const isLocal = isOfMesh && !isAtLeast(task.status.state, 'running');
@@ -76,8 +76,8 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
 }
 
 /** Whether the task can get new connections, by its last known status: it runs, is healthy, ready and wanted. */
-export const isWilling = ({ status, desired_state }: Task): boolean =>
-  runsReady({ status }) && !status.withdrawn && desired_state === 'running';
+export const isWilling = ({ status, desired_state, run }: Task): boolean =>
+  !run && runsReady({ status }) && !status.withdrawn && desired_state === 'running';
 
 /**
  * Whether all nodes send new connections to the task. Its node must be up, and must have reported the task since it was

@@ -17,6 +17,7 @@ import { ofNetwork, ofPayload } from './resources.js';
 import { ofDeploy, ofService, ofTask } from './services.js';
 import type { Context, Told } from './told.js';
 import { ofBackupTarget, ofVolume } from './volumes.js';
+import { ofRun } from './runs.js';
 
 interface Moment {
   /** The store right after the commit. */
@@ -45,7 +46,7 @@ export function entriesOf({ events, origin, notes = [] }: Commit, { view, positi
 function toldBy(event: StoreEvent, context: Context): Told[] {
   switch (event.kind) {
     case 'task':
-      return ofTask(event, context);
+      return event.object.run ? ofRun(event, context) : ofTask(event, context);
     case 'service':
       return ofService(event, context);
     case 'stack_revision':

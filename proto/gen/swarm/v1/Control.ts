@@ -23,10 +23,13 @@ import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, 
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from '../../swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from '../../swarm/v1/DeployStackResponse.js';
 import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as _swarm_v1_DrainPreview } from '../../swarm/v1/DrainPreview.js';
+import type { EndRunRequestInput as _swarm_v1_EndRunRequestInput, EndRunRequest as _swarm_v1_EndRunRequest } from '../../swarm/v1/EndRunRequest.js';
+import type { EndRunResponseInput as _swarm_v1_EndRunResponseInput, EndRunResponse as _swarm_v1_EndRunResponse } from '../../swarm/v1/EndRunResponse.js';
 import type { EndSilenceRequestInput as _swarm_v1_EndSilenceRequestInput, EndSilenceRequest as _swarm_v1_EndSilenceRequest } from '../../swarm/v1/EndSilenceRequest.js';
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from '../../swarm/v1/ExplainTaskResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from '../../swarm/v1/FindListenersResponse.js';
+import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from '../../swarm/v1/FollowRunRequest.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from '../../swarm/v1/GetClusterRequest.js';
 import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from '../../swarm/v1/GetHealthRequest.js';
 import type { GetNetworkResponseInput as _swarm_v1_GetNetworkResponseInput, GetNetworkResponse as _swarm_v1_GetNetworkResponse } from '../../swarm/v1/GetNetworkResponse.js';
@@ -71,6 +74,8 @@ import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVo
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
 import type { NodeInput as _swarm_v1_NodeInput, Node as _swarm_v1_Node } from '../../swarm/v1/Node.js';
 import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from '../../swarm/v1/NoteVolumeCopyResponse.js';
+import type { PrepareRunRequestInput as _swarm_v1_PrepareRunRequestInput, PrepareRunRequest as _swarm_v1_PrepareRunRequest } from '../../swarm/v1/PrepareRunRequest.js';
+import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, PrepareRunResponse as _swarm_v1_PrepareRunResponse } from '../../swarm/v1/PrepareRunResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from '../../swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from '../../swarm/v1/PreviewResponse.js';
 import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from '../../swarm/v1/PromoteRequest.js';
@@ -235,6 +240,15 @@ export interface ControlClient extends grpc.Client {
   deployStack(argument: _swarm_v1_DeployStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
   deployStack(argument: _swarm_v1_DeployStackRequestInput, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
   
+  EndRun(argument: _swarm_v1_EndRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  EndRun(argument: _swarm_v1_EndRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  EndRun(argument: _swarm_v1_EndRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  EndRun(argument: _swarm_v1_EndRunRequestInput, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  endRun(argument: _swarm_v1_EndRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  endRun(argument: _swarm_v1_EndRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  endRun(argument: _swarm_v1_EndRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  endRun(argument: _swarm_v1_EndRunRequestInput, callback: grpc.requestCallback<_swarm_v1_EndRunResponse>): grpc.ClientUnaryCall;
+  
   EndSilence(argument: _swarm_v1_EndSilenceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
   EndSilence(argument: _swarm_v1_EndSilenceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
   EndSilence(argument: _swarm_v1_EndSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
@@ -261,6 +275,15 @@ export interface ControlClient extends grpc.Client {
   findListeners(argument: _swarm_v1_FindListenersRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   findListeners(argument: _swarm_v1_FindListenersRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   findListeners(argument: _swarm_v1_FindListenersRequestInput, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
+  
+  FollowRun(argument: _swarm_v1_FollowRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  FollowRun(argument: _swarm_v1_FollowRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  FollowRun(argument: _swarm_v1_FollowRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  FollowRun(argument: _swarm_v1_FollowRunRequestInput, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  followRun(argument: _swarm_v1_FollowRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  followRun(argument: _swarm_v1_FollowRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  followRun(argument: _swarm_v1_FollowRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
+  followRun(argument: _swarm_v1_FollowRunRequestInput, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
   
   GetAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
   GetAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AlertChannel>): grpc.ClientUnaryCall;
@@ -567,6 +590,15 @@ export interface ControlClient extends grpc.Client {
   noteVolumeCopy(argument: _swarm_v1_VolumeOnNodeInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_NoteVolumeCopyResponse>): grpc.ClientUnaryCall;
   noteVolumeCopy(argument: _swarm_v1_VolumeOnNodeInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_NoteVolumeCopyResponse>): grpc.ClientUnaryCall;
   noteVolumeCopy(argument: _swarm_v1_VolumeOnNodeInput, callback: grpc.requestCallback<_swarm_v1_NoteVolumeCopyResponse>): grpc.ClientUnaryCall;
+  
+  PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  prepareRun(argument: _swarm_v1_PrepareRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  prepareRun(argument: _swarm_v1_PrepareRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  prepareRun(argument: _swarm_v1_PrepareRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
+  prepareRun(argument: _swarm_v1_PrepareRunRequestInput, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
   
   Preview(argument: _swarm_v1_PreviewRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   Preview(argument: _swarm_v1_PreviewRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
@@ -897,11 +929,15 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   DeployStack: grpc.handleUnaryCall<_swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponseInput>;
   
+  EndRun: grpc.handleUnaryCall<_swarm_v1_EndRunRequest, _swarm_v1_EndRunResponseInput>;
+  
   EndSilence: grpc.handleUnaryCall<_swarm_v1_EndSilenceRequest, _swarm_v1_SilenceInput>;
   
   ExplainTask: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponseInput>;
   
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
+  
+  FollowRun: grpc.handleUnaryCall<_swarm_v1_FollowRunRequest, _swarm_v1_TaskInput>;
   
   GetAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_AlertChannelInput>;
   
@@ -970,6 +1006,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   MoveVolume: grpc.handleUnaryCall<_swarm_v1_MoveVolumeRequest, _swarm_v1_VolumeInput>;
   
   NoteVolumeCopy: grpc.handleUnaryCall<_swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponseInput>;
+  
+  PrepareRun: grpc.handleUnaryCall<_swarm_v1_PrepareRunRequest, _swarm_v1_PrepareRunResponseInput>;
   
   Preview: grpc.handleUnaryCall<_swarm_v1_PreviewRequest, _swarm_v1_PreviewResponseInput>;
   
@@ -1062,9 +1100,11 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CreateSecret: MethodDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_CreateSecretRequest, _swarm_v1_Secret>
   CreateService: MethodDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_CreateServiceRequest, _swarm_v1_Service>
   DeployStack: MethodDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponse>
+  EndRun: MethodDefinition<_swarm_v1_EndRunRequestInput, _swarm_v1_EndRunResponseInput, _swarm_v1_EndRunRequest, _swarm_v1_EndRunResponse>
   EndSilence: MethodDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_EndSilenceRequest, _swarm_v1_Silence>
   ExplainTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ExplainTaskResponseInput, _swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
+  FollowRun: MethodDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_TaskInput, _swarm_v1_FollowRunRequest, _swarm_v1_Task>
   GetAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_AlertChannelInput, _swarm_v1_GetRequest, _swarm_v1_AlertChannel>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
   GetCluster: MethodDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_GetClusterRequest, _swarm_v1_Cluster>
@@ -1099,6 +1139,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   MeasureVolumes: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_MeasureVolumesResponseInput, _swarm_v1_GetRequest, _swarm_v1_MeasureVolumesResponse>
   MoveVolume: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_Volume>
   NoteVolumeCopy: MethodDefinition<_swarm_v1_VolumeOnNodeInput, _swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponse>
+  PrepareRun: MethodDefinition<_swarm_v1_PrepareRunRequestInput, _swarm_v1_PrepareRunResponseInput, _swarm_v1_PrepareRunRequest, _swarm_v1_PrepareRunResponse>
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
   PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>

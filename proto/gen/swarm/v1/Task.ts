@@ -8,6 +8,7 @@ import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericRes
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from '../../swarm/v1/Relocation.js';
 import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, NetworkAttachment as _swarm_v1_NetworkAttachment } from '../../swarm/v1/NetworkAttachment.js';
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
+import type { RunInput as _swarm_v1_RunInput, Run as _swarm_v1_Run } from '../../swarm/v1/Run.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -95,6 +96,7 @@ export interface TaskInput {
   'route_ports'?: (number)[];
   'volume_marks'?: ({[key: string]: string});
   'confinement'?: (_swarm_v1_ConfinementInput | null);
+  'run'?: (_swarm_v1_RunInput | null);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -132,4 +134,5 @@ export interface Task {
   'route_ports': (number)[];
   'volume_marks': ({[key: string]: string});
   'confinement': (_swarm_v1_Confinement | null);
+  'run': (_swarm_v1_Run | null);
 }

@@ -1,0 +1,88 @@
+import { createInterface } from 'node:readline';
+import { once } from 'node:events';
+import { must } from '../lib/assert.js';
+import { haproxyImage } from '../e2e/images/haproxy.js';
+import { loadImage } from '../e2e/images/load.js';
+import { Load, PATIENT } from '../e2e/load/load.js';
+import { loadProbeImage, PROBE_IMAGE } from '../e2e/load/probe-image.js';
+import { Cluster } from '../e2e/scenarios/cluster.js';
+
+/*
+ * Traces `swarm stack deploy` from the command to its exit: `npm run bench:rollout`.
+ *
+ * The service is the tutorial's: two replicas with a route, a readiness check and start-first, on two lab hosts, with
+ * 20 requests a second. Its image is on the nodes. Prints each line of the command and each step of a task with its
+ * time, for a changed service and for an unchanged one. Exit code 1 if a request fails, or if the unchanged deploy is
+ * above its limit.
+ */
+
+const SITE = 'shop.example.com';
+const UNCHANGED_MAX_S = 3;
+
+const shop = (version: number): string => `
+services:
+  web:
+    image: ${PROBE_IMAGE}
+    environment: { VERSION: '${version}', DRAIN_MS: '1' }
+    x-route: { host: ${SITE}, port: 8080, tls: none }
+    x-ready: /health
+    deploy: { replicas: 2, update_config: { order: start-first } }
+`;
+
+const cleanups: (() => unknown)[] = [];
+try {
+  await measure(await Cluster.up({ after: (cleanup) => void cleanups.push(cleanup as () => unknown) }, 2));
+} finally {
+  for (const cleanup of cleanups) await cleanup();
+}
+
+async function measure(cluster: Cluster): Promise<void> {
+  const { lab } = cluster;
+  await Promise.all([loadImage(lab, await haproxyImage()), loadProbeImage(lab)]);
+  let began = 0;
+  const seconds = (): number => (performance.now() - began) / 1000;
+  let say: (text: string) => void = () => undefined;
+
+  const known = new Map<string, string>();
+  const note = (key: string, text: string): void => {
+    if (known.get(key) !== text) say(`    ${text}`);
+    known.set(key, text);
+  };
+  cluster.onEvent(() => {
+    for (const { id, spec, update_status: update } of cluster.services) {
+      if (update) note(id, `update ${update.state}`);
+      for (const task of cluster.tasks(spec.name)) {
+        const [version] = task.spec.container_spec.env.filter((each) => each.startsWith('VERSION'));
+        note(task.id, `task ${task.slot}, ${version}: ${task.status.state}, wanted ${task.desired_state}`);
+      }
+    }
+  });
+
+  const deploy = async (version: number): Promise<number> => {
+    await lab.must('h1', ['sh', '-c', 'cat > /run/shop.yml'], { input: shop(version) });
+    const flags = ['--resolve-image', 'never', '--rollback-on-failure', '-c', '/run/shop.yml'];
+    began = performance.now();
+    const child = lab.start('h1', ['swarm', 'stack', 'deploy', ...flags, 'shop']);
+    for (const stream of [child.stdout, child.stderr])
+      createInterface({ input: must(stream, 'its output') }).on('line', (line) => say(line));
+    const [code] = (await once(child, 'close')) as [number];
+    say(`exit ${code}`);
+    if (code !== 0) process.exitCode = 1;
+    return seconds();
+  };
+
+  await deploy(1);
+  const load = await Load.start(lab, 'h2', { url: `http://${lab.address('h1')}/`, site: SITE, rate: 20, ...PATIENT });
+  await load.more(25); // so that the leader has answers to compare with
+  say = (text) => console.log(`${seconds().toFixed(2).padStart(6)}  ${text}`);
+  const times: number[] = [];
+  for (const version of [2, 3, 4, 4]) {
+    console.log(`\n${times.length < 3 ? 'changed' : 'unchanged'}:`);
+    times.push(await deploy(version));
+  }
+  const { failed, sent } = await load.stop();
+  const unchanged = times.pop() ?? 0;
+  console.log(`\nchanged: ${times.map((time) => time.toFixed(1)).join(', ')} s; unchanged: ${unchanged.toFixed(1)} s`);
+  console.log(`${failed} of ${sent} requests failed`);
+  if (failed > 0 || unchanged > UNCHANGED_MAX_S) process.exitCode = 1;
+}

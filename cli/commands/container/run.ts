@@ -1,0 +1,166 @@
+import { Option } from 'commander';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { taskName } from '../../../model/task/name.js';
+import { isTerminal, isWanted } from '../../../model/task/state.js';
+import type { PrepareRunRequestInput } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
+import type { Task } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { NodeEngine } from '../../containers/engine.js';
+import { joinStreams } from '../../containers/join.js';
+import { findPlace } from '../../containers/place.js';
+import { Run } from '../../containers/run.js';
+import { exitCodes, programCode, type ExitCode } from '../../exit-codes.js';
+import { collect } from '../../flags/define.js';
+import type { Terminal } from '../../terminal.js';
+import type { AddCommand } from '../shared.js';
+import { environmentOf } from './exec.js';
+
+interface Options {
+  entrypoint?: string;
+  env?: string[];
+  envFile?: string[];
+  tty?: boolean;
+  user?: string;
+  volumes: 'auto' | 'write' | 'none';
+  workdir?: string;
+}
+
+/** The engine always has such keys. Its own begin with Ctrl-P, which consoles need for their history. */
+const ESCAPE_KEYS = 'ctrl-],ctrl-]';
+
+const HELP = `
+The task has the service's image, entrypoint, variables, secrets, configs and networks, but gets
+no traffic. It also starts while the service crashes or is stopped, and is removed afterwards.
+The exit code is that of the command, or 125 if the swarm could not run it to its end.
+
+It runs on the node with the service's data. While a service may write to a volume, "auto" mounts
+that read-only. Name a task, such as db.2, to choose among the volumes of several replicas.
+
+Examples:
+  swarm run shop_web rails console
+  swarm run shop_web python - < fix.py
+  swarm run --entrypoint "" shop_db sh`;
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<service>')
+    .argument('<command>')
+    .argument('[arg...]')
+    .passThroughOptions()
+    .option('--entrypoint <command>', 'Overwrite the entrypoint of the service ("" for none)')
+    .option('-e, --env <list>', 'Set environment variables', collect)
+    .option('--env-file <list>', 'Read in a file of environment variables', collect)
+    .option('-t, --tty', 'Allocate a pseudo-TTY (default: if input and output are a terminal)')
+    .option('-T, --no-tty', 'Allocate no pseudo-TTY')
+    .option('-u, --user <user>', 'Username or UID (format: "<name|uid>[:<group|gid>]")')
+    .addOption(
+      new Option('--volumes <mode>', "How to mount the service's volumes and folders")
+        .choices(['auto', 'write', 'none'])
+        .default('auto'),
+    )
+    .option('-w, --workdir <dir>', 'Working directory inside the container')
+    // People type these for "docker run". Both always hold.
+    .addOption(new Option('-i, --interactive').hideHelp())
+    .addOption(new Option('--rm').hideHelp())
+    .addHelpText('after', HELP)
+    .action(
+      app.action<Options>(async ([ref = '', ...args], options) => {
+        const terminal = await app.io.terminal();
+        const { entrypoint, user = '', workdir: dir = '', volumes } = options;
+        const { tty = terminal.isTyped && terminal.size() !== undefined } = options;
+        if (tty && !terminal.isTyped) throw swarmError('USAGE', { why: 'the input device is not a TTY' });
+        const task = await create(app, {
+          ...{ ref, args, user, dir, tty, env: environmentOf(app, options), volumes: `volumes_${volumes}` },
+          entrypoint: entrypoint === undefined ? [] : [entrypoint],
+        });
+        const run = new Run(app, task);
+        const forget = app.io.onStop(() => run.interrupt());
+        try {
+          return await attend(app, run, terminal);
+        } finally {
+          forget();
+          await run.close();
+        }
+      }),
+    );
+};
+
+async function create(app: App, request: PrepareRunRequestInput): Promise<Task> {
+  // A task whose answer was lost never starts, so the call may be repeated.
+  const { task, read_only, writers } = await unary(app.control, 'PrepareRun', request, { readsOnly: true }).catch(
+    (error: unknown) => {
+      throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('RUN_TOO_NEW', {}, { cause: error }) : error;
+    },
+  );
+  if (read_only.length > 0)
+    app.io.err(
+      `Read-only, since ${writers.join(', ')} may write there: ${read_only.map(shellQuote).join(' ')}. ` +
+        'To write, stop that first, or add "--volumes write" if two programs may share the data.\n',
+    );
+  return task as Task;
+}
+
+const isOver = (task: Task): boolean => isTerminal(task.status.state) || !isWanted(task);
+
+async function attend(app: App, run: Run, terminal: Terminal): Promise<ExitCode> {
+  const prepared = await run.until((task) => task.status.state === 'ready' || isOver(task));
+  if (run.isInterrupted) return exitCodes.interrupted;
+  if (isOver(prepared)) throw failure('did not start', prepared);
+
+  const engine = new NodeEngine(app);
+  const place = await findPlace(app, engine, prepared.id);
+  const query = { stream: 1, stdin: 1, stdout: 1, stderr: 1, detachKeys: ESCAPE_KEYS };
+  const stream = await engine.upgrade(place, 'attach', { query });
+  run.start();
+  const joined = joinStreams(terminal, stream, {
+    tty: prepared.spec.container_spec.tty,
+    takesInput: true,
+    detachKeys: ESCAPE_KEYS,
+    // A container has no terminal before its start.
+    onSize: async ({ rows: h, columns: w }) => {
+      await run.until((task) => task.status.state === 'running' || isOver(task));
+      await engine.post(place, 'resize', { query: { h, w } });
+    },
+    clock: app.io.clock,
+  });
+  // Nothing ends the stream of a container that never starts, or whose node is lost.
+  void run.until(isCutOff).then(
+    () => stream.destroy(),
+    () => stream.destroy(),
+  );
+  if ((await joined) === 'detached') run.interrupt();
+
+  const lost = (cause?: unknown): Error =>
+    swarmError(
+      'CONNECTION_LOST',
+      { task: taskName(prepared), node: place.node, what: 'it is being stopped' },
+      { cause },
+    );
+  if (!run.isInterrupted && !isOver(run.task)) {
+    // A broken connection also looks like an end.
+    const { State } = await engine.get<{ State: { Running: boolean } }>(place, 'json').catch((error: unknown) => {
+      throw lost(error);
+    });
+    if (State.Running) throw lost();
+  }
+  const ended = await run.until((task) => isTerminal(task.status.state) || isCutOff(task));
+  if (run.isInterrupted) return exitCodes.interrupted;
+  if (ended.status.reason_code === 'start_failed') throw failure('did not start', ended);
+  const code = ended.status.container_status?.exit_code ?? 0;
+  if (ended.status.state !== 'complete' && (code === 0 || !isWanted(ended) || ended.status.unheard))
+    throw failure('was stopped', ended);
+  if (ended.status.reason_code === 'out_of_memory') app.io.err('The command ran out of memory.\n');
+  return programCode(code);
+}
+
+/** Whether the task will have no further output that its user waits for. */
+const isCutOff = ({ status, desired_state }: Task): boolean =>
+  desired_state === 'shutdown' ||
+  status.state === 'shutdown' ||
+  status.state === 'rejected' ||
+  status.reason_code === 'start_failed';
+
+const failure = (what: string, { run, status }: Task): Error =>
+  swarmError('RUN_FAILED', { what, why: run?.end_reason || status.err || status.message });

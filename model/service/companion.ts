@@ -1,0 +1,16 @@
+import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
+
+/** Returns the template of a task that runs one command beside the tasks of a service: `x-pre-deploy`, or `swarm run`. */
+export function companionTemplate(template: TaskSpecInput, args: string[]) {
+  const { container_spec, resources, placement, log_driver = null, networks = [] } = template;
+  return {
+    container_spec: { ...container_spec, args, healthcheck: { test: ['NONE'] } },
+    // The service's tasks hold their reservations, so a full cluster would have no room for it.
+    resources: { ...resources, reservations: null },
+    restart_policy: { condition: 'none' },
+    placement: { constraints: placement?.constraints ?? [], platforms: placement?.platforms ?? [] },
+    log_driver,
+    // With the aliases, it would get connections that are meant for the service.
+    networks: networks.map((network) => ({ ...network, aliases: [] })),
+  } satisfies TaskSpecInput;
+}

@@ -1,0 +1,8 @@
+// Original file: proto/run.proto
+
+
+export interface EndRunResponseInput {
+}
+
+export interface EndRunResponse {
+}

@@ -1,0 +1,15 @@
+// Original file: proto/run.proto
+
+import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
+
+export interface PrepareRunResponseInput {
+  'task'?: (_swarm_v1_TaskInput | null);
+  'read_only'?: (string)[];
+  'writers'?: (string)[];
+}
+
+export interface PrepareRunResponse {
+  'task': (_swarm_v1_Task | null);
+  'read_only': (string)[];
+  'writers': (string)[];
+}
