@@ -273,6 +273,7 @@ test('an update of a task can change each field that may change, to any value an
     crashes: 5,
     ran_well: true,
     stop_grace_period: 6,
+    run: { service_id: 's0', renewed_at: '2026-01-01T00:00:04Z', exclusive: true, end_reason: 'r' },
     data_node_id: 'n3',
     follows: 't9',
     expected_volumes: ['db'],
