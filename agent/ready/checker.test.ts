@@ -35,6 +35,24 @@ test('ready: a task is starting until its first success, and a usual start costs
   assert.equal(checks.asked.length - asked, 2, 'from then on, at its interval');
 });
 
+test('ready: a quick start is noticed at once, and a slow one is checked once a second', async () => {
+  const quick = checked({});
+  quick.checks.answer = () => BUSY;
+  quick.start();
+  await quick.clock.advance(250);
+  quick.checks.answer = () => 'passed';
+  await quick.clock.advance(100);
+  assert.equal(quick.seen()[0], 'running');
+
+  const { clock, checks, start } = checked({});
+  checks.answer = () => BUSY;
+  start();
+  await clock.advance(20_000);
+  const asked = checks.asked.length;
+  await clock.advance(10_000);
+  assert.equal(checks.asked.length - asked, 10);
+});
+
 test('ready: a task runs only when it is healthy too, and is still stopped when it is unhealthy', async () => {
   const { clock, engine, start, seen } = checked({}, { hasHealthcheck: true });
   const runner = start();

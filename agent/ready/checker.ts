@@ -32,8 +32,13 @@ export interface CheckerDeps {
   clock: Clock;
 }
 
-/** An update waits for each task's first success, so a long interval must not delay that. */
-const STARTING_INTERVAL: Millis = 1_000;
+/**
+ * An update waits for each task's first success. So until then, the pause between checks is a share of the time that
+ * the start has taken, within bounds.
+ */
+const STARTING = { share: 0.1, least: 100, most: 1_000 };
+const startingPause = (elapsed: Millis): Millis =>
+  Math.min(Math.max(elapsed * STARTING.share, STARTING.least), STARTING.most);
 
 export class Checker {
   readonly #deps: CheckerDeps;
@@ -81,7 +86,8 @@ export class Checker {
       if (differ(before, after)) this.#onChange();
       before = after;
       isStarting &&= !after.isReady;
-      await pause(clock, isStarting ? Math.min(interval, STARTING_INTERVAL) : interval, signal);
+      const sooner = isStarting ? startingPause(clock.monotonic() - first.since) : Infinity;
+      await pause(clock, Math.min(interval, sooner), signal);
     }
   }
 }
