@@ -11,7 +11,7 @@ import type { Observed, Verdict } from './observed.js';
 import { watchPauseOf } from './pause.js';
 import { Probation } from './probation.js';
 import { assessStart } from './start.js';
-import { LEAST_MS, Steadiness } from './steadiness.js';
+import { Steadiness } from './steadiness.js';
 import { hindrances } from './words.js';
 
 export interface Case {
@@ -66,7 +66,7 @@ export class Judge {
     // a job stays complete
     const runs = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
     const watches = verdicts.some(({ phase }) => phase === 'failed') ? [] : each.map(({ watchMs = 0 }) => watchMs);
-    return { verdicts, holdMs: Math.max(runs ? this.#steadiness.holdMs : LEAST_MS, ...watches) };
+    return { verdicts, holdMs: Math.max(this.#steadiness.holdMs(runs), ...watches) };
   }
 
   #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis; hasRelapsed?: boolean } {

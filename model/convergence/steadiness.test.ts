@@ -17,7 +17,7 @@ async function holdAfter(...steps: [ms: number, id: string, state: TaskState][])
     observe(seen, { action: 'update', task: makeTask({ id, service_id: 's', status: { state } }) });
     steadiness.note(seen);
   }
-  return steadiness.holdMs;
+  return steadiness.holdMs(true);
 }
 
 test('services must stay in the requested state as long as their tasks took to start, within bounds', async () => {
@@ -30,4 +30,10 @@ test('services must stay in the requested state as long as their tasks took to s
 test('services must hold for longer if a task has failed during the wait, but not if it failed before', async () => {
   assert.equal(await holdAfter([0, 'a', 'running'], [100, 'a', 'failed'], [100, 'b', 'running']), 5000);
   assert.equal(await holdAfter([0, 'a', 'failed'], [100, 'b', 'running']), 500);
+});
+
+test('the time counts from the last change of a task, but not from the stop of an old one', async () => {
+  assert.equal(await holdAfter([0, 'a', 'running'], [200, 'a', 'running']), 300);
+  assert.equal(await holdAfter([0, 'a', 'running'], [0, 'b', 'running'], [5_000, 'a', 'shutdown']), 0);
+  assert.equal(await holdAfter([0, 'a', 'running'], [5_000, 'b', 'running']), 500);
 });

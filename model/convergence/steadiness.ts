@@ -1,6 +1,7 @@
 /**
  * Decides how long services must stay in the requested state before a command reports success. On a busy machine, the
- * end of a container is reported late, so a container that exits at once seems to run for a while.
+ * end of a container is reported late, so a container that exits at once seems to run for a while. The time counts from
+ * the last change of a task, so nothing is left of it after an update that has watched its tasks.
  */
 import type { Clock } from '../../lib/clock.js';
 import type { Observed } from './observed.js';
@@ -21,6 +22,9 @@ export class Steadiness {
   /** Tasks that had failed before the wait began. They say nothing about the requested change. */
   #failedBefore: ReadonlySet<string> | undefined;
   #hasFailed = false;
+  /** By the ids of services and tasks: the version or the state that each had last. */
+  readonly #known = new Map<string, number | string>();
+  #changedAt = -Infinity;
 
   constructor(clock: Clock, serviceIds: readonly string[]) {
     this.#clock = clock;
@@ -35,7 +39,13 @@ export class Steadiness {
     const before = (this.#failedBefore ??= new Set(failed.map(({ id }) => id)));
     this.#hasFailed ||= failed.some(({ id }) => !before.has(id));
     const now = this.#clock.monotonic();
+    const noteChange = (id: string, value: number | string): void => {
+      if (this.#known.get(id) !== value) this.#changedAt = now;
+      this.#known.set(id, value);
+    };
+    for (const id of this.#serviceIds) noteChange(id, seen.services.get(id)?.spec_version.index ?? 0);
     for (const { id, status } of tasks) {
+      if (status.state !== 'shutdown') noteChange(id, status.state);
       const since = this.#starting.get(id);
       if (status.state === 'starting') this.#starting.set(id, since ?? now);
       else if (since !== undefined) {
@@ -45,7 +55,9 @@ export class Steadiness {
     }
   }
 
-  get holdMs(): number {
-    return this.#hasFailed ? AFTER_FAILURE_MS : Math.min(Math.max(this.#slowestStart, LEAST_MS), MOST_MS);
+  /** Returns how much longer the state must hold. `runs`: it has tasks that should keep running. */
+  holdMs(runs: boolean): number {
+    const ofTasks = this.#hasFailed ? AFTER_FAILURE_MS : Math.min(Math.max(this.#slowestStart, LEAST_MS), MOST_MS);
+    return Math.max(0, this.#changedAt + (runs ? ofTasks : LEAST_MS) - this.#clock.monotonic());
   }
 }
