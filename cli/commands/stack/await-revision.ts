@@ -51,9 +51,10 @@ export async function awaitRevision(
   };
   if (!revision) return fail(`stack ${stack} was removed`);
   if (revision.state === 'superseded') return fail(`${name} was superseded: ${revision.message}`);
+  const failure = { since: parseTime(started.created_at), blamed: revision.fault?.service };
   if (rollback) {
     fail(`${name} has failed: ${revision.message}`);
-    await showLastLines(app, deployed, parseTime(started.created_at));
+    await showLastLines(app, deployed, failure);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
     const code = await awaitRevision(app, rollback, [], flags);
@@ -62,7 +63,7 @@ export async function awaitRevision(
   const code = view.conclude(end);
   if (isUnderWay(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
-    await showLastLines(app, deployed, parseTime(started.created_at));
+    await showLastLines(app, deployed, failure);
     if (revision.timeout > 0 && revision.cause === 'deployed')
       io.err(`Nothing is rolled back, and this release may still start. ${await howToEnd(app, stack)}\n`);
     // The errors of services say more than the revision's message.

@@ -40,7 +40,7 @@ export async function carryOut(app: App, planned: Planned, flags: DeployFlags): 
       { services: deployed.services, hint, rollback: restores !== undefined, deployed: specs },
       flags,
     );
-    if (code === exitCodes.failed) await showLastLines(app, specs, began);
+    if (code === exitCodes.failed) await showLastLines(app, specs, { since: began });
     const last = planned.history.revisions.at(-1);
     if (last?.fault) await warnOfFault(app, last);
     return code;

@@ -32,3 +32,20 @@ test('a deploy shows the last lines of a service whose task has crashed', async 
   const { err } = await fake.swarm(['stack', 'deploy', '-c', 'shop.yml', 'shop'], { readFile, clock });
   assert.match(err, /\nLast lines of shop_worker\.1:\n {2}no queue\n$/);
 });
+
+test('a deploy shows the last lines of a task that is not ready in time, and those of a removed one', async (t) => {
+  const fake = await FakeSwarm.start();
+  t.after(() => fake.stop());
+  const clock = new SystemClock();
+  fake.runs = () => ({ status: { state: 'starting', container_status: {} }, created_at: rfc3339(clock.now()) });
+  fake.logs = [{ lines: [{ data: Buffer.from('waiting for db') }] }];
+  const deploy = (image: string) =>
+    fake.swarm(['stack', 'deploy', '--timeout', '1s', '-c', 'shop.yml', 'shop'], {
+      readFile: () => `services: {web: {image: ${image}}}`,
+      clock,
+    });
+  assert.match((await deploy('a')).err, /\nLast lines of shop_web\.1:\n {2}waiting for db\n/);
+  fake.breaksLogs = swarmError('NOT_FOUND', { kind: 'task', ref: 'its id' });
+  fake.timeline = () => ({ entries: [{ service: 'shop_web', subject: { name: 'shop_web.2' }, log_lines: ['bye'] }] });
+  assert.match((await deploy('b')).err, /\nLast lines of shop_web\.2:\n {2}bye\n/);
+});

@@ -1,11 +1,13 @@
 /** Shows why tasks have failed a deploy. Often nobody can ask later: a rollback removes them, and CI has only this. */
-import { parseTime, type Millis } from '../../../lib/clock.js';
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { isOneOffJob } from '../../../model/service/mode.js';
 import { taskName } from '../../../model/task/name.js';
+import { runsUnready } from '../../../model/task/readiness.js';
 import { isAtLeast } from '../../../model/task/state.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { ServiceSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { streamError } from '../../clients.js';
@@ -16,45 +18,81 @@ const LINES = 20;
 /** The deploy has ended, and a node that does not answer must not delay its result for long. */
 const TIMEOUT_MS = 10_000;
 
-/**
- * Writes the last lines of each job among `specs` that has failed or still runs, and of each service with a task that
- * has failed since the deploy began. Leaves out those that cannot be read.
- */
-export async function showLastLines(app: App, specs: readonly ServiceSpec[], since: Millis): Promise<void> {
+export interface Failure {
+  /** When the deploy began. */
+  since: Millis;
+  /** The name of a service whose tasks ran, but answered badly. */
+  blamed?: string | undefined;
+}
+
+interface Lines {
+  name: string;
+  lines: string[];
+}
+
+/** Writes the last lines of one task of each service among `specs` that has failed. Leaves out those that cannot be read. */
+export async function showLastLines(app: App, specs: readonly ServiceSpec[], failure: Failure): Promise<void> {
+  const read = async (spec: ServiceSpec): Promise<Lines | undefined> =>
+    (await unlessRefused(fromTask(app, spec, failure))) ?? (await unlessRefused(fromTimeline(app, spec, failure)));
+  // Side by side, since a rollback is removing them.
+  for (const found of await Promise.all(specs.filter(({ schedule }) => schedule === '').map(read)))
+    if (found) app.io.err(asLines([`Last lines of ${found.name}:`, ...found.lines.map((line) => `  ${line}`)]));
+}
+
+const unlessRefused = (reading: Promise<Lines | undefined>): Promise<Lines | undefined> =>
+  reading.catch((error: unknown) => {
+    if (!(error instanceof SwarmError)) throw error;
+    return undefined;
+  });
+
+/** Returns the last run of a job, unless that is complete. Of a service: a task that has crashed, or else is not ready. */
+function culpritOf(tasks: readonly Task[], spec: ServiceSpec, { since, blamed }: Failure): Task | undefined {
+  const own = tasks
+    .filter((task) => task.service_name === spec.name && isSameTask(task.spec, spec.task_template))
+    .filter(({ status }) => status.container_status !== null && isAtLeast(status.state, 'starting'))
+    .sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at));
+  const last = own.at(-1);
+  if (isOneOffJob(spec)) return last?.status.state === 'complete' ? undefined : last;
   const hasCrashed = (task: Task): boolean => task.status.state === 'failed' && parseTime(task.updated_at) >= since;
-  for (const spec of specs.filter(({ schedule }) => schedule === '')) {
-    try {
-      const tasks = await listTasks(app, listRequest({}, { name: [spec.name] }));
-      const task = lastRun(isOneOffJob(spec) ? tasks : tasks.filter(hasCrashed), spec);
-      const lines = task && task.status.state !== 'complete' ? await lastLines(app, task) : [];
-      if (task && lines.length > 0)
-        app.io.err(asLines([`Last lines of ${taskName(task)}:`, ...lines.map((line) => `  ${line}`)]));
-    } catch (error) {
-      if (!(error instanceof SwarmError)) throw error;
-    }
-  }
+  const isUnready = (task: Task): boolean =>
+    parseTime(task.created_at) >= since &&
+    task.status.state !== 'complete' &&
+    (task.running_since === '' || runsUnready(task));
+  const ofBlamed = spec.name === blamed ? last : undefined;
+  return own.findLast(hasCrashed) ?? own.findLast(isUnready) ?? ofBlamed;
 }
 
-function lastRun(tasks: readonly Task[], { name, task_template }: ServiceSpec): Task | undefined {
-  const hasStarted = ({ status }: Task): boolean =>
-    status.container_status !== null && isAtLeast(status.state, 'running');
-  return tasks
-    .filter((task) => task.service_name === name && isSameTask(task.spec, task_template) && hasStarted(task))
-    .sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at))
-    .at(-1);
+async function fromTask(app: App, spec: ServiceSpec, failure: Failure): Promise<Lines | undefined> {
+  const task = culpritOf(await listTasks(app, listRequest({}, { name: [spec.name] })), spec, failure);
+  if (!task) return undefined;
+  const call = app.control.ServiceLogs({ ref: task.id, options: { tail: LINES, stdout: true, stderr: true } });
+  const responses = await readAll<ServiceLogsResponse>(app, 'Control.ServiceLogs', call);
+  const lines = responses.flatMap((response) => response.lines.map(({ data }) => data.toString().trimEnd()));
+  return lines.length > 0 ? { name: taskName(task), lines } : undefined;
 }
 
-async function lastLines({ control, io }: App, { id }: Task): Promise<string[]> {
-  const call = control.ServiceLogs({ ref: id, options: { tail: LINES, stdout: true, stderr: true } });
+/** The rollback of a new service removes its tasks at once. */
+async function fromTimeline(app: App, { name }: ServiceSpec, { since }: Failure): Promise<Lines | undefined> {
+  const call = app.control.Timeline({ since: rfc3339(since), subjects: [name], types: ['task.last_lines'] });
+  const responses = await readAll<TimelineResponse>(app, 'Control.Timeline', call);
+  const entry = responses.flatMap(({ entries }) => entries).findLast(({ service }) => service === name);
+  if (!entry?.subject) return undefined;
+  return { name: entry.subject.name, lines: entry.log_lines.slice(-LINES).map((line) => line.trimEnd()) };
+}
+
+async function readAll<Response>(
+  { control, io }: App,
+  method: string,
+  call: AsyncIterable<Response> & { cancel(): void },
+): Promise<Response[]> {
   const forget = io.clock.after(TIMEOUT_MS, () => call.cancel());
-  const texts: string[] = [];
+  const responses: Response[] = [];
   try {
-    for await (const { lines } of call as AsyncIterable<ServiceLogsResponse>)
-      texts.push(...lines.map(({ data }) => data.toString().trimEnd()));
+    for await (const response of call) responses.push(response);
   } catch (error) {
-    throw streamError(control, 'Control.ServiceLogs', error as Error);
+    throw streamError(control, method, error as Error);
   } finally {
     forget();
   }
-  return texts;
+  return responses;
 }
