@@ -20,6 +20,7 @@ import { watchEngine } from './engine/watch.js';
 import type { Databases } from './database.js';
 import { TaskFolder, type TaskFiles } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
+import { proxyCalls } from './ingress/calls.js';
 import type { CreateProxy, Proxy } from './ingress/proxy.js';
 import { KeptLogs, type LogHost } from './kept-logs/kept-logs.js';
 import { Logs } from './logs.js';
@@ -141,7 +142,8 @@ export class Agent {
     this.#hostname = nodeId;
     this.#kept = logHost && new KeptLogs({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
     const host = { nodeId, engine, allowed, taskFiles: this.#folder };
-    this.#tunnels = options.tunnels?.((id) => this.#worker?.hasContainer(id) ?? false, host, this.#kept?.calls);
+    const calls = { ...this.#kept?.calls, ...proxyCalls(() => this.#proxy) };
+    this.#tunnels = options.tunnels?.((id) => this.#worker?.hasContainer(id) ?? false, host, calls);
   }
 
   /**

@@ -16,6 +16,7 @@ import { NetworkProbe } from './certificates/probe.js';
 import { Deliverer } from './channels/deliverer.js';
 import { sender } from './channels/send.js';
 import { decidingLoops } from './deciding-loops.js';
+import { askProxies } from './deploys/proxies.js';
 import { TakenOver } from './dispatcher/taken-over.js';
 import type { Foundation } from './foundation.js';
 import { ImageCleaner } from './images/cleaner.js';
@@ -57,7 +58,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
   const engines = imageEngines(supply, (load) => agents.visits.noteLoad(load));
   return [
     recentUse,
-    ...decidingLoops({ ...asLeader, answers: recentUse.requests }),
+    ...decidingLoops({ ...asLeader, answers: recentUse.requests, askProxies: askProxies(store.view, callNode) }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines }),

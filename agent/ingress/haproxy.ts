@@ -9,6 +9,7 @@ import { cut } from '../../lib/cut.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { resolvesWithin } from '../../lib/within.js';
+import type { Counted } from '../../model/route/calls.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
@@ -90,6 +91,10 @@ export class Haproxy implements LoadedProxy {
   async sample(): Promise<RequestSample[]> {
     if (this.#records.proxy) await resolvesWithin(this.#host.clock, PATIENCE, this.#steering.count());
     return this.#steering.takeSamples();
+  }
+  async latest(serviceIds: readonly string[]): Promise<Counted[]> {
+    if (this.#records.proxy) await this.#steering.count();
+    return serviceIds.map((id) => this.#steering.latest(id));
   }
 
   /** No other program can listen on its ports while it does. If one did first, the proxy has failed. */

@@ -1,4 +1,5 @@
 /** What the agent needs from the node's proxy. */
+import type { Counted } from '../../model/route/calls.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -16,6 +17,8 @@ export interface Proxy {
   readonly status: ProxyStatus | undefined;
   /** Returns what was answered since the last call. */
   sample(): Promise<RequestSample[]>;
+  /** Returns what these services have answered since the sample before the last, in their order. Changes no sample. */
+  latest(serviceIds: readonly string[]): Promise<Counted[]>;
   /** Whether this listener of the host is the proxy. */
   owns(listener: PortListener): boolean;
   /** Stops all work. The proxy keeps serving. */

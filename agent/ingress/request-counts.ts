@@ -1,5 +1,6 @@
 /** Sums up the figures of all workers for each service, and for its canaries. */
 import type { Millis } from '../../lib/clock.js';
+import type { Counted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Row } from './answers.js';
 import type { ProxyRecords } from './records.js';
@@ -18,6 +19,8 @@ export class RequestCounts {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
   /** By service. */
   #sums = new Map<string, Record<'all' | 'canaries', Sums>>();
+  /** The same, of the period before. */
+  #before = new Map<string, Record<'all' | 'canaries', Sums>>();
   /** The services of tasks that were canaries when they were last seen in this period. They may be removed by now. */
   #canaries = new Map<string, string>();
   #since: Millis;
@@ -48,6 +51,13 @@ export class RequestCounts {
     }
   }
 
+  /** Returns a service's figures of this period and the one before. It does not end the period. */
+  latest(serviceId: string): Counted {
+    const sums = nothing();
+    for (const period of [this.#before, this.#sums]) addTo(sums, period.get(serviceId)?.all ?? {});
+    return { requests: Math.max(sums.requests, sums.errors), errors: sums.errors };
+  }
+
   /** Returns the samples since the last call. */
   take(now: Millis): RequestSample[] {
     const seconds = (now - this.#since) / 1000;
@@ -63,6 +73,7 @@ export class RequestCounts {
       });
       return [sample(false, without(all, canaries)), ...(withCanaries.has(serviceId) ? [sample(true, canaries)] : [])];
     });
+    this.#before = this.#sums;
     this.#sums = new Map();
     this.#canaries = new Map();
     this.#since = now;

@@ -7,6 +7,7 @@ import { hasCode, messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { Turns } from '../../lib/turns.js';
+import type { Counted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { Configuration } from './configuration.js';
 import type { Processes } from './containers.js';
@@ -90,6 +91,9 @@ export class Steering implements Processes {
 
   count(): Promise<void> {
     return this.#counting.ask();
+  }
+  latest(serviceId: string): Counted {
+    return this.#counts.latest(serviceId);
   }
   takeSamples(): RequestSample[] {
     return this.#counts.take(this.#options.clock.monotonic());

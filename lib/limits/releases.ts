@@ -8,6 +8,8 @@ export const releases = {
   deploy_progress_ms: 600_000,
   /** How long a deploy whose tasks run waits for a verdict on the answers of its routes. */
   deploy_answers_ms: 60_000,
+  /** Proxies that such a deploy asks at once. Each needs a tunnel. With more, it waits for their next samples. */
+  proxies_asked_max: 50,
   /** How long after its deploy a failure counts against a release, unless `--rollback-within` is longer. */
   release_watch_ms: 600_000,
   /** The longest `--rollback-within`. Later failures have other causes too often. */

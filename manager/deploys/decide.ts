@@ -7,7 +7,7 @@ import { isUnderWay } from '../../model/revision/stack-history.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange } from '../store/types.js';
-import { firstAnswersOf, withAnswersBefore, type Evidence } from './faults.js';
+import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
 import { surplusOf } from './kept.js';
 import type { Finding } from './observer.js';
 import { ended, write, type End } from './revision.js';
@@ -22,6 +22,8 @@ export interface Decision {
   changes: StoreChange[];
   /** The decision may change at this time without any event. */
   again?: Millis | undefined;
+  /** The ids of services whose latest answers may end the deploy. */
+  asks?: string[] | undefined;
 }
 
 /** `finding`: about the last revision, if that is under way. */
@@ -58,7 +60,8 @@ function settling(evidence: Evidence, stored: StackRevision, noted: StackRevisio
   const found = firstAnswersOf(evidence, revision);
   if (found === 'open' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
     const isNews = noted !== stored || stored.settled_at === '';
-    return { changes: isNews ? [write('update', revision)] : [], again: now + LOOK_EVERY };
+    const changes = isNews ? [write('update', revision)] : [];
+    return { changes, again: now + LOOK_EVERY, asks: servicesToAsk(evidence, revision) };
   }
   const fault = found === 'open' ? null : found;
   if (fault?.kind === 'answers_worse' && revision.rollback_on_failure)

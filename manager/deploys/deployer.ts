@@ -7,44 +7,71 @@
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
  */
+import { messageOf } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
+import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import type { Service } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
-import { decide } from './decide.js';
+import { decide, type Decision } from './decide.js';
 import type { RouteAnswers } from './faults.js';
 import { Observer, type Finding } from './observer.js';
+import type { AskProxies, LatestAnswers } from './proxies.js';
 
 /** Each look goes through all tasks of the stack, and their events come in bursts. */
 const LOOK_MS = 200;
 
+/** That is often the last event of a deploy. */
+const endsUpdate = ({ update_status: status }: Service): boolean => status?.reason_code === 'completed';
+
 export interface DeployerOptions extends LoopOptions {
   /** Without it, a release is judged by its tasks alone. */
   answers?: RouteAnswers | undefined;
+  /** Without it, a deploy waits for the next samples. */
+  askProxies?: AskProxies | undefined;
 }
 
 export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly name = 'deployer';
   /** By the stacks whose last revision is under way. */
   readonly #observers = new Map<string, Observer>();
+  /** The proxies are asked once for each deploy. Undefined: they have not answered. */
+  readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
     const { index } = store.view;
     const finding = this.#look(stack);
     if (finding.againMs !== undefined) this.markAfter(stack, finding.againMs);
-    let again: number | undefined;
+    const observer = this.#observers.get(stack);
+    const latest = observer && this.#latest.get(observer);
+    let decision: Decision = { changes: [] };
     await store.update((view) => {
       // After a refused write, the finding is out of date.
-      const decision =
+      decision =
         view.index === index
-          ? decide({ view, now: clock.now(), answers, newId: () => newId(random) }, stack, finding)
+          ? decide({ view, now: clock.now(), answers, latest, newId: () => newId(random) }, stack, finding)
           : { changes: [], again: clock.now() };
-      ({ again } = decision);
       return decision.changes;
     });
-    if (again !== undefined) this.markAfter(stack, again - clock.now());
+    if (decision.again !== undefined) this.markAfter(stack, decision.again - clock.now());
+    if (decision.asks && observer) this.#ask(stack, observer, decision.asks);
+  }
+
+  #ask(stack: string, observer: Observer, serviceIds: string[]): void {
+    const { askProxies, log } = this.options;
+    if (!askProxies || this.#latest.has(observer) || this.jobs.has(stack)) return;
+    this.#latest.set(observer, undefined);
+    this.jobs.start(stack, async () => {
+      try {
+        this.#latest.set(observer, await this.jobs.inTime(SAMPLE_EVERY, (signal) => askProxies(serviceIds, signal)));
+        this.mark(stack);
+      } catch (error) {
+        log.debug({ stack, reason: messageOf(error) }, 'a proxy does not answer, so the deploy waits for its samples');
+      }
+    });
   }
 
   #look(stack: string): Finding {
@@ -69,13 +96,14 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     stack_revision: ({ object }) => this.mark(object.stack),
     node: () => this.#observers.forEach((_, stack) => this.markAfter(stack, LOOK_MS)),
     task: ({ object }) => this.#markStack(object.service_labels, false),
-    service: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
+    service: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove', endsUpdate(object)),
     network: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
     secret: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
     config: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
   };
-  #markStack(labels: Record<string, string>, mayEndHistory: boolean): void {
+  #markStack(labels: Record<string, string>, mayEndHistory: boolean, isUrgent = false): void {
     const stack = labels[STACK_LABEL];
-    if (stack !== undefined && (mayEndHistory || this.#observers.has(stack))) this.markAfter(stack, LOOK_MS);
+    if (stack !== undefined && (mayEndHistory || this.#observers.has(stack)))
+      this.markAfter(stack, isUrgent ? 0 : LOOK_MS);
   }
 }

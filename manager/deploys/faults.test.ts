@@ -101,6 +101,21 @@ test('a fix for a failing site is not taken back, but counts as good only once t
   );
 });
 
+test('a good deploy ends on the word of the proxies, and waits for their samples if one is silent', async () => {
+  const { world } = await visited();
+  const waited = async (tag: string): Promise<number> => {
+    const lastSample = world.clock.now() + 5_000;
+    world.knownUntil = () => lastSample;
+    await world.deploy(release(tag));
+    const { state, settled_at, ended_at } = world.revisions.at(-1)!;
+    assert.equal(state, 'succeeded');
+    return Date.parse(ended_at) - Date.parse(settled_at);
+  };
+  assert.ok((await waited('2')) <= 500);
+  world.askProxies = () => Promise.reject(new Error('no answer'));
+  assert.equal(await waited('3'), limits.deploy_answers_ms);
+});
+
 test('a deploy waits for no answers without visitors, and for no more than the limit', async () => {
   const { world, visitors } = await visited(0);
   await world.deploy(release('2'));

@@ -5,7 +5,13 @@ import { slotOf } from '../../model/convergence/observed.js';
 import { FAULTS_LEVEL } from '../../model/features/table.js';
 import { hasFailed } from '../../model/health/slots.js';
 import { failureOf } from '../../model/health/tasks.js';
-import { answersBefore, answersVerdict, answersWell, type AnswersVerdict } from '../../model/revision/answers.js';
+import {
+  answersBefore,
+  answersVerdict,
+  answersWell,
+  raisesDoubt,
+  type AnswersVerdict,
+} from '../../model/revision/answers.js';
 import { lastTaskChange } from '../../model/revision/service-history.js';
 import { lastGood } from '../../model/revision/stack-history.js';
 import { isJob } from '../../model/service/mode.js';
@@ -15,7 +21,9 @@ import { NO_REQUESTS, type Period, type Tally } from '../../model/usage/requests
 import type { Service, StackRevision, Task } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
+import { TRIAL_MS } from '../orchestrator/record.js';
 import { QUIET_MS, runsWell } from './found.js';
+import type { LatestAnswers } from './proxies.js';
 import { serviceOf, servicesOf } from './stack.js';
 
 /** What the proxies have answered. It is only in the leader's memory. */
@@ -28,6 +36,8 @@ export interface RouteAnswers {
 
 export interface Evidence extends Moment {
   answers?: RouteAnswers | undefined;
+  /** What the proxies have said when they were asked about `servicesToAsk`. */
+  latest?: LatestAnswers | undefined;
 }
 
 export type Fault = NonNullable<StackRevision['fault']>;
@@ -62,9 +72,30 @@ export function firstAnswersOf(evidence: Evidence, revision: StackRevision): Fau
   const isVisited = ({ id }: Service): boolean =>
     answers?.ofService(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
   if (!answers || !routedOf(evidence, revision).some(isVisited)) return null;
-  if (answers.knownUntil() < parseTime(revision.settled_at)) return 'open';
+  if (answers.knownUntil() < parseTime(revision.settled_at)) return isWellAlready(evidence, revision) ? null : 'open';
   const verdicts = verdictsOf(evidence, revision, LASTING.inDeploy);
   return faultAmong(evidence, verdicts) ?? (verdicts.some(({ kind }) => kind === 'doubtful') ? 'open' : null);
+}
+
+/** Returns the ids of the services with routes. Undefined: a task has not run for long enough to show in the answers. */
+export function servicesToAsk(moment: Moment, revision: StackRevision): string[] | undefined {
+  const { view, now } = moment;
+  const isYoung = ({ status, running_since: since }: Task): boolean =>
+    status.state === 'running' && since !== '' && now < parseTime(since) + TRIAL_MS;
+  const tasks = servicesOf(view, revision.stack).flatMap((one) =>
+    isJob(one.spec) ? [] : [...view.tasks.byService(one.id)],
+  );
+  return tasks.some(isYoung) ? undefined : routedOf(moment, revision).map(({ id }) => id);
+}
+
+/** Only the samples can show a fault. They must reach back before the deploy, since the later watch compares with that. */
+function isWellAlready(evidence: Evidence, revision: StackRevision): boolean {
+  const { answers, latest } = evidence;
+  if (!answers || answers.knownUntil() < parseTime(revision.created_at)) return false;
+  return routedOf(evidence, revision).every((service) => {
+    const tally = latest?.get(service.id);
+    return tally !== undefined && !raisesDoubt(tally, beforeOf(evidence, revision, service));
+  });
 }
 
 /** Judges a release after its deploy. */

@@ -108,7 +108,7 @@ export function statusToRetry({ auto_update_status: status }: Service, err: stri
 }
 
 // Even a version that ends soon after its start runs for a moment.
-const TRIAL_MS = 5_000;
+export const TRIAL_MS = 5_000;
 
 /**
  * Returns how long a task of the present version must run before old tasks stop for it and the next batch begins. Once

@@ -16,6 +16,7 @@ import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/type
 import { ServiceApi } from '../control/services.js';
 import { StackApi } from '../control/stacks.js';
 import { Deployer } from '../deploys/deployer.js';
+import type { AskProxies } from '../deploys/proxies.js';
 import { servicesOf } from '../deploys/stack.js';
 import { RevisionRecorder } from '../revisions/recorder.js';
 import type { LeaderLoop } from '../store/types.js';
@@ -48,6 +49,7 @@ export class DeployWorld extends World {
   /** The requests to each service. */
   requestsOf: Measured['requestsOf'] = () => [];
   knownUntil = (): Millis => this.clock.now() - (this.clock.now() % SAMPLE_EVERY);
+  askProxies: AskProxies = () => Promise.resolve(undefined);
   readonly measured: Measured = { ofNode: (id) => this.use.get(id), requestsOf: (id) => this.requestsOf(id) };
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
   override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
@@ -76,7 +78,8 @@ export class DeployWorld extends World {
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
     const answers = { ofService: (id: string) => this.requestsOf(id), knownUntil: () => this.knownUntil() };
-    this.#loops = [new Deployer({ ...options, answers }), new RevisionRecorder(options)];
+    const askProxies: AskProxies = (...call) => this.askProxies(...call);
+    this.#loops = [new Deployer({ ...options, answers, askProxies }), new RevisionRecorder(options)];
     for (const loop of this.#loops) loop.start();
   }
 

@@ -1,5 +1,5 @@
 import { isWanted } from '../../model/task/state.js';
-import { NO_REQUESTS, type Period } from '../../model/usage/requests.js';
+import { addTallies, bothSides, NO_REQUESTS, type Period, type Tally } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
 import type { DeployWorld } from './deploys.js';
@@ -23,6 +23,11 @@ export class Visitors {
     this.#world = world;
     const { clock } = world;
     world.requestsOf = (id) => (this.#periods.get(id) ?? []).filter(({ at }) => at <= clock.now());
+    world.askProxies = (ids) => {
+      const latest = (id: string): Tally =>
+        (this.#periods.get(id) ?? []).slice(-2).map(bothSides).reduce(addTallies, NO_REQUESTS);
+      return Promise.resolve(new Map(ids.map((id) => [id, latest(id)])));
+    };
     const visit = (): void => {
       this.#visit();
       clock.after(1_000, visit);

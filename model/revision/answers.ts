@@ -51,7 +51,7 @@ export function answersVerdict(periods: readonly Period[], { before, since, last
   const latest = own.at(-1);
   if (!latest) {
     const mixed = sumOf(talliesOf(periods.filter(({ at }) => at + REACH.on > since)));
-    return { kind: errorShare(mixed) >= Math.min(usualOf(before) + A_HINT, CLEARLY) ? 'doubtful' : 'no_worse' };
+    return { kind: raisesDoubt(mixed, before) ? 'doubtful' : 'no_worse' };
   }
   const stretches = endsOf(own).filter(({ length }) => length >= lasting);
   const worse = before && stretches.find((stretch) => isWorse(stretch, before));
@@ -63,6 +63,10 @@ export function answersVerdict(periods: readonly Period[], { before, since, last
   if (failing) return { kind: 'still_fails', figures: figuresOf(failing) };
   return { kind: errorShare(latest) >= alarmingAfter(before) ? 'doubtful' : 'no_worse' };
 }
+
+/** Whether requests of which the release has had only a part are a reason to wait for more. */
+export const raisesDoubt = (mixed: Tally, before: Tally | undefined): boolean =>
+  errorShare(mixed) >= Math.min(usualOf(before) + A_HINT, CLEARLY);
 
 /** Whether there were enough requests in these periods, and no more errors than usual. */
 export function answersWell(periods: readonly Period[], before: Tally | undefined): boolean {

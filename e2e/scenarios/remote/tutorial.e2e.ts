@@ -120,11 +120,16 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
     assert.match(tested, /^shop_db +vault +0 \* \* \* \* .* ago .* ago +ok$/m);
   });
 
-  await chapter('a release is shipped, and taken back by hand', async () => {
+  await chapter('a release is shipped, and taken back by hand, without a failed request', async () => {
+    const visit = `{ ${printed('Then visit the shop:').trim()} || true; } 2>&1`;
+    const visits = type(`until [ -e /run/enough ]; do ${visit}; echo; sleep 0.2; done`);
     await type(`echo 2 >app/version; ${printed('## 7. Ship a release')}`);
     await shows('shop 2: hat|shipped');
     assert.match(await type(printed('and leaves the data as it is:')), /new prices/);
     await shows('shop 1: hat|shipped');
+    await type('touch /run/enough');
+    const pages = new Set((await visits).trimEnd().split('\n'));
+    assert.deepEqual(pages, new Set(['shop 1: hat|shipped', 'shop 2: hat|shipped']));
     assert.match(await type(printed('## 8. Look at it')), /All is well[^]*shop_web[^]*orders/);
   });
 

@@ -5,6 +5,7 @@
  * that wanted it.
  */
 import type { LogCalls } from '../../logs/calls.js';
+import type { RouteCalls } from '../../route/calls.js';
 import type { BackupCalls } from './backup.js';
 import type { DiskCalls } from './disk.js';
 import type { StagingCalls } from './staging.js';
@@ -12,7 +13,7 @@ import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
 /** Each member has the types `request` and `result`. */
-export type NodeCalls = DiskCalls & SurveyCalls & StagingCalls & TransferCalls & BackupCalls & LogCalls;
+export type NodeCalls = DiskCalls & SurveyCalls & StagingCalls & TransferCalls & BackupCalls & LogCalls & RouteCalls;
 
 export type CallName = keyof NodeCalls;
 export type RequestOf<Name extends CallName> = NodeCalls[Name]['request'];

@@ -45,6 +45,7 @@ export class NodeCalls {
       ...backupCalls(vault),
       ...logCalls,
       'image-clean': () => ({}),
+      ...routeCalls,
     };
   }
 
@@ -71,6 +72,9 @@ export class NodeCalls {
 
 /** Simulated tasks write no lines. */
 const logCalls = { 'logs-search': () => ({}), 'logs-purge': () => ({}) };
+
+/** Simulated nodes have no visitors. */
+const routeCalls = { 'route-answers': () => ({ counts: [] }) };
 
 const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
   ({
