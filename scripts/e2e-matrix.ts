@@ -26,6 +26,7 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
       'repairs',
       'images.e2e',
       'layer-protocol',
+      'uploads.e2e',
     ],
   },
   {

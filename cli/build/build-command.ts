@@ -1,13 +1,19 @@
 /** From the keys of `build` to a call of the docker command. Pure. */
 import { BUILT_LABEL } from '../../model/image/built.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
+import type { PackedContext } from './steady-context.js';
 
 export interface BuildCommand {
   /** The flags and the context. */
   args: string[];
   /** More variables. Secrets are here, because every user can see the arguments of a process. */
   env: Record<string, string>;
-  input: string;
+  input: string | AsyncIterable<Buffer>;
+}
+
+export interface Wanted {
+  tag: string;
+  platform: string;
 }
 
 /** Keys that the classic builder does not have. */
@@ -18,12 +24,13 @@ const OF_BUILDKIT = [
 export const keysOfBuildKit = (build: ServiceBuild): string[] =>
   OF_BUILDKIT.filter((key) => (key === 'secrets' ? build.secrets.length > 0 : key in build));
 
-export function buildCommand(build: ServiceBuild, { tag, platform }: { tag: string; platform: string }): BuildCommand {
+/** `packed` takes the place of the build's context and Dockerfile. */
+export function buildCommand(build: ServiceBuild, { tag, platform }: Wanted, packed?: PackedContext): BuildCommand {
   const variable = (index: number): string => `SWARM_BUILD_SECRET_${index}`;
   const values: Record<string, string | readonly string[] | undefined> = {
     tag,
     platform,
-    file: build.dockerfile_inline === undefined ? build.dockerfile : '-',
+    file: packed?.dockerfile ?? (build.dockerfile_inline === undefined ? build.dockerfile : '-'),
     target: build.target,
     'build-arg': pairs(build.args),
     label: pairs({ ...build.labels, [BUILT_LABEL]: 'true' }),
@@ -48,11 +55,23 @@ export function buildCommand(build: ServiceBuild, { tag, platform }: { tag: stri
     'value' in secret ? [[variable(index), secret.value] as const] : [],
   );
   return {
-    args: [...flags, ...(build.no_cache ? ['--no-cache'] : []), ...(build.pull ? ['--pull'] : []), build.context],
+    args: [
+      ...flags,
+      ...(build.no_cache ? ['--no-cache'] : []),
+      ...(build.pull ? ['--pull'] : []),
+      packed ? '-' : build.context,
+    ],
     // Attestations contain times, and would give an image from the cache a new id.
     env: { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', ...Object.fromEntries(secrets) },
-    input: build.dockerfile_inline ?? '',
+    input: packed?.archive ?? build.dockerfile_inline ?? '',
   };
+}
+
+/** Returns the same text for builds that have the same result, whatever their services and the order of their keys. */
+export function buildKey(build: ServiceBuild, platform: string): string {
+  const sorted = (values = {}): Record<string, string> => Object.fromEntries(Object.entries<string>(values).sort());
+  const inOrder = { ...build, args: sorted(build.args), labels: sorted(build.labels) };
+  return JSON.stringify(buildCommand(inOrder, { tag: '', platform }));
 }
 
 const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>

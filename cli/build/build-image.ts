@@ -1,63 +1,106 @@
-/** Builds the image of one service in the local engine, and names it by its content. */
+/** Builds the images of services in the local engine, and names them by their content. */
 import type { EngineClient } from '../../engine/client.js';
 import { buildsOf, platformText, type Build, type InspectedImage } from '../../engine/images/answers.js';
-import { contentDigest } from '../../engine/images/content-digest.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
-import type { Random } from '../../lib/random.js';
-import { builtRepository, contentTag, isContentTag, multiTag } from '../../model/image/built.js';
+import { builtRepository, builtStackOf, contentTag, isContentTag, multiTag } from '../../model/image/built.js';
 import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
-import { imagePath } from '../containers/node-images.js';
+import type { Io } from '../app.js';
+import { imagePath, type Inspected } from '../containers/node-images.js';
+import { buildKey } from './build-command.js';
 import type { Builder } from './builder.js';
+import { ExportedImage, type ExportTools } from './exported-image.js';
 import { asBuild } from './platforms.js';
+
+/** The result of one build, for one platform. Services with equal builds share it. */
+export interface Variant {
+  build: Build;
+  /** The tag that stands for its content. */
+  tag: string;
+  inspected: Inspected;
+  exported: ExportedImage;
+}
 
 /** Each node gets the variant for its platform, under the same name. */
 export interface BuiltImage extends NamedBuild {
   /** By their names in the local engine. Most engines keep only one platform under a name. */
-  variants: ReadonlyMap<string, Build>;
+  variants: ReadonlyMap<string, Variant>;
 }
 
-export interface BuildTools {
+export interface BuildTools extends ExportTools {
   builder: Pick<Builder, 'build'>;
   engine: EngineClient;
-  random: Random;
+  io: Pick<Io, 'random'>;
+  say(line: string): void;
 }
 
-/** Throws BUILD_FAILED, BUILD_WRONG_PLATFORM, and errors of the local engine. */
-export async function buildImage(
+export interface WantedImage {
+  build: ServiceBuild;
+  platforms: readonly string[];
+}
+
+/** Runs equal builds once. Throws BUILD_FAILED, BUILD_WRONG_PLATFORM, and errors of the local engine. */
+export async function buildImages(
   tools: BuildTools,
-  { stack, build, platforms }: { stack: string; build: ServiceBuild; platforms: readonly string[] },
-): Promise<BuiltImage> {
-  const repository = builtRepository(stack, build.service);
-  const variants = new Map<string, Build>();
-  for (const platform of platforms) variants.set(await buildOne(tools, build, repository, platform), asBuild(platform));
-  const [only, ...more] = variants.keys();
-  if (only !== undefined && more.length === 0) return { build, name: only, variants };
-  return { build, name: `${repository}:${multiTag([...variants.keys()].join())}`, variants };
+  stack: string,
+  all: readonly WantedImage[],
+): Promise<BuiltImage[]> {
+  const made = new Map<string, Variant>();
+  const images: BuiltImage[] = [];
+  for (const { build, platforms } of all) {
+    const repository = builtRepository(stack, build.service);
+    const variants = new Map<string, Variant>();
+    for (const platform of platforms) {
+      const key = buildKey(build, platform);
+      if (!made.has(key)) {
+        const equal = all.filter((one) => one.platforms.includes(platform) && buildKey(one.build, platform) === key);
+        tools.say(`Building ${equal.map((one) => one.build.service).join(', ')} for ${platform}`);
+      }
+      const variant = made.get(key) ?? (await buildOne(tools, build, repository, platform));
+      made.set(key, variant);
+      await addName(tools, variant, repository);
+      variants.set(`${repository}:${variant.tag}`, variant);
+    }
+    const names = [...variants.keys()].join();
+    images.push({ build, name: variants.size === 1 ? names : `${repository}:${multiTag(names)}`, variants });
+  }
+  return images;
 }
 
-/** Returns the name in the local engine. */
 async function buildOne(
-  { builder, engine, random }: BuildTools,
+  tools: BuildTools,
   build: ServiceBuild,
   repository: string,
   platform: string,
-): Promise<string> {
+): Promise<Variant> {
+  const { builder, engine, io } = tools;
   // Other deploys may use the engine at the same time.
-  const draft = `${repository}:draft-${newId(random)}`;
+  const draft = `${repository}:draft-${newId(io.random)}`;
   await builder.build(build, { tag: draft, platform });
   try {
-    const image = await engine.get<InspectedImage & { RepoTags: string[] }>(`${imagePath(draft)}/json`);
-    checkPlatform(image, build.service, platform);
-    // An image from the cache has its tag already, which saves reading all its files.
-    const tags = image.RepoTags.map((name) => name.replace(`${repository}:`, ''));
-    const tag =
-      tags.find(isContentTag) ?? contentTag(await contentDigest(await engine.stream('GET', `${imagePath(draft)}/get`)));
-    await engine.post(`${imagePath(draft)}/tag`, { query: { repo: repository, tag } });
-    return `${repository}:${tag}`;
+    const inspected = await engine.get<Inspected>(`${imagePath(draft)}/json`);
+    checkPlatform(inspected, build.service, platform);
+    const exported = new ExportedImage(tools, () => engine.stream('GET', `${imagePath(inspected.Id)}/get`));
+    const tag = earlierTag(inspected) ?? contentTag(await exported.digest());
+    const variant = { build: asBuild(platform), tag, inspected, exported };
+    await addName(tools, variant, repository);
+    return variant;
   } finally {
     await engine.delete(imagePath(draft), { noprune: 1 });
   }
+}
+
+/** An image from the builder's cache has its tag already, so it need not leave the engine. */
+const earlierTag = ({ RepoTags }: Inspected): string | undefined =>
+  RepoTags?.filter((name) => builtStackOf(name) !== undefined)
+    .map((name) => name.slice(name.indexOf(':') + 1))
+    .find(isContentTag);
+
+async function addName({ engine }: BuildTools, { inspected, tag }: Variant, repo: string): Promise<void> {
+  const name = `${repo}:${tag}`;
+  if (inspected.RepoTags?.includes(name)) return;
+  await engine.post(`${imagePath(inspected.Id)}/tag`, { query: { repo, tag } });
+  inspected.RepoTags = [...(inspected.RepoTags ?? []), name];
 }
 
 /** The classic builder may ignore the platform, and take that of a base image that it has. */

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import test, { afterEach, beforeEach } from 'node:test';
 import { readImageArchive } from '../../engine/images/archive.js';
 import { imageArchive } from '../../engine/testing/archives.js';
+import { swarmError } from '../../lib/errors.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { makeNode } from '../../proto/objects.js';
 import { installDocker } from '../testing/fake-docker.js';
@@ -25,6 +26,7 @@ async function answer(request: IncomingMessage): Promise<object | undefined> {
   const { pathname, searchParams: query } = new URL(request.url ?? '', 'http://engine');
   const [, node, path = '', verb] = /^(?:\/node\/(\w+))?\/images\/([^/]+)(?:\/(\w+))?$/.exec(pathname) ?? [];
   const name = decodeURIComponent(path);
+  if (verb === undefined && name === '') return undefined; // a manager that takes only whole images
   if (node !== undefined && name === 'load') {
     const [image] = await readImageArchive(request, ({ content }) => text(content));
     if (node === 'full') return { error: 'no space left' };
@@ -33,12 +35,16 @@ async function answer(request: IncomingMessage): Promise<object | undefined> {
   }
   if (node !== undefined && foreign[node]) return foreign[node];
   if (node !== undefined) return loaded.some((one) => one.startsWith(`${node} ${name} `)) ? {} : undefined;
-  if (!local.has(name)) local.set(name, results.shift() ?? '');
-  const architecture = local.get(name) ?? '';
+  if (name.includes('draft') && !local.has(name)) local.set(name, results.shift() ?? '');
+  const architecture = local.get(name) ?? name; // which is also the image's id
   if (verb === 'get') return imageArchive(name, { architecture }, []);
   if (verb === 'tag') local.set(`${query.get('repo')}:${query.get('tag')}`, architecture);
   if (request.method === 'DELETE') local.delete(name);
-  return { Architecture: architecture, RepoTags: [...local.keys()].filter((each) => local.get(each) === architecture) };
+  return {
+    Id: architecture,
+    Architecture: architecture,
+    RepoTags: [...local.keys()].filter((each) => local.get(each) === architecture),
+  };
 }
 
 function addNode(id: string, architecture: string, more: NodeInput = {}): void {
@@ -76,7 +82,7 @@ test('--build: a plan sends nothing, and a deploy sends each node that needs it 
   assert.equal(code, 0, err);
   assert.match(deployedImage() ?? '', /^swarm\.internal\/shop\/web:multi-[0-9a-f]{20}$/);
   assert.deepEqual(loaded, [`n1 ${deployedImage()} amd64`, `pi ${deployedImage()} arm64`]);
-  assert.match(err, /--platform=linux\/amd64.*\n.*--platform=linux\/arm64/);
+  assert.match(err, /--platform=linux\/amd64.*--platform=linux\/arm64/s);
   assert.match(err, /Warning: cannot copy \S+ to node full: .*no space left/);
   assert.doesNotMatch([...local.keys()].join(), /draft/);
 });
@@ -96,7 +102,7 @@ test('--build: a node with other content under the name gets the image again, an
   foreign = { n1: having(), drained: having(), rebuilt: having(tag) };
   const { code, err } = await stack(['deploy', '-d']);
   assert.equal(code, 0, err);
-  assert.deepEqual(loaded, [`n1 ${deployedImage()} amd64`, `drained ${deployedImage()} amd64`]);
+  assert.deepEqual(loaded, [`drained ${deployedImage()} amd64`, `n1 ${deployedImage()} amd64`]);
   assert.match(err, /n1 had other content under the name .* "swarm service update --force"/);
 });
 
@@ -110,6 +116,33 @@ test('--build: nothing is deployed after a build that fails or is for another pr
   addNode('full', 'x86_64');
   assert.match(await refusal(), /no node has got the image .* node full: .*no space left/);
   assert.equal(fake.services.size, 0);
+});
+
+test('--build: equal builds run once, and each service gets the image under its own name', async () => {
+  results = ['amd64', 'amd64'];
+  const services = 'a: {build: {args: [X=1, Y=2]}}, b: {build: {args: [Y=2, X=1]}}, c: {build: {args: [X=2]}}';
+  const { err } = await runStack(fake, { 'a.yml': `services: {${services}}` }, [
+    'deploy',
+    '-d',
+    '--build',
+    '-c',
+    'a.yml',
+    'shop',
+  ]);
+  assert.deepEqual(err.match(/^Building .*/gm), ['Building a, b for linux/amd64', 'Building c for linux/amd64']);
+  assert.equal(err.match(/^docker build/gm)?.length, 2);
+  assert.deepEqual(
+    loaded.map((one) => one.match(/(?<=shop\/)\w/g)),
+    [['a', 'b'], ['c']],
+  );
+});
+
+test('--build: what the managers refuse, or the plan, is refused before the build', async () => {
+  const text = 'services: {web: {build: ., secrets: [key]}}\nsecrets: {key: {external: true}}';
+  const missing = await runStack(fake, { 'a.yml': text }, ['deploy', '--build', '-c', 'a.yml', 'shop']);
+  assert.match(missing.err, /^Error: .*secret.* "?key/);
+  fake.refusesPreview = swarmError('USAGE', { why: 'the route is taken' });
+  for (const verb of ['plan', 'deploy']) assert.equal((await stack([verb])).err, 'Error: the route is taken\n');
 });
 
 test('--build: without a docker command, the error says so', async () => {

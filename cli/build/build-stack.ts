@@ -1,22 +1,33 @@
 /** The part of `stack deploy --build` and `stack plan --build` that comes before the plan. */
-import type { Node } from '../../proto/types.js';
+import { builtRepository, isBuiltFor } from '../../model/image/built.js';
+import { STACK_IMAGE_LABEL } from '../../model/labels.js';
 import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
 import type { App } from '../app.js';
+import { stackServices } from '../commands/stack/load.js';
 import { listNodes } from '../containers/node-engines.js';
-import { NodeImages } from '../containers/node-images.js';
-import { buildImage, type BuiltImage } from './build-image.js';
+import { buildImages } from './build-image.js';
 import { Builder } from './builder.js';
+import { withExportTools } from './exported-image.js';
 import { localEngine } from './local-engine.js';
-import { meetsConstraints, platformsFor } from './platforms.js';
-import { sendImage } from './send-image.js';
-import { spotOf } from '../containers/node-engines.js';
-import { EngineFailure } from '../../engine/client.js';
-import { builtRepository } from '../../model/image/built.js';
+import { platformsFor } from './platforms.js';
+import { sendImages } from './send-images.js';
+import { Sender } from './sender.js';
 
 interface Options {
   /** Sends nothing. */
   dryRun?: boolean;
   quiet?: boolean;
+}
+
+/** Returns the names that the images have now, or that stand in for them before their first build. */
+export async function presentImages(app: App, stack: string, builds: readonly ServiceBuild[]): Promise<NamedBuild[]> {
+  const services = await stackServices(app, stack);
+  return builds.map((build) => {
+    const repository = builtRepository(stack, build.service);
+    const names = services.map(({ spec }) => spec.labels[STACK_IMAGE_LABEL] ?? '');
+    const present = names.find((name) => isBuiltFor(stack, name) && name.startsWith(`${repository}:`));
+    return { build, name: present ?? `${repository}:unbuilt` };
+  });
 }
 
 /** Builds all images before it sends the first, so that a build that fails leaves the cluster as it is. */
@@ -27,42 +38,15 @@ export async function buildStack(
   { dryRun = false, quiet = false }: Options,
 ): Promise<NamedBuild[]> {
   const { io } = app;
-  const nodes = await listNodes(app);
-  const nodeImages = new NodeImages(app, { quiet });
-  await checkAllowed(nodeImages, nodes, stack);
-  const tools = { builder: await Builder.find(io, { quiet }), engine: localEngine(io), random: io.random };
-  const images: BuiltImage[] = [];
-  for (const build of builds) {
-    const platforms = platformsFor(build, nodes);
-    if (!quiet) io.err(`Building ${build.service} for ${platforms.join(', ')}\n`);
-    images.push(await buildImage(tools, { stack, build, platforms }));
-  }
-  if (dryRun) return images;
-  const sending = { engine: tools.engine, nodeImages, io };
-  const ready = (await listNodes(app)).filter(({ status }) => status.state === 'ready');
-  for (const image of images) {
-    const others = ready.filter((node) => !needs(node, image.build));
-    await sendImage(
-      sending,
-      image,
-      ready.filter((node) => needs(node, image.build)),
-      others,
-    );
-  }
-  return images;
-}
-
-/** A role that may not send the stack's images is refused before the builds, which may take minutes. */
-async function checkAllowed(nodeImages: NodeImages, nodes: readonly Node[], stack: string): Promise<void> {
-  const leader = nodes.find(({ manager_status: status }) => status?.leader);
-  if (!leader) return;
-  await nodeImages.inspect(spotOf(leader), `${builtRepository(stack, 'any')}:any`).catch((error: unknown) => {
-    if (error instanceof EngineFailure && error.statusCode === 403) throw error; // sending deals with a node that fails
+  const [nodes, builder] = await Promise.all([listNodes(app), Builder.find(io, { quiet })]);
+  const wanted = builds.map((build) => ({ build, platforms: platformsFor(build, nodes) }));
+  const say = (line: string): void => void (quiet || io.err(`${line}\n`));
+  return withExportTools(io.env, async (tools) => {
+    const engine = localEngine(io);
+    const images = await buildImages({ ...tools, builder, engine, io, say }, stack, wanted);
+    if (dryRun) return images;
+    const ready = (await listNodes(app)).filter(({ status }) => status.state === 'ready');
+    await sendImages(new Sender(app, { quiet }), io, images, ready);
+    return images;
   });
-}
-
-/** Managers get every image, because they supply the nodes that need it later. */
-function needs(node: Node, build: ServiceBuild): boolean {
-  const mayRunIt = node.spec.availability !== 'drain' && meetsConstraints(build, node);
-  return node.spec.role === 'manager' || mayRunIt;
 }

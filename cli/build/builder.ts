@@ -1,10 +1,12 @@
 /** Runs builds with the user's docker command. */
 import { spawn, type StdioOptions } from 'node:child_process';
+import { Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
 import type { Io } from '../app.js';
-import { buildCommand, keysOfBuildKit, type BuildCommand } from './build-command.js';
+import { buildCommand, keysOfBuildKit, type BuildCommand, type Wanted } from './build-command.js';
 import { dockerMissing } from './local-engine.js';
+import { isUnsteady, withSteadyContext } from './steady-context.js';
 
 const STDERR = 2;
 
@@ -27,8 +29,12 @@ export class Builder {
   }
 
   /** Leaves the image in the local engine. All output goes to stderr. Throws BUILD_FAILED. */
-  async build(build: ServiceBuild, wanted: { tag: string; platform: string }): Promise<void> {
-    const { args, ...rest } = buildCommand(build, wanted);
+  async build(build: ServiceBuild, wanted: Wanted): Promise<void> {
+    if (this.#hasBuildx || !isUnsteady(build)) return this.#run(build, wanted, buildCommand(build, wanted));
+    await withSteadyContext(this.#io, build, (packed) => this.#run(build, wanted, buildCommand(build, wanted, packed)));
+  }
+
+  async #run(build: ServiceBuild, wanted: Wanted, { args, ...rest }: BuildCommand): Promise<void> {
     const command = this.#hasBuildx ? ['buildx', 'build', '--load'] : ['build'];
     const quiet = this.#isQuiet ? ['--quiet'] : [];
     // On a terminal, the builder draws its own display.
@@ -44,7 +50,9 @@ export class Builder {
 /** Resolves to whether it has succeeded. */
 function runDocker(io: Io, { args, env, input }: BuildCommand, stdio: StdioOptions): Promise<boolean> {
   const docker = spawn('docker', args, { cwd: io.cwd, env: { ...io.env, ...env }, stdio });
-  docker.stdin?.on('error', () => undefined).end(input); // it may end without reading
+  docker.stdin?.on('error', () => undefined); // it may end without reading
+  const source = Readable.from(input).once('error', () => docker.kill()); // or it would build a part of the context
+  if (docker.stdin) source.pipe(docker.stdin);
   for (const output of [docker.stdout, docker.stderr]) output?.on('data', (piece: Buffer) => io.err(piece));
   return new Promise((resolve, reject) => {
     docker.once('error', (error) => reject(dockerMissing(error)));

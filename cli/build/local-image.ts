@@ -8,6 +8,8 @@ import { imagePath, type Inspected } from '../containers/node-images.js';
 import { localEngine } from './local-engine.js';
 
 export interface LocalImage {
+  /** With its tag. */
+  name: string;
   inspected: Inspected;
   /** Returns its archive. */
   save(query: Query): Promise<Readable>;
@@ -52,5 +54,5 @@ async function findIn(source: Source, image: string): Promise<LocalImage> {
   const tagged = /:[^/]+$/.test(image) ? image : `${image}:latest`;
   if (!inspected.RepoTags?.some((tag) => tagged.endsWith(tag)))
     throw swarmError('USAGE', { why: `give the name and tag of the image: services cannot use "${image}"` });
-  return { inspected, save: (query) => source.stream(`${imagePath(tagged)}/get`, query) };
+  return { name: tagged, inspected, save: (query) => source.stream(`${imagePath(tagged)}/get`, query) };
 }

@@ -1,6 +1,8 @@
-/** Requests to the engines of all nodes, one after another. */
+/** Requests to the engines of all nodes. */
+import { Readable } from 'node:stream';
 import { hostOf, type Host } from '../../engine/images/answers.js';
 import { hasCode } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import { storedNode } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
@@ -40,6 +42,12 @@ export async function findNodes(app: App, refs: readonly string[] = []): Promise
     return [];
   });
 }
+
+/** Asks several nodes at a time. Returns the answers in the order of the nodes. */
+export const askEach = <Asked, Answer>(
+  nodes: readonly Asked[],
+  ask: (node: Asked) => Promise<Answer>,
+): Promise<Answer[]> => Readable.from(nodes).map(ask, { concurrency: limits.nodes_asked_max }).toArray();
 
 /** Calls `act` for each node. Reports errors, and continues with the next node. */
 export const onEach = (

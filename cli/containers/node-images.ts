@@ -12,7 +12,6 @@ import {
 import { bufferedPipe } from '../../lib/buffered-pipe.js';
 import type { Clock } from '../../lib/clock.js';
 import type { App } from '../app.js';
-import { Copied } from './copied.js';
 import { isAbsent, NodeEngine } from './engine.js';
 import type { NodeSpot } from './node-engines.js';
 import type { ImageContent } from './same-image.js';
@@ -20,18 +19,17 @@ import type { ImageContent } from './same-image.js';
 export interface Inspected extends ImageContent, InspectedImage {
   /** Names with tags. The engine leaves out its default registry: "busybox:latest". */
   RepoTags?: string[] | null;
+  Size?: number;
 }
 
 export const imagePath = (image: string): string => `/images/${encodeURIComponent(image)}`;
 
 export class NodeImages {
   readonly #engine: NodeEngine;
-  readonly #copied: Copied;
   readonly #clock: Clock;
 
-  constructor(app: App, options: { quiet: boolean }) {
+  constructor(app: App) {
     this.#engine = new NodeEngine(app);
-    this.#copied = new Copied(app.io, options);
     this.#clock = app.io.clock;
   }
 
@@ -51,19 +49,15 @@ export class NodeImages {
     return ((await json(answer)) as { ContentDigests?: string[] }).ContentDigests;
   }
 
-  /** Sends the archive of an image to the node, and shows the progress. `variants`: see model/image/built.ts. */
+  /** Sends the archive of an image to the node. `variants`: see model/image/built.ts. */
   async load(node: NodeSpot, archive: Readable, variants?: string): Promise<void> {
     const upload = new PassThrough();
-    let bytes = 0;
-    archive.on('data', (piece: Buffer) => (bytes += piece.length));
-    this.#copied.follow(() => bytes);
     const request = { query: { quiet: 1, variants }, upload, headers: { 'Content-Type': 'application/x-tar' } };
     try {
       const answer = this.#engine.stream('POST', node, '/images/load', request);
       await Promise.all([bufferedPipe(archive, upload, this.#clock), answer.then(text).then(checkLoaded)]);
     } finally {
       upload.destroy(); // otherwise the command would wait until the whole archive is read
-      this.#copied.end();
     }
   }
 }

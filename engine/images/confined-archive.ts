@@ -21,8 +21,8 @@ export function confineArchive(archive: Readable, checkName: (name: string) => v
   });
 }
 
-/** The same for the archive of one image, which gets this name instead of its own. */
-export const renameArchive = (archive: Readable, name: string): Readable => rewritten(archive, () => [name]);
+/** The same for the archive of one image, which gets these names instead of its own. */
+export const renameArchive = (archive: Readable, ...names: string[]): Readable => rewritten(archive, () => names);
 
 /** Returns the names of an image in the new archive, from those in the old one. */
 type Naming = (names: string[]) => string[];

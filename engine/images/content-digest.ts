@@ -117,7 +117,7 @@ function withSortedKeys(_: string, value: unknown): unknown {
 }
 
 /** Returns what reads the files of one archive. A layer that it cannot read, such as one in zstd, counts with its id. */
-export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
+export function contentReader(): (file: Pick<TarEntry, 'size' | 'content'>) => Promise<ContentPart> {
   let room: number = limits.image_answer_bytes_max;
   return async ({ size, content }) => {
     const [head, whole] = await peek(content, BLOCK);

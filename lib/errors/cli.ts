@@ -47,6 +47,10 @@ export const cli = {
     'FAILED_PRECONDITION',
   ),
   IMAGE_NOT_SENT: row('no node has got the image {image}, so nothing was deployed: {why}', 'FAILED_PRECONDITION'),
+  UPLOAD_BROKEN: row(
+    'the upload broke off after {kept} of {all}: {why}. Run the command again: the cluster keeps finished layers',
+    'UNAVAILABLE',
+  ),
   NO_TIMELINE: row(
     'swarmd on this host is too old to have a timeline: upgrade swarm-ts on all managers, and run "swarm restart-daemon" on each. Until then, "swarm events" shows the last changes',
     'UNIMPLEMENTED',

@@ -39,6 +39,10 @@ export const images = {
   image_archive_files_max: 4096,
   /** Images whose content a node remembers, so that a deploy does not make it read them again. */
   image_contents_max: 200,
+  /** Nodes that the command asks for their images at a time. Each takes a connection, and sshd allows ten. */
+  nodes_asked_max: 6,
+  /** Facts about layers that the command keeps on the user's disk: two for each layer, and 170 bytes for each. */
+  layer_cache_entries_max: 4000,
   /** Bytes of the manifest in such an archive. A real one has about a hundred for each layer. */
   image_manifest_bytes_max: 1024 * 1024,
   /** Bytes of the extended headers of one entry in a tar file. Engines allow as many. */

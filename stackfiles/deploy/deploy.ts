@@ -38,10 +38,7 @@ export async function deploy(
   report: Report,
 ): Promise<Deployed> {
   const { plan, history } = planned;
-  if (history.unavailable !== undefined) checkNeedsNoRevision(planned, options, history.unavailable);
-  if (options.rollbackWithin) checkRollbackWithinAvailable(await context.cluster.getCluster({}, context.call));
-  const { warnings } = await outlookOf(context, planned);
-  report({ type: 'checked', warnings });
+  report({ type: 'checked', warnings: await checkPlan(context, planned, options) });
   const operations = await prepareObjects(context, planned, report);
   const deployed =
     (history.unavailable === undefined ? await byLeader(context, planned, operations, options, report) : undefined) ??
@@ -49,6 +46,18 @@ export async function deploy(
   const isStored = deployed.revision ? deployed.isStored : !deployed.interrupted;
   if (isStored) await removeUnused(context, plan, report);
   return deployed;
+}
+
+/** Returns warnings, and changes nothing. Throws the error with which a deploy would be refused. */
+export async function checkPlan(
+  context: Context,
+  planned: Planned,
+  options: DeployOptions,
+): Promise<readonly string[]> {
+  const { unavailable } = planned.history;
+  if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
+  if (options.rollbackWithin) checkRollbackWithinAvailable(await context.cluster.getCluster({}, context.call));
+  return (await outlookOf(context, planned)).warnings;
 }
 
 function checkNeedsNoRevision(

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
+import { imageArchive } from '../../../engine/testing/archives.js';
 import { makeNode, makeService } from '../../../proto/objects.js';
 import { installDocker } from '../../testing/fake-docker.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -11,7 +12,7 @@ let fake: FakeSwarm;
 let docker: Server;
 let ofRevisions: string[];
 /** Answers of the daemon, by "GET /path" without the query. Every other request gets 404. */
-let answers: Record<string, string>;
+let answers: Record<string, string | Buffer>;
 
 beforeEach(async () => {
   ofRevisions = [];
@@ -34,17 +35,19 @@ beforeEach(async () => {
 });
 afterEach(() => fake.stop());
 
+const pushed = (...args: string[]) => fake.swarm(['image', 'push', '--quiet', ...args]);
+
 test('image push: an engine that has an older image of that name answers with several messages', async () => {
   const load = 'POST /node/n1/images/load';
   answers['GET /node/n1/images/web%3A7/json'] = '{"Id":"sha256:older"}';
   answers[load] = '{"stream":"renaming the old one"}\r\n{"stream":"Loaded image: web:7"}\r\n';
-  assert.deepEqual(await fake.swarm(['image', 'push', 'web:7']), { code: 0, out: 'Copied web:7 to host-1\n', err: '' });
+  assert.deepEqual(await pushed('web:7'), { code: 0, out: 'Copied web:7 to host-1\n', err: '' });
   answers[load] = '{"stream":"renaming"}\r\n{"errorDetail":{"message":"disk full"},"error":"disk full"}\r\n';
-  assert.match((await fake.swarm(['image', 'push', 'web:7'])).err, /^Error: node host-1: .*disk full/);
+  assert.match((await pushed('web:7')).err, /^Error: node host-1: .*disk full/);
 });
 
 test('image push: an image that this host does not have is named once', async () => {
-  const { code, err } = await fake.swarm(['image', 'push', 'none']);
+  const { code, err } = await pushed('none');
   assert.deepEqual([code, err], [1, 'Error: image none not found on this host: build or pull it first\n']);
 });
 
@@ -57,20 +60,22 @@ test('image push: the engine of the docker command comes before that of swarmd',
   t.after(() => desktop.close());
   installDocker(fake.dir, socket);
   let sent = '';
-  docker.on('request', (request) => request.on('data', (piece: Buffer) => (sent += piece.toString())));
-  assert.equal((await fake.swarm(['image', 'push', 'web:7', 'db'])).code, 0);
+  docker.on('request', (request) => {
+    if (request.url?.includes('/images/load')) request.on('data', (piece: Buffer) => (sent += piece.toString()));
+  });
+  assert.equal((await pushed('web:7', 'db')).code, 0);
   assert.equal(sent, 'from the desktop' + 'the archive');
 });
 
 test('image push: a name without a tag means "latest", not all tags', async () => {
-  assert.equal((await fake.swarm(['image', 'push', 'host:5000/web'])).out, 'Copied host:5000/web to host-1\n');
+  assert.equal((await pushed('host:5000/web')).out, 'Copied host:5000/web to host-1\n');
 });
 
 test('image push: says which nodes have the image, and copies none without its name', async () => {
   answers['GET /node/n1/images/web%3A7/json'] = '{"Id":"sha256:0123abcd"}';
-  assert.equal((await fake.swarm(['image', 'push', 'web:7'])).out, 'host-1 has web:7 already\n');
-  assert.match((await fake.swarm(['image', 'push', '0123'])).err, /give the name and tag .* cannot use "0123"/);
-  assert.equal((await fake.swarm(['image', 'push', 'db'])).out, 'Copied db to host-1\n', 'its id begins like its name');
+  assert.equal((await pushed('web:7')).out, 'host-1 has web:7 already\n');
+  assert.match((await pushed('0123')).err, /give the name and tag .* cannot use "0123"/);
+  assert.equal((await pushed('db')).out, 'Copied db to host-1\n', 'its id begins like its name');
 });
 
 test('image push: engines that keep images in containerd have another id for the same image', async () => {
@@ -85,7 +90,7 @@ test('image push: engines that keep images in containerd have another id for the
   const push = async (there: object): Promise<string> => {
     answers['GET /images/web%3A7/json'] = JSON.stringify(mine);
     answers['GET /node/n1/images/web%3A7/json'] = JSON.stringify(there);
-    return (await fake.swarm(['image', 'push', 'web:7'])).out;
+    return (await pushed('web:7')).out;
   };
   assert.equal(await push(theirs), 'host-1 has web:7 already\n');
   for (const other of [{ Config: { Cmd: ['web', '--fast'] } }, { RootFS: { Layers: ['sha256:2'] } }, { Created: '' }])
@@ -106,7 +111,7 @@ test('image push: when a node stops reading, the rest of the image is not read',
     closed.push(new Promise((resolve) => request.socket.on('close', resolve))); // closes after the error
     response.writeHead(500).end('{"message":"the engine has gone"}');
   });
-  assert.match((await fake.swarm(['image', 'push', 'web:7'])).err, /^Error: node host-1: the engine has gone/);
+  assert.match((await pushed('web:7')).err, /^Error: node host-1: the engine has gone/);
   assert.equal((await Promise.all(closed)).length, 2);
 });
 
@@ -140,15 +145,16 @@ test('image push: a node with another processor gets no copy, unless the image h
   const own = { Id: 'sha256:a', RepoTags: ['web:7'], Os: 'linux', Architecture: 'amd64' };
   answers['GET /images/web%3A7/json'] = answers['GET /node/n2/images/web%3A7/json'] = JSON.stringify(own);
   answers['POST /node/n2/images/load'] = '{"stream":"Loaded image"}';
-  const { code, out, err } = await fake.swarm(['image', 'push', 'web:7']);
+  const { code, out, err } = await pushed('web:7');
   assert.deepEqual([code, out], [1, 'Copied web:7 to host-1\n']);
   assert.match(err, /^Error: node pi: cannot run web:7: the image is for linux\/amd64, but the node is linux\/aarch64/);
 
   const build = (architecture: string) => ({ Available: true, ImageData: { Platform: { os: 'linux', architecture } } });
   answers['GET /images/web%3A7/json'] = JSON.stringify({ ...own, Manifests: [build('amd64'), build('arm64')] });
+  answers['GET /images/web%3A7/get'] = await imageArchive('web:7', {}, []);
   const asked: string[] = [];
   docker.on('request', ({ url = '' }) => asked.push(...new URL(url, 'http://x').searchParams.getAll('platform')));
-  assert.equal((await fake.swarm(['image', 'push', '--node', 'n2', 'web:7'])).out, 'Copied web:7 to pi\n');
+  assert.equal((await pushed('--node', 'n2', 'web:7')).out, 'Copied web:7 to pi\n');
   assert.match(asked.join(), /"arm64"/);
 });
 
@@ -156,11 +162,11 @@ test('image push: an image that containerd cannot unpack is an error, also the s
   answers['POST /node/n1/images/load'] =
     '{"stream":"Loaded image: web:7\\n"}\r\n{"stream":"Error unpacking image web:7: apply layer error for \\"web\\"\\n"}\r\n';
   const err = 'Error: node host-1: loading the image: Error unpacking image web:7: apply layer error for "web"\n';
-  assert.deepEqual(await fake.swarm(['image', 'push', 'web:7']), { code: 1, out: '', err });
+  assert.deepEqual(await pushed('web:7'), { code: 1, out: '', err });
   const Manifests = [{ Available: true, ImageData: { Size: { Unpacked: 0 } } }];
   const kept = { Id: 'sha256:0123abcd', RootFS: { Layers: ['sha256:1'] }, Manifests };
   answers['GET /node/n1/images/web%3A7/json'] = JSON.stringify(kept);
-  assert.deepEqual(await fake.swarm(['image', 'push', 'web:7']), { code: 1, out: '', err });
+  assert.deepEqual(await pushed('web:7'), { code: 1, out: '', err });
 });
 
 /** Adds an ARM node, and makes web:7 an image for amd64. */
@@ -170,7 +176,7 @@ function armNode(emulation: { architectures: string[] } | null) {
   const image = { Id: 'sha256:a', RepoTags: ['web:7'], Os: 'linux', Architecture: 'amd64', RootFS: { Layers: ['1'] } };
   answers['GET /images/web%3A7/json'] = JSON.stringify(image);
   answers['POST /node/n2/images/load'] = '{"stream":"Loaded image"}';
-  return { image, push: () => fake.swarm(['image', 'push', '--node', 'n2', 'web:7']) };
+  return { image, push: () => pushed('--node', 'n2', 'web:7') };
 }
 
 test('image push: a node with an emulator gets the image once, and a native build when there is one', async () => {
@@ -184,6 +190,7 @@ test('image push: a node with an emulator gets the image once, and a native buil
   assert.equal((await push()).out, 'pi has web:7 already\n');
 
   answers['GET /images/web%3A7/json'] = JSON.stringify({ ...image, Manifests: [packed('amd64'), packed('arm64')] });
+  answers['GET /images/web%3A7/get'] = await imageArchive('web:7', {}, []);
   const asked: string[] = [];
   docker.on('request', ({ url = '' }) => asked.push(...new URL(url, 'http://x').searchParams.getAll('platform')));
   assert.equal((await push()).out, 'Copied web:7 to pi\n');

@@ -1,9 +1,7 @@
-import { buildFor, buildsOf, exportQuery, otherPlatform } from '../../../engine/images/answers.js';
-import { swarmError } from '../../../lib/errors.js';
-import { findLocalImage } from '../../build/local-image.js';
-import { findNodes, onEach } from '../../containers/node-engines.js';
-import { isUsable, NodeImages } from '../../containers/node-images.js';
-import { isSameImage } from '../../containers/same-image.js';
+import { withExportTools } from '../../build/exported-image.js';
+import { pushImage } from '../../build/push-image.js';
+import { Sender } from '../../build/sender.js';
+import { findNodes } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';
@@ -21,8 +19,9 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-Copies images to all nodes, so that services need no registry. Skips nodes that already have the same image. A node that
-cannot run the image, because it has another processor and no emulator, or cannot unpack it, is an error.
+Copies images to all nodes, so that services need no registry. Only layers that the cluster lacks are sent, compressed
+and once. Skips nodes that already have the same image. A node that cannot run the image, because it has another
+processor and no emulator, or cannot unpack it, is an error.
 
 A node that joins later, or was down, gets the images of services with "--pull never" from a manager by itself.
 For the services of a stack file, "swarm stack deploy --build" builds, copies and deploys in one step.
@@ -33,26 +32,11 @@ Example:
     .action(
       app.action<Options>(async (images, { node: names, quiet = false }) => {
         const nodes = await findNodes(app, names);
-        const nodeImages = new NodeImages(app, { quiet });
+        const sender = new Sender(app, { quiet });
         let failed = false;
-        for (const image of images) {
-          const own = await findLocalImage(app, image);
-          const builds = buildsOf(own.inspected);
-          const code = await onEach(app, nodes, async (node) => {
-            const choice = buildFor(builds, node.host);
-            if (!choice) throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: otherPlatform(builds, node.host) });
-            if (choice.runs === 'perhaps')
-              app.io.err(
-                `Warning: node ${node.name} needs an emulator for ${image}, and does not say whether it has one\n`,
-              );
-            const there = await nodeImages.inspect(node, image);
-            if (there && isSameImage(there, own.inspected) && isUsable(there, node, choice))
-              return app.io.out(`${node.name} has ${image} already\n`);
-            await nodeImages.load(node, await own.save(exportQuery(choice.build)));
-            app.io.out(`Copied ${image} to ${node.name}\n`);
-          });
-          failed ||= code !== exitCodes.done;
-        }
+        for (const image of images)
+          if (!(await withExportTools(app.io.env, (tools) => pushImage(app, { ...tools, sender }, image, nodes))))
+            failed = true;
         return failed ? exitCodes.failed : exitCodes.done;
       }),
     );

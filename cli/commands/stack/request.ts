@@ -1,7 +1,10 @@
-import { withBuiltImages } from '../../../stackfiles/builds.js';
+import { withBuiltImages, type NamedBuild } from '../../../stackfiles/builds.js';
 import { convert } from '../../../stackfiles/convert/convert.js';
-import type { Credentials, DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
+import { checkPlan } from '../../../stackfiles/deploy/deploy.js';
+import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
+import { makePlan, type Credentials, type DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
 import type { App, Io } from '../../app.js';
+import { contextOf } from '../../cluster-client.js';
 import { registryAuth } from '../../registry-auth.js';
 import { loadToDeploy } from './load.js';
 import type { PlanOptions } from './options.js';
@@ -13,23 +16,29 @@ import type { PlanOptions } from './options.js';
 export async function readRequest(
   app: App,
   operand: string | undefined,
-  options: PlanOptions & { dryRun?: boolean; quiet?: boolean },
+  options: PlanOptions & DeployOptions & { dryRun?: boolean; quiet?: boolean },
 ): Promise<DeployRequest & { workingDir: string }> {
   const { io } = app;
   const { stack, project, builds, workingDir } = await loadToDeploy(io, operand, {
     ...options,
     isRemote: !app.endpoint.isLocal,
   });
-  const images =
-    builds.length > 0 ? await (await import('../../build/build-stack.js')).buildStack(app, stack, builds, options) : [];
-  return {
+  const credentials = credentialsOf(io, options);
+  const requestWith = (images: readonly NamedBuild[]): DeployRequest & { workingDir: string } => ({
     stack,
     workingDir,
     wanted: convert(withBuiltImages(project, images), stack),
     prune: options.prune === true,
     resolveImage: options.resolveImage ?? 'always',
-    credentials: credentialsOf(io, options),
-  };
+    credentials,
+  });
+  if (builds.length === 0) return requestWith([]);
+  const { buildStack, presentImages } = await import('../../build/build-stack.js');
+  // A build may take minutes. So the managers first check the plan with the images that it has without one.
+  const context = contextOf(app);
+  const unbuilt = { ...requestWith(await presentImages(app, stack, builds)), resolveImage: 'never' } as const;
+  await checkPlan(context, await makePlan(context, unbuilt, () => undefined), options);
+  return requestWith(await buildStack(app, stack, builds, options));
 }
 
 /** Looks up the credentials of each image once, because a credential helper may prompt the user. */

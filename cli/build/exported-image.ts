@@ -1,0 +1,104 @@
+/**
+ * The configuration and the layers of an image in the local engine. An engine exports only whole images. So this takes
+ * from one export all that is new, which is nearly always all that the cluster lacks, and passes over the rest.
+ */
+import type { Readable } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
+import { readImageArchive } from '../../engine/images/archive.js';
+import { contentReader, digestOfParts, EMPTY_LAYER, type ContentPart } from '../../engine/images/content-digest.js';
+import { must } from '../../lib/assert.js';
+import { swarmError } from '../../lib/errors.js';
+import type { Io } from '../app.js';
+import { LayerCache } from './layer-cache.js';
+import { Spool, type Spooled } from './spool.js';
+
+export interface ExportTools {
+  cache: LayerCache;
+  spool: Spool;
+}
+
+/** The layers of exported images can be read until `work` has ended. */
+export async function withExportTools<Result>(
+  env: Io['env'],
+  work: (tools: ExportTools) => Promise<Result>,
+): Promise<Result> {
+  const tools = { cache: await LayerCache.open(env), spool: new Spool() };
+  try {
+    return await work(tools);
+  } finally {
+    await Promise.all([tools.cache.store(), tools.spool.close()]);
+  }
+}
+
+export interface ImageConfig {
+  text: string;
+  /** The diff ids of the layers, from the lowest. */
+  layers: string[];
+}
+
+/** Its methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */
+export class ExportedImage {
+  /** Returns all of it, as `docker save` does. */
+  readonly archive: () => Promise<Readable>;
+  readonly #tools: ExportTools;
+  #config: ImageConfig | undefined;
+  /** By diff ids. */
+  readonly #layers = new Map<string, Spooled>();
+
+  constructor(tools: ExportTools, archive: () => Promise<Readable>) {
+    this.#tools = tools;
+    this.archive = archive;
+  }
+
+  async config(): Promise<ImageConfig> {
+    return this.#config ?? this.#export(() => false);
+  }
+
+  /** Returns these layers by their ids, each as the engine keeps it: plain or compressed. */
+  async layers(ids: readonly string[]): Promise<Map<string, Spooled>> {
+    const isMissing = (id: string): boolean => ids.includes(id) && !this.#layers.has(id);
+    if (ids.some(isMissing)) await this.#export(isMissing);
+    return new Map(ids.map((id) => [id, must(this.#layers.get(id), `layer ${id} of the image`)]));
+  }
+
+  /** Returns the digest of its content. Reads only the layers that no command has read before. */
+  async digest(): Promise<string> {
+    const { text, layers } = await this.#export((id) => this.#tools.cache.get('files', id) === undefined);
+    const parts: ContentPart[] = [];
+    for (const id of layers) parts.push(await this.#contentOf(id));
+    return digestOfParts(text, parts);
+  }
+
+  async #contentOf(id: string): Promise<ContentPart> {
+    const { cache } = this.#tools;
+    const files = cache.get('files', id);
+    if (files !== undefined) return { files };
+    const layer = must(this.#layers.get(id), `layer ${id} of the image`);
+    const part = await contentReader()({ size: layer.size, content: layer.read() });
+    // The digest of the empty layer depends on whether the engine compresses it.
+    if (part.files !== undefined && id !== EMPTY_LAYER) cache.set('files', id, part.files);
+    return part;
+  }
+
+  /** Keeps the wanted layers, and those that it cannot recognize yet: the list of layers comes last. */
+  async #export(isWanted: (id: string) => boolean): Promise<ImageConfig> {
+    const { cache, spool } = this.#tools;
+    const [image, ...more] = await readImageArchive(await this.archive(), async (file) => {
+      const id = cache.get('id', file.name);
+      return { path: file.name, kept: id === undefined || isWanted(id) ? await spool.add(file) : undefined };
+    });
+    if (!image?.config.kept || more.length > 0)
+      throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have the configuration of exactly one image' });
+    const text = await textOf(image.config.kept.read());
+    const { rootfs } = JSON.parse(text) as { rootfs?: { diff_ids?: string[] | null } };
+    const layers = rootfs?.diff_ids ?? [];
+    if (layers.length !== image.layers.length)
+      throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have all layers of the image' });
+    for (const [index, { path, kept }] of image.layers.entries()) {
+      const id = must(layers[index], 'a diff id');
+      cache.set('id', path, id);
+      if (kept) this.#layers.set(id, kept);
+    }
+    return (this.#config = { text, layers });
+  }
+}

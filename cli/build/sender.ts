@@ -1,0 +1,133 @@
+/**
+ * Brings an image to nodes. The manager gets the layers that it lacks, once, and passes them on. Where that is not
+ * possible, each node gets the whole image from here.
+ */
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { GZIP } from '../../engine/archives/peek.js';
+import { EngineFailure } from '../../engine/client.js';
+import { must } from '../../lib/assert.js';
+import { messageOf, swarmError } from '../../lib/errors.js';
+import { counted } from '../../lib/format.js';
+import type { ImageName } from '../../model/image/layers.js';
+import type { App } from '../app.js';
+import { ClusterLayers, isWithoutRoom } from '../containers/cluster-layers.js';
+import type { NodeSpot } from '../containers/node-engines.js';
+import { NodeImages } from '../containers/node-images.js';
+import { UploadProgress } from '../progress/upload.js';
+import type { ExportedImage } from './exported-image.js';
+import { gzipped, type Piece } from './gzipped.js';
+import type { Spooled } from './spool.js';
+
+/** An image for one platform, and the nodes that lack it. */
+export interface Shipment {
+  image: ExportedImage;
+  names: readonly [ImageName, ...ImageName[]];
+  nodes: readonly NodeSpot[];
+  /** The ids of its layers, if they are known without an export. */
+  layers: readonly string[] | undefined;
+  /** About as many bytes as its archive has. */
+  size: number;
+  /** Returns its archive with these names in it. */
+  whole(names: string[]): Promise<Readable>;
+}
+
+export interface Arrival {
+  node: NodeSpot;
+  /** Why the node has not got the image. */
+  error?: Error;
+}
+
+/** RFC 8878. Node.js 20 cannot read it. */
+const ZSTD = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
+
+export class Sender {
+  readonly nodeImages: NodeImages;
+  readonly #cluster: ClusterLayers;
+  readonly #io: App['io'];
+  readonly #quiet: boolean;
+
+  constructor(app: App, { quiet }: { quiet: boolean }) {
+    this.nodeImages = new NodeImages(app);
+    this.#cluster = new ClusterLayers(app);
+    this.#io = app.io;
+    this.#quiet = quiet;
+  }
+
+  /** Yields each node when it has the image or has failed. Throws UPLOAD_BROKEN, and the manager's refusals. */
+  async *send(shipment: Shipment): AsyncGenerator<Arrival> {
+    const waiting = new Map(shipment.nodes.map((node) => [node.nodeId, node]));
+    try {
+      if (await this.#sendLayers(shipment)) {
+        const { names, image } = shipment;
+        const load = { names, config: (await image.config()).text, nodes: [...waiting.keys()] };
+        for await (const { node: id, error } of this.#cluster.load(load)) {
+          yield { node: must(waiting.get(id), `node ${id}`), ...(error !== undefined && { error: new Error(error) }) };
+          waiting.delete(id);
+        }
+      }
+    } catch (error) {
+      if (!isWithoutRoom(error)) throw error;
+      this.#io.err(`Warning: each node gets the whole image from this machine, because ${messageOf(error)}\n`);
+    }
+    for (const node of waiting.values())
+      yield await this.#sendWhole(shipment, node).then(
+        () => ({ node }),
+        (error: Error) => ({ node, error }),
+      );
+  }
+
+  /** Returns false if the manager cannot take them. */
+  async #sendLayers({ image, names: [{ name }], layers }: Shipment): Promise<boolean> {
+    const missing = await this.#cluster.missing({ image: name, layers: layers ?? (await image.config()).layers });
+    if (!missing) return false;
+    if (missing.length === 0) return true;
+    const files = await image.layers(missing);
+    for (const file of files.values()) if (await beginsWith(file, ZSTD)) return false;
+    const size = [...files.values()].reduce((sum, file) => sum + file.size, 0);
+    const progress = new UploadProgress(this.#io, { what: counted(files.size, 'layer'), size, quiet: this.#quiet });
+    let kept = 0;
+    try {
+      // One after another, so that an upload that breaks has finished as many as possible.
+      for (const [id, file] of files) {
+        await this.#cluster.send(name, id, Readable.from(piecesOf(file, progress), { objectMode: false }));
+        kept++;
+      }
+    } catch (cause) {
+      progress.end();
+      if (cause instanceof EngineFailure) throw cause;
+      throw swarmError('UPLOAD_BROKEN', { kept, all: counted(files.size, 'layer'), why: messageOf(cause) }, { cause });
+    }
+    const sent = progress.end();
+    if (!this.#quiet) this.#io.err(`Sent ${sent}\n`);
+    return true;
+  }
+
+  async #sendWhole(shipment: Shipment, node: NodeSpot): Promise<void> {
+    // A request has room for the variants of only one name.
+    for (const variants of new Set(shipment.names.map((one) => one.variants))) {
+      const archive = await shipment.whole(
+        shipment.names.flatMap((one) => (one.variants === variants ? one.name : [])),
+      );
+      const what = `the whole image to ${node.name}`;
+      const progress = new UploadProgress(this.#io, { what, size: shipment.size, quiet: this.#quiet });
+      archive.on('data', (piece: Buffer) => progress.count(piece.length));
+      await this.nodeImages.load(node, archive, variants).finally(() => progress.end());
+    }
+  }
+}
+
+const beginsWith = async (file: Spooled, magic: Buffer): Promise<boolean> =>
+  magic.equals(await buffer(file.read(magic.length)));
+
+/** Yields the layer in gzip. */
+async function* piecesOf(file: Spooled, progress: UploadProgress): AsyncGenerator<Buffer> {
+  for await (const { bytes, share } of (await beginsWith(file, GZIP)) ? asItIs(file) : gzipped(file.read())) {
+    yield bytes;
+    progress.count(bytes.length, share);
+  }
+}
+
+async function* asItIs(file: Spooled): AsyncGenerator<Piece> {
+  for await (const bytes of file.read()) yield { bytes, share: bytes.length };
+}
