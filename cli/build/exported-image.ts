@@ -5,7 +5,7 @@
 import type { Readable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 import { readImageArchive } from '../../engine/images/archive.js';
-import { contentReader, digestOfParts, EMPTY_LAYER, type ContentPart } from '../../engine/images/content-digest.js';
+import { digestOfParts, EMPTY_LAYER, filesOfLayer, type ContentPart } from '../../engine/images/content-digest.js';
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
@@ -71,13 +71,12 @@ export class ExportedImage {
 
   async #contentOf(id: string): Promise<ContentPart> {
     const { cache } = this.#tools;
-    const files = cache.get('files', id);
-    if (files !== undefined) return { files };
-    const layer = must(this.#layers.get(id), `layer ${id} of the image`);
-    const part = await contentReader()({ size: layer.size, content: layer.read() });
+    const files =
+      cache.get('files', id) ?? (await filesOfLayer(must(this.#layers.get(id), `layer ${id} of the image`).read()));
+    if (files === undefined) return {};
     // The digest of the empty layer depends on whether the engine compresses it.
-    if (part.files !== undefined && id !== EMPTY_LAYER) cache.set('files', id, part.files);
-    return part;
+    if (id !== EMPTY_LAYER) cache.set('files', id, files);
+    return { files };
   }
 
   /** Keeps the wanted layers, and those that it cannot recognize yet: the list of layers comes last. */

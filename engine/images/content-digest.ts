@@ -117,22 +117,32 @@ function withSortedKeys(_: string, value: unknown): unknown {
 }
 
 /** Returns what reads the files of one archive. A layer that it cannot read, such as one in zstd, counts with its id. */
-export function contentReader(): (file: Pick<TarEntry, 'size' | 'content'>) => Promise<ContentPart> {
+export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
   let room: number = limits.image_answer_bytes_max;
   return async ({ size, content }) => {
     const [head, whole] = await peek(content, BLOCK);
-    try {
-      if (isHeader(head.subarray(0, BLOCK))) return await readLayer(whole);
-      if (head.subarray(0, GZIP.length).equals(GZIP))
-        return await readLayer(pipeline(whole, createGunzip(), () => undefined));
-    } catch (error) {
-      if (hasCode(error, 'ARCHIVE_UNREADABLE')) return {};
-      throw error;
-    }
+    const tar = tarOf(head, whole);
+    if (tar) return (await readLayer(tar).catch(unlessUnreadable)) ?? {};
     if (head.toString('latin1', 0, 1) !== '{' || size > room) return {};
     room -= size;
     return { text: await text(whole) };
   };
+}
+
+/** Returns only the `files` of what `contentReader` makes of a layer, in half the time. */
+export async function filesOfLayer(layer: AsyncIterable<Buffer>): Promise<string | undefined> {
+  const tar = tarOf(...(await peek(layer, BLOCK)));
+  return tar && filesDigest(tar).catch(unlessUnreadable);
+}
+
+/** Returns undefined for a file that is neither in tar nor in gzip. */
+function tarOf(head: Buffer, whole: AsyncIterable<Buffer>): AsyncIterable<Buffer> | undefined {
+  if (isHeader(head.subarray(0, BLOCK))) return whole;
+  return head.subarray(0, GZIP.length).equals(GZIP) ? pipeline(whole, createGunzip(), () => undefined) : undefined;
+}
+
+function unlessUnreadable(error: unknown): undefined {
+  if (!hasCode(error, 'ARCHIVE_UNREADABLE')) throw error;
 }
 
 async function readLayer(layer: AsyncIterable<Buffer>): Promise<ContentPart> {
