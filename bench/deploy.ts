@@ -2,6 +2,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import type { Lab } from '../e2e/lab/lab.js';
 import { Registry } from '../e2e/lab/registry.js';
+import { containerdOn, usualSoftware } from '../e2e/lab/software.js';
 import { trafficDuring } from '../e2e/lab/traffic.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import { Laptop, SERVICES } from '../e2e/scenarios/remote/laptop.js';
@@ -13,7 +14,7 @@ import { must } from '../lib/assert.js';
  * A laptop deploys three services of one image to three nodes, by ssh over a slow link. The image has `--size` MB of
  * this machine's programs and libraries, in three layers. The registry runs on the manager's host, and gets the same
  * image by `docker push`, before all nodes pull it at once. Times begin at the end of the build. Exit code 1 if an aim is
- * missed. The machine must be idle.
+ * missed. The machine must be idle. With SWARM_LAB_ENGINE=sid, all engines keep their images in containerd.
  */
 
 const NODES = ['h1', 'h2', 'h3'];
@@ -122,7 +123,8 @@ async function measure(lab: Lab): Promise<[what: string, value: number, unit: st
   ];
 }
 
-const rows = await withLab({ name: `deploy-${process.pid}`, hosts: 4 }, measure);
+const engines = containerdOn(...NODES, LAPTOP);
+const rows = await withLab({ name: `deploy-${process.pid}`, hosts: 4, engines }, measure);
 console.log(`${SERVICES.length} services of one image of ${size / 1e6} MB, ${NODES.length} nodes, ${mbit} Mbit/s`);
 for (const [what, value, unit, aim] of rows) {
   const isMissed = aim !== undefined && !(value <= aim);
@@ -130,4 +132,4 @@ for (const [what, value, unit, aim] of rows) {
   console.log(`${what.padEnd(48)}${value.toFixed(2).padStart(8)} ${unit.padEnd(4)}${verdict}`.trimEnd());
   if (isMissed) process.exitCode = 1;
 }
-console.log(`${availableParallelism()} cores, load ${loadavg()[1]?.toFixed(1)}`);
+console.log(`engine: ${usualSoftware().engine}, ${availableParallelism()} cores, load ${loadavg()[1]?.toFixed(1)}`);

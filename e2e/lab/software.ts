@@ -27,6 +27,12 @@ export function useSoftware(software: Software): void {
   for (const kind of KINDS) process.env[VARIABLES[kind]] = software[kind];
 }
 
+/** Lets the engines of these hosts keep images in containerd, unless they are the installed one, which is too old. */
+export function containerdOn(...hosts: string[]): Record<string, object> {
+  const engine = { features: { 'containerd-snapshotter': true, 'time-namespaces': false } };
+  return usualSoftware().engine === INSTALLED ? {} : Object.fromEntries(hosts.map((host) => [host, engine]));
+}
+
 /**
  * Returns the folders with programs that take precedence in hosts. Fetches missing software. Throws
  * SoftwareUnavailable.

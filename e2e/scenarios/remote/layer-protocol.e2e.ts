@@ -13,12 +13,11 @@ import { contentDigest } from '../../../engine/images/content-digest.js';
 import { imageArchive, inPieces, tarOf } from '../../../engine/testing/archives.js';
 import { contentTag } from '../../../model/image/built.js';
 import type { NodeLoaded } from '../../../model/image/layers.js';
-import { INSTALLED, usualSoftware } from '../../lab/software.js';
+import { containerdOn } from '../../lab/software.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 
-const CONTAINERD = { features: { 'containerd-snapshotter': true, 'time-namespaces': false } };
 const SETTINGS = { os: 'linux', architecture: process.arch.replace('x64', 'amd64'), config: { Env: ['PATH=/bin'] } };
 const MB = 1e6;
 
@@ -34,7 +33,7 @@ type Image = Awaited<ReturnType<typeof imageOf>>;
 
 test('layers: a manager takes each layer once, checks it, and gives nodes only what they lack', async (t) => {
   // With a newer engine, the two kinds of image store are mixed.
-  const engines = usualSoftware().engine === INSTALLED ? {} : { h2: CONTAINERD, h3: CONTAINERD };
+  const engines = containerdOn('h2', 'h3');
   const cluster = await Cluster.up(t, 3, 0, 0, engines);
   const { lab } = cluster;
   await lab.startSwarmd('h1', ['--api', ':2376']);

@@ -39,11 +39,14 @@ test('uploads: commands and clusters with and without layers work together, and 
     assert.equal(await cluster.swarm('exec', 'shop_worker', 'cat', '/app/version'), `${version}\n`);
     return said;
   };
-  const restartsNothing = async (release?: string): Promise<void> => {
+  /** An old node cannot compare the content of another build, so the new command sends it the image again. */
+  const restartsNothing = async (oldHosts: string[], release?: string): Promise<void> => {
     const tasks = (): string[] => SERVICES.flatMap((key) => cluster.tasks(`shop_${key}`).map(({ id }) => id));
     const before = tasks();
     await laptop.forgetBuilds();
-    assert.doesNotMatch(await deploy(release), /^Copied/m);
+    const said = await deploy(release);
+    assert.deepEqual([...new Set(said.match(/(?<=^Copied \S+ to )\w+/gm))].sort(), oldHosts, said);
+    assert.equal(said.match(/^Unchanged service /gm)?.length, SERVICES.length, said);
     assert.deepEqual(tasks(), before);
   };
   const upgrade = async (host: string): Promise<void> => {
@@ -58,7 +61,7 @@ test('uploads: commands and clusters with and without layers work together, and 
 
   await chapter('the new command restarts nothing after the old one', async () => {
     await change('1', old);
-    await restartsNothing();
+    await restartsNothing(['h1', 'h2']);
   });
 
   await chapter('the new command deploys to the old cluster', async () => {
@@ -67,13 +70,13 @@ test('uploads: commands and clusters with and without layers work together, and 
 
   await chapter('a new manager passes layers on to an old worker', async () => {
     await upgrade('h1');
-    await restartsNothing();
+    await restartsNothing(['h2']);
     assert.match(await change('3'), /^Sent 1 layer: /m);
   });
 
   await chapter('the old command deploys to the new cluster, and restarts nothing after the new one', async () => {
     await upgrade('h2');
-    await restartsNothing(old);
+    await restartsNothing([], old);
     await change('4', old);
   });
 });

@@ -3,7 +3,7 @@
 /** Counts the bytes of deploys with builds, at the network cards of the laptop and the nodes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { INSTALLED, usualSoftware } from '../../lab/software.js';
+import { containerdOn } from '../../lab/software.js';
 import { trafficDuring, type Traffic } from '../../lab/traffic.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -16,7 +16,6 @@ const LAYER = 4e6;
 const FILL = `head -c ${LAYER} /dev/urandom | basenc --base16 >data`;
 /** All that is not a large layer: ssh, requests, the nodes' sessions, and the layer with the sources. */
 const CHATTER = 5e5;
-const CONTAINERD = { features: { 'containerd-snapshotter': true, 'time-namespaces': false } };
 
 function assertLayers(count: number, bytes: number, what: string): void {
   const isRight = bytes >= count * LAYER && bytes < count * LAYER * 1.35 + CHATTER;
@@ -25,8 +24,7 @@ function assertLayers(count: number, bytes: number, what: string): void {
 
 test('uploads: only layers that are missing travel, compressed and once', async (t) => {
   // With a newer engine, only h2 keeps the classic store.
-  const engines = usualSoftware().engine === INSTALLED ? {} : { h1: CONTAINERD, h3: CONTAINERD, [LAPTOP]: CONTAINERD };
-  const cluster = await Cluster.up(t, 4, 2, 1, engines);
+  const cluster = await Cluster.up(t, 4, 2, 1, containerdOn('h1', 'h3', LAPTOP));
   const { lab } = cluster;
   const chapter = chapters(t);
   const laptop = await Laptop.at(lab, LAPTOP);
@@ -82,6 +80,15 @@ test('uploads: only layers that are missing travel, compressed and once', async 
     assert.doesNotMatch(said, /Sent|Copied/);
     assert.equal(await exportsSince(since), 0);
     assert.deepEqual(tasks(), before);
+  });
+
+  await chapter('a Dockerfile outside the context gives the same image each time', async () => {
+    const stack = 'services: {web: {build: {context: app, dockerfile: ../Outside, network: none}}}';
+    await laptop.type(`printf 'FROM busybox\\nCOPY . /app' >Outside; cat >outside.yaml`, stack);
+    const name = async (): Promise<string> =>
+      /web:[0-9a-f]{20}/.exec(await laptop.type('swarm stack plan --build -c outside.yaml other'))?.[0] ??
+      assert.fail('the plan names no image');
+    assert.equal(await name(), await name());
   });
 
   await chapter('a new node gets the image from the cluster, once for all services', async () => {
