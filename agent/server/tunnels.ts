@@ -16,7 +16,7 @@ import { DriverOptions } from '../volumes/driver-options.js';
 import { Staging } from '../volumes/staging.js';
 import { surveyCalls } from '../volumes/survey.js';
 import { CallServer, type CallHandlers } from './calls.js';
-import { layerCalls } from './held-layers.js';
+import { layerCalls } from './present-layers.js';
 import { NodeServer } from './node-server.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { Volumes } from '../volumes/volumes.js';

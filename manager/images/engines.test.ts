@@ -55,7 +55,7 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
   const { port } = server.address() as AddressInfo;
   const supply = new LayerSupply({
     dial: () => Promise.resolve(connect(port, '127.0.0.1')),
-    callNode: (() => Promise.resolve({ held: 1, image: 'older' })) as CallNode,
+    callNode: (() => Promise.resolve({ present: 1, image: 'older' })) as CallNode,
     layers: new LayerStore({ folder, clock: new SimClock(), log, space: () => ({ size: 1e11, free }) }),
     nodeId: 'm',
     log,

@@ -159,9 +159,9 @@ export class LayerStore {
 
   /** Spares what a deploy is about to load, or an upload would push out its own first layers. */
   #makeRoom(bytes: number): void {
-    const spareFrom = this.#options.clock.now() - limits.layers_in_use_ms;
+    const inUseFrom = this.#options.clock.now() - limits.layers_in_use_ms;
     if (this.#fits(bytes)) return;
-    this.#removeWhile(({ usedAt }) => usedAt < spareFrom && !this.#fits(bytes));
+    this.#removeWhile(({ usedAt }) => usedAt < inUseFrom && !this.#fits(bytes));
     if (!this.#fits(bytes)) throw swarmError('LAYERS_NO_ROOM', {});
   }
 

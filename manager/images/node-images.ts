@@ -62,7 +62,7 @@ export class NodeImages {
     try {
       return await this.#askLayers(request);
     } catch (error) {
-      if (hasCode(error, 'NODE_TOO_OLD')) return { held: 0, image: '' };
+      if (hasCode(error, 'NODE_TOO_OLD')) return { present: 0, image: '' };
       throw error;
     }
   }

@@ -100,13 +100,13 @@ export class LayerSupply {
           name,
           layeredArchive(image, sent, (layer) => layers.read(layer)),
         );
-      const { held } = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
+      const { present } = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
       try {
-        if (!isIncomplete(await send(image.layers.slice(held)))) return;
+        if (!isIncomplete(await send(image.layers.slice(present)))) return;
         // containerd knows a layer by its compressed bytes. It has the lower ones in another form, as from a registry.
-        if (!isIncomplete(await send(image.layers.slice(0, held)))) return;
+        if (!isIncomplete(await send(image.layers.slice(0, present)))) return;
       } catch (error) {
-        if (held === 0 || !isRefusal(error)) throw error;
+        if (present === 0 || !isRefusal(error)) throw error;
         log.info({ image: name, node: nodeId, reason: messageOf(error) }, 'an engine needs all layers of an image');
       }
       await send(image.layers);

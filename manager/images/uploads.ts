@@ -29,8 +29,8 @@ export class LayerUploads implements ImageUploads {
     const stacks = limitedHolder(call.caller)?.stacks;
     try {
       await supply.on(nodeId, call.signal, async (own) => {
-        const { held, image: id } = await own.layers({ layers, ...(stacks && { stacks }) });
-        const wanted = layers.slice(0, held).filter((layer) => lacking.includes(layer));
+        const { present, image: id } = await own.layers({ layers, ...(stacks && { stacks }) });
+        const wanted = layers.slice(0, present).filter((layer) => lacking.includes(layer));
         if (wanted.length > 0) await supply.fetch(own, id, stack, wanted);
       });
     } catch (error) {

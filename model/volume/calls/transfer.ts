@@ -53,6 +53,6 @@ export interface TransferCalls {
    */
   'image-layers': {
     request: { layers: readonly string[]; stacks?: readonly string[] };
-    result: { held: number; image: string };
+    result: { present: number; image: string };
   };
 }

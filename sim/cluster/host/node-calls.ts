@@ -136,7 +136,7 @@ const transferCalls = {
     return { digest: encoded(staged) };
   },
   'transfer-close': () => ({}),
-  'image-layers': () => ({ held: 0, image: '' }),
+  'image-layers': () => ({ present: 0, image: '' }),
   'image-prepare': ({ image }, { engine }) => {
     if (!engine.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
     return {};

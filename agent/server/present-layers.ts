@@ -24,13 +24,13 @@ export function layerCalls(
       const images = (await engine.find<NamedImage[]>('/images/json', { signal })) ?? [];
       const ids = new Set(images.map(({ Id }) => Id));
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
-      let best: ResultOf<'image-layers'> = { held: 0, image: '' };
+      let best: ResultOf<'image-layers'> = { present: 0, image: '' };
       for (const { Id: image, RepoTags: names } of images) {
         if (stacks && !names?.some((name) => stacks.some((stack) => isBuiltFor(stack, name)))) continue;
         const own = await layersOf(image, signal);
         const differs = layers.findIndex((id, index) => id !== own[index]);
-        const held = differs < 0 ? layers.length : differs;
-        if (held > best.held) best = { held, image };
+        const present = differs < 0 ? layers.length : differs;
+        if (present > best.present) best = { present, image };
         if (differs < 0) break;
       }
       // The manager will leave out these layers, so their image must stay.
