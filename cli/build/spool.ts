@@ -14,14 +14,14 @@ export interface Spooled {
 const PIECE = 1024 * 1024;
 
 export class Spool {
-  #file: Promise<FileHandle> | undefined;
+  #file: FileHandle | undefined;
   #end = 0;
 
-  /** Throws FILE_UNWRITABLE. */
+  /** Takes one file at a time. Throws FILE_UNWRITABLE. */
   async add({ size, content }: { size: number; content: AsyncIterable<Buffer> }): Promise<Spooled> {
     const start = this.#end;
     this.#end += size;
-    const file = await (this.#file ??= openNameless().catch(unwritable));
+    const file = (this.#file ??= await openNameless().catch(unwritable));
     let at = start;
     for await (const piece of content) {
       for (let done = 0; done < piece.length;)
@@ -32,8 +32,7 @@ export class Spool {
   }
 
   async close(): Promise<void> {
-    const file = await this.#file?.catch(() => undefined); // `add` has thrown that
-    await file?.close();
+    await this.#file?.close();
   }
 }
 

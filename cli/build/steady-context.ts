@@ -68,13 +68,13 @@ export async function withSteadyContext<Result>(
 export async function* withPatternFor(name: string, archive: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const line = Buffer.from(`\n${name}\n`);
   const pattern = `\n${name.replace(/[0-9a-f]+$/, (random) => '?'.repeat(random.length))}\n`;
-  let held = Buffer.alloc(0);
+  let tail = Buffer.alloc(0);
   for await (const piece of archive) {
-    const both = Buffer.concat([held, piece]);
+    const both = Buffer.concat([tail, piece]);
     const at = both.indexOf(line);
     if (at >= 0) both.write(pattern, at);
-    held = both.subarray(-line.length);
-    yield both.subarray(0, both.length - held.length);
+    tail = both.subarray(-line.length);
+    yield both.subarray(0, both.length - tail.length);
   }
-  yield held;
+  yield tail;
 }

@@ -1,5 +1,6 @@
 // Tier: promises
 // Promise: Work from a laptop or a pipeline
+// Failure: the connection breaks during an upload, and a node joins late
 /** Counts the bytes of deploys with builds, at the network cards of the laptop and the nodes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
