@@ -47,7 +47,8 @@ export async function findNodes(app: App, refs: readonly string[] = []): Promise
 export const askEach = <Asked, Answer>(
   nodes: readonly Asked[],
   ask: (node: Asked) => Promise<Answer>,
-): Promise<Answer[]> => Readable.from(nodes).map(ask, { concurrency: limits.nodes_asked_max }).toArray();
+): Promise<Answer[]> =>
+  Readable.from(nodes).map(ask, { concurrency: limits.nodes_asked_max }).toArray() as Promise<Answer[]>;
 
 /** Calls `act` for each node. Reports errors, and continues with the next node. */
 export const onEach = (

@@ -13,7 +13,6 @@ import { imageArchive, tarOf } from '../../engine/testing/archives.js';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog as log } from '../../lib/log.js';
-import type { CallNode } from '../volumes/node-calls.js';
 import { imageEngines } from './engines.js';
 import { LayerStore } from './layer-store.js';
 import { LayerSupply } from './supply.js';
@@ -55,7 +54,7 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
   const { port } = server.address() as AddressInfo;
   const supply = new LayerSupply({
     dial: () => Promise.resolve(connect(port, '127.0.0.1')),
-    callNode: (() => Promise.resolve({ present: 1, image: 'older' })) as CallNode,
+    callNode: () => Promise.resolve({ present: 1, image: 'older' }),
     layers: new LayerStore({ folder, clock: new SimClock(), log, space: () => ({ size: 1e11, free }) }),
     nodeId: 'm',
     log,
