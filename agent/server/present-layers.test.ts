@@ -5,11 +5,11 @@ import { DAY, SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { BuiltImages } from '../disk/built-images.js';
 import { FakeImages } from '../testing/fake-images.js';
-import { layerCalls } from './held-layers.js';
+import { layerCalls } from './present-layers.js';
 
 const web = (tag: string): string => `swarm.internal/shop/web:${tag}`;
 
-test('held layers: an old build stays while a deploy relies on its layers', async () => {
+test('present layers: an old build stays while a deploy relies on its layers', async () => {
   const [clock, engine] = [new SimClock(), new FakeImages()];
   for (const tag of ['1', '2', '3']) engine.add(tag, [web(tag)], { RootFS: { Layers: ['base', tag] } } as object);
   const built = new BuiltImages(engine, { clock, log: silentLog });
@@ -19,7 +19,7 @@ test('held layers: an old build stays while a deploy relies on its layers', asyn
   await clean();
   await clock.advance(DAY);
   const answer = await layerCalls(engine, built)['image-layers']({ layers: ['base', '1', 'new'] }, context);
-  assert.deepEqual(answer, { held: 2, image: '1' });
+  assert.deepEqual(answer, { present: 2, image: '1' });
   await clean();
   assert.deepEqual(engine.ids, ['1', '3']);
 });
