@@ -85,7 +85,8 @@ test('old builds: nodes remove those that nothing needs, and new nodes get the o
 
   await chapter('as a manager, it gets the builds of all kept revisions', async () => {
     await cluster.swarm('node', 'promote', 'h3');
-    const wanted = [...kept, 'busybox:latest'].sort();
+    // The change by hand and the rollback have pushed out two more revisions, and the rollback has the third build.
+    const wanted = [...kept.filter((image) => image !== builds[3]), 'busybox:latest'].sort();
     await until('they have arrived', async () => (await imagesOn('h3')).length >= wanted.length, { everyMs: 1_000 });
     assert.deepEqual(await imagesOn('h3'), wanted);
   });
