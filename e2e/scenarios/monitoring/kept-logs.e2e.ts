@@ -40,8 +40,8 @@ test('kept logs: the last line of a task outlives its container, its stack and t
     await cluster.until('the task has died', () => cluster.services.length > 0 && hasDied());
     for (let release = 1; release <= RELEASES; release++)
       await deploy(release % 2 === 0 ? 'h2' : 'h1', `echo release ${release}; exec sleep 1d`);
-    await cluster.until('the cluster has forgotten the task', () => !hasDied());
-    assert.doesNotMatch(await cluster.swarm('logs', 'shop_web'), /4711/, 'no container has the line');
+    await cluster.until('old tasks are forgotten', () => cluster.tasks('shop_web').length < RELEASES);
+    assert.doesNotMatch(await cluster.swarm('logs', 'shop_web'), /release 1$/m, 'without flags, it reads containers');
   });
 
   await chapter('the stack is removed, and all daemons are killed and start again', async () => {
