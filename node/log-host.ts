@@ -1,19 +1,33 @@
 /** Where a node keeps the lines of its tasks. */
-import { statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import type { LogHost } from '../agent/kept-logs/kept-logs.js';
 import { SealedDb, UNSEALED, type SealedDbOptions } from '../lib/history/sealed-db.js';
 import { trySystemCall } from '../lib/system-errors.js';
 import { logsFolder } from './state/directory.js';
 
+/** Enough for a first line with its time. */
+const START_BYTES = 4096;
+
 /** The lines are not sealed: a worker has no key, and the engine has the same lines on its disk as plain text. */
 export function logHost(stateDir: string, options: Pick<SealedDbOptions, 'clock' | 'log' | 'freeBytes'>): LogHost {
   return {
     openDb: (onLost) => new SealedDb({ ...options, dir: logsFolder(stateDir), cipher: UNSEALED, onLost }),
-    sizeOf: (path) =>
-      trySystemCall(
-        () => statSync(path).size,
-        () => undefined,
-      ),
+    sizeOf: (path) => ifReadable(() => statSync(path).size),
+    startOf: (path) => ifReadable(() => startOf(path)),
     patternProgram: new URL('../node/pattern-thread.js', import.meta.url), // by way of "..", for the bundle's chunks
   };
+}
+
+const ifReadable = <Result>(read: () => Result): Result | undefined => trySystemCall(read, () => undefined);
+
+/** An empty file cannot be told from its successor. */
+function startOf(path: string): string | undefined {
+  const file = openSync(path, 'r');
+  try {
+    const bytes = Buffer.alloc(START_BYTES);
+    const length = readSync(file, bytes);
+    return length > 0 ? `${fstatSync(file).ino} ${bytes.toString('latin1', 0, length)}` : undefined;
+  } finally {
+    closeSync(file);
+  }
 }

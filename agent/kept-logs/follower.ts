@@ -1,9 +1,9 @@
 /**
  * Reads one container's log from the engine into the archive, from its position to its end.
  *
- * An engine's stream fails in silent ways: it skips files if its reader falls behind, and stays empty after the file was
- * truncated. So in any doubt the follower opens another stream, which must begin with lines that it already has. If it
- * does not, the engine has dropped some, and that is a gap.
+ * An engine's stream fails in silent ways: it skips or repeats files when the log rotates, and stays empty after the
+ * file was truncated. So in any doubt the follower opens another stream, which must begin with lines that it already
+ * has. If it does not, the engine has dropped some, and that is a gap.
  */
 import type { LogQuery } from '../../engine/streams/logs.js';
 import { parseTime, SECOND, sleep, type Clock, type Millis } from '../../lib/clock.js';
@@ -11,24 +11,34 @@ import { hasCode, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { resolvesWithin } from '../../lib/within.js';
 import { stampAt, stampOf, type Stamp } from '../../model/logs/stamp.js';
-import type { Engine } from '../engine/engine.js';
+import type { Container, Engine } from '../engine/engine.js';
 import type { Archive } from './archive.js';
 import { weightOf, type Line, type Origin } from './block.js';
 import { gapOf, type Gap } from './bounds.js';
 import { latestOf, newSince, type Position } from './position.js';
 import { isKept, keptFrom } from './rules.js';
+import { suspectFinder } from './suspects.js';
+
+/** A task's container. */
+export interface Followed {
+  origin: Origin;
+  containerId: string;
+  createdAt: Stamp;
+}
 
 export interface FollowerDeps {
-  engine: Pick<Engine, 'logs' | 'inspectContainer'>;
+  engine: Pick<Engine, 'logs'> & { inspectContainer(id: string): Promise<Pick<Container, 'logPath'>> };
   archive: Archive;
   /** Returns the size of a file of the host, or undefined if it cannot be read. */
   sizeOf: (path: string) => number | undefined;
+  /** The same for its inode's number and first bytes, which tell it from its successors. */
+  startOf: (path: string) => string | undefined;
   clock: Clock;
 }
 
 /**
- * How a stream ended. `short`: it began after the position. `doubt`: it may have skipped lines. `blocked`: the archive
- * takes no more.
+ * How a stream ended. `short`: it began after the position. `doubt`: it may have skipped or repeated lines.
+ * `blocked`: the archive takes no more.
  */
 type Outcome = 'ended' | 'short' | 'doubt' | 'blocked';
 
@@ -37,8 +47,6 @@ const TAILS = [500, 10_000];
 const ALL = -1;
 /** Lines of the two streams are out of order by less than this. */
 const DISORDER: Millis = SECOND;
-/** A skipped file leaves at least such a pause between two lines. */
-const SKIP: Millis = 20;
 /** The pace of reading is checked after each part of a second. */
 const PACE: Millis = 100;
 /** Checks between two attempts to read a log that the engine refuses. */
@@ -48,11 +56,14 @@ export class Follower {
   readonly #deps: FollowerDeps;
   readonly #origin: Origin;
   readonly #id: string;
+  readonly #createdAt: Stamp;
   readonly #stop = new AbortController();
   #stream = new AbortController();
   #wake: () => void = () => undefined;
   #position: Position = {};
   #hasEnded = false;
+  /** Whether the removal of the container waits. */
+  #isAwaited = false;
   #refusal: { message: string; checks: number } | undefined;
   #file: { path: string; size: number | undefined; isTruncated: boolean } | undefined;
   /** Whether lines have arrived since the last check. */
@@ -62,10 +73,11 @@ export class Follower {
   /** Resolves when all lines are read, or after `stop`. */
   readonly done: Promise<void>;
 
-  constructor(deps: FollowerDeps, origin: Origin, containerId: string) {
+  constructor(deps: FollowerDeps, { origin, containerId, createdAt }: Followed) {
     this.#deps = deps;
     this.#origin = origin;
     this.#id = containerId;
+    this.#createdAt = createdAt;
     this.done = this.#run();
   }
 
@@ -95,12 +107,12 @@ export class Follower {
 
   /** Reads the last lines of a container that is about to be removed. What takes too long becomes a gap. */
   async finish(): Promise<void> {
-    const { archive, clock } = this.#deps;
-    this.end();
+    const { clock } = this.#deps;
+    this.#hasEnded = this.#isAwaited = true;
     this.#wake();
     const isDone = await resolvesWithin(clock, limits.log_last_lines_ms, this.done);
     this.stop();
-    if (!isDone) this.#noteGap(stampAt(clock.now()), archive.isBlocked ? 'disk_full' : 'rotated');
+    if (!isDone) this.#noteGap('rotated');
   }
 
   /** Called at intervals. Tries again after a failure, and notices a file that changes while its stream is silent. */
@@ -134,14 +146,16 @@ export class Follower {
         const outcome = (await archive.hasRoom(this.#origin.task_id)) ? await this.#read(!isLast) : 'blocked';
         hasSeenEnd = outcome === 'ended';
         if (hasSeenEnd && isLast) return this.#finalize();
+        if (outcome === 'blocked' && this.#isAwaited) return this.#noteGap('disk_full');
         if (outcome === 'doubt') await resolvesWithin(clock, SECOND, woken);
         else await woken;
       } catch (error) {
         if (!(error instanceof SwarmError)) throw error;
         if (hasCode(error, 'CONTAINER_NOT_FOUND')) {
-          if (!hasSeenEnd) this.#noteGap(stampAt(clock.now()), 'rotated');
+          if (!hasSeenEnd && latestOf(this.#position)) this.#noteGap('rotated');
           return this.#finalize();
         }
+        if (hasCode(error, 'HISTORY_UNAVAILABLE') && this.#isAwaited) return this.#noteGap('disk_full');
         if (hasCode(error, 'ENGINE_REFUSED')) this.#refusal = { message: error.message, checks: 0 };
         if (this.#refusal && this.#hasEnded) return;
         await woken;
@@ -171,11 +185,12 @@ export class Follower {
 
   async #take(query: Pick<LogQuery, 'follow' | 'tail' | 'since'>): Promise<Outcome> {
     const { engine, archive, clock } = this.#deps;
-    if (this.#isStopped) return 'blocked';
+    if (this.#isStopped) return 'doubt';
     const { signal } = (this.#stream = new AbortController());
     const latest = latestOf(this.#position);
     const isNew = newSince(this.#position);
-    const skipAt = skipFinder(clock);
+    const findSuspect = suspectFinder(clock);
+    const start = this.#fileStart();
     let isJoined = latest === undefined;
     try {
       for await (const batch of engine.logs(this.#id, { ...query, stdout: true, stderr: true }, signal)) {
@@ -185,12 +200,14 @@ export class Follower {
         if (first === undefined) continue;
         if (!isJoined && latest !== undefined) {
           if (query.tail !== ALL && first >= latest) return 'short';
-          if (first > latest) this.#noteGap(first, 'rotated');
+          if (first > latest) this.#noteGap('rotated', first);
           isJoined = true;
         }
-        const skip = query.follow ? skipAt(lines) : -1;
-        await this.#add((skip < 0 ? lines : lines.slice(0, skip)).filter(isNew));
-        if (skip >= 0) return 'doubt';
+        const suspect = query.follow ? findSuspect(lines) : -1;
+        // A busy host makes many lines suspect, and must not get more work for that.
+        const isSafe = suspect < 0 || (start !== undefined && this.#fileStart()?.startsWith(start) === true);
+        await this.#add((isSafe ? lines : lines.slice(0, suspect)).filter(isNew));
+        if (!isSafe) return 'doubt';
         if (archive.isFull(this.#origin.task_id) && !(await archive.hasRoom(this.#origin.task_id))) return 'blocked';
       }
       if (signal.aborted) return 'doubt';
@@ -218,13 +235,16 @@ export class Follower {
     this.#pace = { since: clock.monotonic(), weight: 0 };
   }
 
+  #fileStart(): string | undefined {
+    return this.#file && this.#deps.startOf(this.#file.path);
+  }
   #finalize(): void {
     if (!this.#isStopped) this.#deps.archive.add(this.#origin, [], { ...this.#position, isFinal: true });
   }
   /** Notes that the lines from the position up to `last` are lost. */
-  #noteGap(last: Stamp, cause: Gap['cause']): void {
-    const first = latestOf(this.#position);
-    if (first !== undefined) this.#deps.archive.addGap(gapOf(this.#origin, { first, last }, cause));
+  #noteGap(cause: Gap['cause'], last = stampAt(this.#deps.clock.now())): void {
+    const first = latestOf(this.#position) ?? this.#createdAt;
+    this.#deps.archive.addGap(gapOf(this.#origin, { first, last }, cause));
   }
 }
 
@@ -234,23 +254,4 @@ export function stamped(lines: Line[], clock: Clock): Line[] {
     const timestamp = stampOf(line.timestamp) ?? stampAt(clock.now());
     return timestamp === line.timestamp ? line : { ...line, timestamp };
   });
-}
-
-/**
- * Returns a function that finds, in each batch of a new stream, the first line before which the engine may have skipped
- * a file; -1 if there is none. Such a line follows a pause, and was written before its predecessor arrived. Lines that
- * are older than the stream are safe, since the engine opens all its files at the start.
- */
-function skipFinder(clock: Clock): (lines: readonly Line[]) => number {
-  const opened = clock.now();
-  let before = { written: Infinity, arrived: 0 };
-  return (lines) => {
-    const arrived = clock.now();
-    return lines.findIndex(({ timestamp }) => {
-      const written = parseTime(timestamp);
-      const isSkip = written > opened && written - before.written >= SKIP && written < before.arrived;
-      before = { written, arrived };
-      return isSkip;
-    });
-  };
 }

@@ -25,7 +25,7 @@ import { isKept } from './rules.js';
 import { Searches, type SearchesDeps, type Source } from './searches.js';
 
 /** What the host provides. */
-export interface LogHost extends Pick<FollowerDeps, 'sizeOf'>, Pick<SearchesDeps, 'patternProgram'> {
+export interface LogHost extends Pick<FollowerDeps, 'sizeOf' | 'startOf'>, Pick<SearchesDeps, 'patternProgram'> {
   openDb: OpenDb;
 }
 
@@ -140,9 +140,10 @@ export class KeptLogs {
     await this.#archive.close();
   }
 
-  #follow({ origin, containerId, hasEnded }: Source): Follower | undefined {
+  #follow(source: Source): Follower | undefined {
+    const { origin, hasEnded } = source;
     if (this.#isClosed || !isKept(this.#archive.rules, origin)) return undefined;
-    const follower = new Follower({ ...this.#options, archive: this.#archive }, origin, containerId);
+    const follower = new Follower({ ...this.#options, archive: this.#archive }, source);
     follower.done.catch((error: unknown) => {
       this.#options.log.error({ err: error, task: origin.task_id }, 'cannot keep the lines of a task');
     });

@@ -8,6 +8,7 @@ import { Turns } from '../../lib/turns.js';
 import { inTime } from '../../lib/within.js';
 import { compilePattern, literalOf, type PatternText } from '../../model/logs/pattern.js';
 import { Block } from './block.js';
+import { wordsOf } from './words.js';
 
 export interface Matcher {
   /** Returns the numbers of the lines, rising. Throws LOG_PATTERN_SLOW. */
@@ -24,17 +25,24 @@ export function wordMatcher({ pattern, ignore_case }: PatternText): Matcher | un
   if (word === undefined || word.length > WORD_LENGTH_MAX) return undefined;
   if (ignore_case && !/^[ -~]*$/.test(word)) return undefined;
   const bytes = Buffer.from(word);
-  const anyCase = new RegExp(word.replace(/\W/g, '\\$&'), 'gi');
-  const match = (block: Block): number[] => {
-    if (word === '') return Array.from({ length: block.count }, (_, i) => i);
-    if (!ignore_case) return linesWith(block, (from) => block.text.indexOf(bytes, from));
+  const find =
+    ignore_case || word === ''
+      ? anyCaseFinder([word])
+      : (block: Block): number[] => linesWith(block, (from) => block.text.indexOf(bytes, from));
+  return { match: (block) => Promise.resolve(find(block)), close: () => undefined };
+}
+
+/** Returns a function that finds the lines with one of some words of ASCII, in any letter case. */
+function anyCaseFinder(words: readonly string[]): (block: Block) => number[] {
+  if (words.includes('')) return (block) => Array.from({ length: block.count }, (_, i) => i);
+  const any = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
+  return (block) => {
     const text = block.text.toString('latin1');
     return linesWith(block, (from) => {
-      anyCase.lastIndex = from;
-      return anyCase.exec(text)?.index ?? -1;
+      any.lastIndex = from;
+      return any.exec(text)?.index ?? -1;
     });
   };
-  return { match: (block) => Promise.resolve(match(block)), close: () => undefined };
 }
 
 /** `find` returns the next place in the block's text, or -1. */
@@ -77,10 +85,9 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
 /** The thread's side. */
 export async function serve(port: MessagePort, text: PatternText): Promise<void> {
   const matches = await compilePattern(text);
+  const candidates = anyCaseFinder(wordsOf(text.pattern));
   port.on('message', (bytes: Uint8Array) => {
     const block = new Block(bytes);
-    const lines: number[] = [];
-    for (let i = 0; i < block.count; i++) if (matches(block.data(i))) lines.push(i);
-    port.postMessage(lines);
+    port.postMessage(candidates(block).filter((line) => matches(block.data(line))));
   });
 }

@@ -39,8 +39,9 @@ export function newSince(position: Position): (line: Line) => boolean {
   return ({ stream, timestamp }) => {
     const mark = ahead[stream];
     if (!mark) return true;
-    if (timestamp < mark.stamp || (timestamp === mark.stamp && mark.count-- > 0)) return false;
-    ahead[stream] = undefined; // all later lines are new, even if the clock is set back
-    return true;
+    const isNew = timestamp > mark.stamp;
+    // All lines after the mark are new, even if the clock is set back.
+    if (isNew || (timestamp === mark.stamp && --mark.count === 0)) ahead[stream] = undefined;
+    return isNew;
   };
 }

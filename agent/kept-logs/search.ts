@@ -20,6 +20,7 @@ export interface Search {
   nodeId: string;
   matcher: Matcher;
   clock: Clock;
+  begunAt: Millis;
   signal: AbortSignal;
 }
 
@@ -31,24 +32,6 @@ export const toldGap = ({ service_name, first, last, cause }: Gap, { nodeId, per
   since: first > period.since ? first : period.since,
   until: last < period.until ? last : period.until,
 });
-
-export async function* responses(
-  search: Search,
-  pieces: readonly Candidate[],
-): AsyncGenerator<SearchLogsResponseInput> {
-  const evicted: Gap[] = [];
-  const scan: Scan = async (piece) => {
-    search.signal.throwIfAborted();
-    const block = await piece.load();
-    if (block) return { block, hits: await hitsIn(block, piece, search) };
-    evicted.push(gapOf(piece.origin, piece, 'evicted'));
-    return undefined;
-  };
-  yield* search.request.spans > 0 ? counts(search, pieces, scan) : lines(search, pieces, scan);
-  if (evicted.length > 0) yield { gaps: withGaps([], evicted).map((gap) => toldGap(gap, search)) };
-}
-
-type Scan = (piece: Candidate) => Promise<{ block: Block; hits: number[] } | undefined>;
 
 async function hitsIn(block: Block, piece: Candidate, { matcher, request }: Search): Promise<number[]> {
   const { stdout = true, stderr = true } = request.filter ?? {};
@@ -62,65 +45,90 @@ async function hitsIn(block: Block, piece: Candidate, { matcher, request }: Sear
   });
 }
 
-async function* counts(
-  search: Search,
-  pieces: readonly Candidate[],
-  scan: Scan,
-): AsyncGenerator<SearchLogsResponseInput> {
-  const { request, period, clock } = search;
-  const since = parseTime(period.since);
-  const length = Math.max(1, (period.until === LAST_STAMP ? clock.now() : parseTime(period.until)) - since);
-  const counts = new Array<number>(request.spans).fill(0);
-  let toldAt = clock.monotonic();
-  for await (const found of loaded(pieces, scan)) {
-    for (const line of found?.hits ?? []) {
-      const share = ((found?.block.millis(line) ?? 0) - since) / length;
-      const span = Math.min(counts.length - 1, Math.floor(share * counts.length));
-      counts[span] = (counts[span] ?? 0) + 1;
+/** The responses to one search. It may get its pieces in several parts, whose times follow each other in its order. */
+export class Answer {
+  readonly #search: Search;
+  readonly #counts: number[];
+  /** Lines so far, by the id of the task. */
+  readonly #sent = new Map<string, number>();
+  #left: number;
+  readonly #evicted: Gap[] = [];
+
+  constructor(search: Search) {
+    this.#search = search;
+    this.#counts = new Array<number>(search.request.spans).fill(0);
+    this.#left = search.request.limit || Infinity;
+  }
+
+  /** Whether the limits allow more lines of a task. */
+  wants({ task_id }: Origin): boolean {
+    return this.#left > 0 && (this.#sent.get(task_id) ?? 0) < (this.#search.request.task_limit || Infinity);
+  }
+
+  async *responses(pieces: readonly Candidate[]): AsyncGenerator<SearchLogsResponseInput> {
+    if (this.#counts.length > 0) yield* this.#count(pieces);
+    else if (this.#left > 0) yield* this.#lines(pieces);
+    const gaps = withGaps([], this.#evicted.splice(0));
+    if (gaps.length > 0) yield { gaps: gaps.map((gap) => toldGap(gap, this.#search)) };
+  }
+
+  async #scan(piece: Candidate): Promise<{ block: Block; hits: number[] } | undefined> {
+    this.#search.signal.throwIfAborted();
+    const block = await piece.load();
+    if (block) return { block, hits: await hitsIn(block, piece, this.#search) };
+    this.#evicted.push(gapOf(piece.origin, piece, 'evicted'));
+    return undefined;
+  }
+
+  async *#count(pieces: readonly Candidate[]): AsyncGenerator<SearchLogsResponseInput> {
+    const { period, clock, begunAt } = this.#search;
+    const counts = this.#counts;
+    const since = parseTime(period.since);
+    const length = Math.max(1, (period.until === LAST_STAMP ? begunAt : parseTime(period.until)) - since);
+    let toldAt = clock.monotonic();
+    for await (const found of loaded(pieces, (piece) => this.#scan(piece))) {
+      for (const line of found?.hits ?? []) {
+        const share = ((found?.block.millis(line) ?? 0) - since) / length;
+        const span = Math.min(counts.length - 1, Math.floor(share * counts.length));
+        counts[span] = (counts[span] ?? 0) + 1;
+      }
+      await nextTurn();
+      if (clock.monotonic() - toldAt < COUNTS_EVERY) continue;
+      toldAt = clock.monotonic();
+      yield { counts: [...counts] };
     }
-    await nextTurn();
-    if (clock.monotonic() - toldAt < COUNTS_EVERY) continue;
-    toldAt = clock.monotonic();
     yield { counts: [...counts] };
   }
-  yield { counts };
-}
 
-async function* lines(
-  search: Search,
-  pieces: readonly Candidate[],
-  scan: Scan,
-): AsyncGenerator<SearchLogsResponseInput> {
-  const { request, nodeId } = search;
-  /** Lines so far, by the id of the task. */
-  const sent = new Map<string, number>();
-  const hasEnough = ({ task_id }: Origin): boolean => (sent.get(task_id) ?? 0) >= (request.task_limit || Infinity);
-  const load = async (piece: Candidate): Promise<(Line & { origin: Origin })[]> => {
-    const found = hasEnough(piece.origin) ? undefined : await scan(piece);
-    await nextTurn();
-    return found?.hits.map((line) => ({ ...found.block.line(line), origin: piece.origin })) ?? [];
-  };
-  let left = request.limit || Infinity;
-  const order = { newestFirst: request.newest_first, most: limits.log_batch_lines_max };
-  for await (const batch of merged(pieces, load, order)) {
-    let response: Required<Pick<SearchLogsResponseInput, 'origins' | 'lines'>> = { origins: [], lines: [] };
-    let bytes = 0;
-    for (const { origin, timestamp, stream, data } of batch) {
-      if (hasEnough(origin)) continue;
-      const { task_id, service_id, service_name, stack, slot } = origin;
-      if (bytes > limits.log_batch_bytes_max) {
-        yield response;
-        [response, bytes] = [{ origins: [], lines: [] }, 0];
+  async *#lines(pieces: readonly Candidate[]): AsyncGenerator<SearchLogsResponseInput> {
+    const { request, nodeId } = this.#search;
+    const sent = this.#sent;
+    const load = async (piece: Candidate): Promise<(Line & { origin: Origin })[]> => {
+      const found = this.wants(piece.origin) ? await this.#scan(piece) : undefined;
+      await nextTurn();
+      return found?.hits.map((line) => ({ ...found.block.line(line), origin: piece.origin })) ?? [];
+    };
+    const order = { newestFirst: request.newest_first, most: limits.log_batch_lines_max };
+    for await (const batch of merged(pieces, load, order)) {
+      let response: Required<Pick<SearchLogsResponseInput, 'origins' | 'lines'>> = { origins: [], lines: [] };
+      let bytes = 0;
+      for (const { origin, timestamp, stream, data } of batch) {
+        if (!this.wants(origin)) continue;
+        const { task_id, service_id, service_name, stack, slot } = origin;
+        if (bytes > limits.log_batch_bytes_max) {
+          yield response;
+          [response, bytes] = [{ origins: [], lines: [] }, 0];
+        }
+        if (!sent.has(task_id))
+          response.origins.push({ task_id, node_id: nodeId, service_id, service_name, stack, slot });
+        sent.set(task_id, (sent.get(task_id) ?? 0) + 1);
+        response.lines.push({ task_id, node_id: nodeId, timestamp, stream, data });
+        bytes += data.length;
+        this.#left--;
       }
-      if (!sent.has(task_id))
-        response.origins.push({ task_id, node_id: nodeId, service_id, service_name, stack, slot });
-      sent.set(task_id, (sent.get(task_id) ?? 0) + 1);
-      response.lines.push({ task_id, node_id: nodeId, timestamp, stream, data });
-      bytes += data.length;
-      if (--left === 0) break;
+      if (response.lines.length > 0) yield response;
+      if (this.#left === 0) return;
+      await nextTurn();
     }
-    if (response.lines.length > 0) yield response;
-    if (left === 0) return;
-    await nextTurn();
   }
 }

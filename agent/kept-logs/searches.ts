@@ -4,24 +4,22 @@ import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { hasOrigin, hasService, periodOf, purgedUntil, type Period } from '../../model/logs/filter.js';
 import { compilePattern, type PatternText } from '../../model/logs/pattern.js';
-import type { Stamp } from '../../model/logs/stamp.js';
+import { FIRST_STAMP } from '../../model/logs/stamp.js';
 import type { LogScope } from '../../proto/gen/swarm/v1/LogScope.js';
+import type { MissingLogs } from '../../proto/gen/swarm/v1/MissingLogs.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { Engine } from '../engine/engine.js';
 import type { Archive } from './archive.js';
 import type { Origin, Span } from './block.js';
-import type { Follower } from './follower.js';
+import type { Followed, Follower } from './follower.js';
 import { threadMatcher, wordMatcher, type Matcher } from './matcher.js';
 import { horizonOf, isKept, keptFrom, later } from './rules.js';
-import { responses, toldGap, type Search } from './search.js';
+import { Answer, toldGap, type Candidate, type Search } from './search.js';
 import { UnkeptLines } from './unkept.js';
 
 /** A task's container that exists. */
-export interface Source {
-  origin: Origin;
-  containerId: string;
-  createdAt: Stamp;
+export interface Source extends Followed {
   hasEnded: boolean;
   /** Undefined: its lines are not kept. */
   follower: Follower | undefined;
@@ -37,6 +35,14 @@ export interface SearchesDeps {
   /** The program of the thread that matches patterns. */
   patternProgram: URL;
   clock: Clock;
+}
+
+/** Where the lines of a period are. */
+interface Part {
+  period: Period;
+  kept: readonly Candidate[];
+  /** Containers whose engine must be asked. */
+  unkept: readonly Source[];
 }
 
 const ALL: LogScope = { stack: '', service_names: [], task_ids: [], slot: 0 };
@@ -57,7 +63,7 @@ export class Searches {
     const filter = request.filter ?? ANY;
     const matcher = wordMatcher(filter) ?? (await this.#thread(filter, signal));
     try {
-      yield* this.#answer({ request, period: periodOf(filter), nodeId, matcher, clock, signal });
+      yield* this.#answer({ request, period: periodOf(filter), nodeId, matcher, clock, begunAt: clock.now(), signal });
     } finally {
       matcher.close();
     }
@@ -77,51 +83,80 @@ export class Searches {
   }
 
   async *#answer(search: Search): AsyncGenerator<SearchLogsResponseInput> {
-    const { archive, engine, sources, hostname, clock } = this.#deps;
-    const { request, period, nodeId } = search;
+    const { archive, sources, hostname } = this.#deps;
+    const { request, period, nodeId, begunAt } = search;
     const scope = request.scope ?? ALL;
     const { requests } = request.filter ?? ANY;
     const isWanted = (origin: Origin): boolean =>
       origin.requests === requests && hasOrigin(scope, { ...origin, node_id: nodeId });
     const found = await archive.find((of) => overlaps(of, period) && isWanted(of.origin));
-    const [rules, now] = [archive.rules, clock.now()];
+    const { rules } = archive;
     const periods = new Map<string, Period>();
     const keptPeriod = (name: string): Period => {
-      const kept = periods.get(name) ?? { ...period, since: later(period.since, keptFrom(rules, name, now)) };
+      const kept = periods.get(name) ?? { ...period, since: later(period.since, keptFrom(rules, name, begunAt)) };
       periods.set(name, kept);
       return kept;
     };
-
-    const missing = found.trouble ? [`node ${hostname()} cannot read the lines that it keeps: ${found.trouble}`] : [];
-    const unkept = new UnkeptLines(engine, search);
-    for (const { origin, containerId, createdAt, follower } of [...sources()].filter((one) => isWanted(one.origin))) {
-      const task = `${origin.service_name}.${origin.slot || nodeId}.${origin.task_id}`;
-      const miss = (why: string) => missing.push(`node ${hostname()} lacks lines of ${task}: ${why}`);
-      const trouble = follower?.trouble;
-      if (trouble && trouble.since < period.until) miss(trouble.why);
-      // The engine may still have lines that are too old to be kept.
-      const horizon = horizonOf(rules, now);
-      const until = isKept(rules, origin) && horizon < period.until ? horizon : period.until;
-      const since = later(period.since, purgedUntil(rules.purges, origin.service_name));
-      if (trouble || later(since, isKept(rules, origin) ? createdAt : '') >= until) continue;
-      await unkept.read(origin, containerId, { since, until }).catch((error: unknown) => {
-        if (!(error instanceof SwarmError) || hasCode(error, 'LOG_PATTERN_SLOW')) throw error;
-        if (!hasCode(error, 'CONTAINER_NOT_FOUND')) miss(error.message);
-      });
-    }
 
     const gaps = found.gaps.filter(
       (gap) =>
         overlaps(gap, keptPeriod(gap.service_name)) &&
         (gap.cause === 'lost' || (gap.requests === requests && hasService(scope, gap))),
     );
-    yield {
-      gaps: gaps.map((gap) => toldGap(gap, { ...search, period: keptPeriod(gap.service_name) })),
-      missing: missing.map((message) => ({ node_id: nodeId, message })),
-    };
+    const wanted = [...sources()].filter(({ origin }) => isWanted(origin));
+    const missing = wanted.flatMap(({ origin, follower }) => {
+      const trouble = follower?.trouble;
+      return trouble && trouble.since < period.until ? this.#lack(origin, trouble.why) : [];
+    });
+    if (found.trouble)
+      missing.push({
+        node_id: nodeId,
+        message: `node ${hostname()} cannot read the lines that it keeps: ${found.trouble}`,
+      });
+    yield { gaps: gaps.map((gap) => toldGap(gap, { ...search, period: keptPeriod(gap.service_name) })), missing };
+
     const kept = found.pieces
       .map((piece) => ({ ...piece, ...keptPeriod(piece.origin.service_name) }))
       .filter((piece) => overlaps(piece, piece) && isKept(rules, piece.origin));
-    yield* responses(search, [...unkept.pieces, ...kept]);
+    // Engines may still have lines that are too old to be kept. They are slow to read, and newer lines are often enough.
+    const horizon = rules.retention?.off ? FIRST_STAMP : horizonOf(rules, begunAt);
+    const old: Part = {
+      period: { ...period, until: horizon < period.until ? horizon : period.until },
+      kept: [],
+      unkept: wanted.filter(({ createdAt, follower }) => createdAt < horizon && !follower?.trouble),
+    };
+    const recent: Part = {
+      period: { ...period, since: later(period.since, horizon) },
+      kept,
+      unkept: wanted.filter(({ origin }) => !isKept(rules, origin)),
+    };
+    const answer = new Answer(search);
+    for (const part of request.newest_first ? [recent, old] : [old, recent]) yield* this.#part(search, part, answer);
+  }
+
+  async *#part(
+    search: Search,
+    { period, kept, unkept }: Part,
+    answer: Answer,
+  ): AsyncGenerator<SearchLogsResponseInput> {
+    const { archive, engine } = this.#deps;
+    const engineLines = new UnkeptLines(engine, search);
+    for (const { origin, containerId } of unkept) {
+      const since = later(period.since, purgedUntil(archive.rules.purges, origin.service_name));
+      if (since >= period.until || !answer.wants(origin)) continue;
+      try {
+        await engineLines.read(origin, containerId, { ...period, since });
+      } catch (error) {
+        if (!(error instanceof SwarmError) || hasCode(error, 'LOG_PATTERN_SLOW')) throw error;
+        if (!hasCode(error, 'CONTAINER_NOT_FOUND')) yield { missing: [this.#lack(origin, error.message)] };
+      }
+    }
+    yield* answer.responses([...engineLines.pieces, ...kept]);
+  }
+
+  #lack({ service_name, slot, task_id }: Origin, why: string): MissingLogs {
+    const { nodeId, hostname } = this.#deps;
+    const task = `${service_name}.${slot || nodeId}.${task_id}`;
+    return { node_id: nodeId, message: `node ${hostname()} lacks lines of ${task}: ${why}` };
   }
 }

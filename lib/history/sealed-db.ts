@@ -2,7 +2,7 @@
  * A LevelDB for history: data that its owner can do without. Values are sealed with the owner's cipher. Keys are not,
  * and must sort before "~".
  *
- * Owns: its folder, and one damaged predecessor beside it. Opens at the first use, and again after a failure.
+ * Owns: its folder, and one damaged, sealed predecessor beside it. Opens at the first use, and again after a failure.
  * Never: stops the process, or lets a change of keys fail. It gives up its content instead, and tells its owner.
  */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
@@ -183,12 +183,13 @@ export class SealedDb {
 
   /** LevelDB must be opened again after any failed write. */
   async #recover(error: unknown): Promise<void> {
-    const { dir, clock, log } = this.#options;
+    const { dir, cipher, clock, log } = this.#options;
     const reason = messageOf(error);
     await this.#shut();
     if (isDamage(error)) {
-      log.error({ dir, reason, kept_in: this.#aside }, 'a history is damaged, and begins again');
-      if (await this.#discard({ keep: true })) return;
+      const keep = cipher !== UNSEALED; // no change of keys would ever remove that copy
+      log.error({ dir, reason, ...(keep && { kept_in: this.#aside }) }, 'a history is damaged, and begins again');
+      if (await this.#discard({ keep })) return;
     } else if (isDiskFull(error) && (await sizeOf(dir)) + (await sizeOf(this.#aside)) > 2 * limits.history_kept_bytes) {
       log.error({ dir }, 'the disk is full: a history is deleted to make room');
       await this.#discard({ keep: false });

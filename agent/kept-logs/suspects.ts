@@ -1,0 +1,32 @@
+/** Notices where an engine's stream may have gone wrong. When the log rotates, it can skip a file or send one twice. */
+import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
+import type { Line } from './block.js';
+
+/** A skipped file leaves at least such a pause between two lines. */
+const SKIP: Millis = 20;
+
+/**
+ * Returns a function that finds the first suspect line in each batch of a new stream; -1 if there is none. Lines that
+ * are older than the stream are safe, since the engine opens all its files at the start.
+ */
+export function suspectFinder(clock: Clock): (lines: readonly Line[]) => number {
+  const opened = clock.now();
+  const last: Partial<Record<Line['stream'], Line>> = {};
+  let before = { written: Infinity, arrived: 0 };
+  return (lines) => {
+    const arrived = clock.now();
+    let found = -1;
+    lines.forEach((line, i) => {
+      const written = parseTime(line.timestamp);
+      // The engine can only skip a file while its reader is behind.
+      const isSkip = written - before.written >= SKIP && written < before.arrived;
+      if (found < 0 && written > opened && (isSkip || isRepeat(line, last[line.stream]))) found = i;
+      before = { written, arrived };
+      last[line.stream] = line;
+    });
+    return found;
+  };
+}
+
+const isRepeat = ({ timestamp, data }: Line, last: Line | undefined): boolean =>
+  last !== undefined && (timestamp < last.timestamp || (timestamp === last.timestamp && data.equals(last.data)));
