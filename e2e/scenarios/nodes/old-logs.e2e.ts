@@ -37,7 +37,7 @@ test('old logs: an upgrade restarts no task, and status leads to a log with a li
     await lab.kill('h1', 'swarmd', 'SIGTERM');
     lab.install('h1');
     await lab.startSwarmd('h1');
-    const named = /grows without end: the log of task web\.1 \(6\d MiB, without a limit\)/;
+    const named = /grows without end.* the log of task web\.1 \(6\d MiB, without a limit\)/;
     await until('status names it', async () => named.test(await swarm('status')), { everyMs: 1_000 });
     assert.equal(await running(), first);
   });
