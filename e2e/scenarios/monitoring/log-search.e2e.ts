@@ -56,7 +56,7 @@ test('log search: what it cannot read ends with a message; roles apply, and a pu
       stdout: '',
       stderr: 'No lines found.\n',
     });
-    const { code, stderr } = await search('--grep', '(\\B[ab]?){1000}[^ab]', 'long');
+    const { code, stderr } = await search('--grep', '\\b[ab]*a[ab]{999}[ab]{999}[ab]{999}\\d', 'long');
     assert.equal(code, 1);
     assert.match(stderr, /the pattern took more than \d+ s/);
     await isOnBoth('h.llo', 'web');

@@ -139,7 +139,9 @@ test('search: a pattern that would hold the manager ends with a message, and a w
   const { search, calls } = await world({ h1: [], h2: 'older' }, ['ab'.repeat(500_000)]);
   await assert.rejects(search({ filter: { ...ALL, pattern: '(' } }), { code: 'LOG_PATTERN_INVALID' });
   assert.deepEqual(calls, []);
-  await assert.rejects(search({ filter: { ...ALL, pattern: '(\\B[ab]?){1000}[^ab]' } }), { code: 'LOG_PATTERN_SLOW' });
+  await assert.rejects(search({ filter: { ...ALL, pattern: '\\b[ab]*a[ab]{999}[ab]{999}[ab]{999}\\d' } }), {
+    code: 'LOG_PATTERN_SLOW',
+  });
 });
 
 test('purge: it names the nodes that have not confirmed it, and hides what any node still sends', async () => {
