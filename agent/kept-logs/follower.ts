@@ -15,6 +15,7 @@ import type { Container, Engine } from '../engine/engine.js';
 import type { Archive } from './archive.js';
 import { weightOf, type Line, type Origin } from './block.js';
 import { gapOf, type Gap } from './bounds.js';
+import { LogFile, type HostFiles } from './log-file.js';
 import { latestOf, newSince, type Position } from './position.js';
 import { isKept, keptFrom } from './rules.js';
 import { suspectFinder } from './suspects.js';
@@ -26,13 +27,9 @@ export interface Followed {
   createdAt: Stamp;
 }
 
-export interface FollowerDeps {
+export interface FollowerDeps extends HostFiles {
   engine: Pick<Engine, 'logs'> & { inspectContainer(id: string): Promise<Pick<Container, 'logPath'>> };
   archive: Archive;
-  /** Returns the size of a file of the host, or undefined if it cannot be read. */
-  sizeOf: (path: string) => number | undefined;
-  /** The same for its inode's number and first bytes, which tell it from its successors. */
-  startOf: (path: string) => string | undefined;
   clock: Clock;
 }
 
@@ -65,7 +62,8 @@ export class Follower {
   /** Whether the removal of the container waits. */
   #isAwaited = false;
   #refusal: { message: string; checks: number } | undefined;
-  #file: { path: string; size: number | undefined; isTruncated: boolean } | undefined;
+  #file: LogFile | undefined;
+  #mayBeTruncated = false;
   /** Whether lines have arrived since the last check. */
   #hasHeard = false;
   #lag: Millis = 0;
@@ -120,11 +118,9 @@ export class Follower {
     const isSilent = !this.#hasHeard;
     this.#hasHeard = false;
     if (isSilent) this.#lag = 0;
-    const size = this.#file && this.#deps.sizeOf(this.#file.path);
-    const hasChanged = size !== this.#file?.size;
-    if (this.#file) this.#file.size = size;
-    if (this.#file && hasChanged && isSilent) {
-      this.#file.isTruncated = true;
+    const hasChanged = this.#file?.hasChanged() ?? false;
+    if (isSilent && this.#file?.isAhead()) {
+      this.#mayBeTruncated = true;
       this.#stream.abort();
     }
     if (hasChanged || !this.#refusal || ++this.#refusal.checks % REFUSED_CHECKS === 0) this.#wake();
@@ -164,21 +160,21 @@ export class Follower {
   }
 
   async #read(follow: boolean): Promise<Outcome> {
-    const { engine, archive, sizeOf, clock } = this.#deps;
+    const { engine, archive, clock } = this.#deps;
     if (follow && !this.#file) {
       const { logPath: path } = await engine.inspectContainer(this.#id);
-      if (path) this.#file = { path, size: sizeOf(path), isTruncated: false };
+      if (path) this.#file = new LogFile(this.#deps, path);
     }
     const latest = latestOf(this.#position);
     // An engine counts a tail from where it believes that the file ends.
-    for (const tail of latest === undefined || this.#file?.isTruncated ? [] : TAILS) {
+    for (const tail of latest === undefined || this.#mayBeTruncated ? [] : TAILS) {
       const outcome = await this.#take({ follow, tail, since: '' }).catch((error: unknown) => {
         if (hasCode(error, 'ENGINE_REFUSED')) return 'short' as const;
         throw error;
       });
       if (outcome !== 'short') return outcome;
     }
-    if (this.#file) this.#file.isTruncated = false;
+    this.#mayBeTruncated = false;
     const from = latest ?? keptFrom(archive.rules, this.#origin.service_name, clock.now());
     return this.#take({ follow, tail: ALL, since: stampAt(Math.max(0, parseTime(from) - DISORDER)) });
   }
@@ -190,7 +186,7 @@ export class Follower {
     const latest = latestOf(this.#position);
     const isNew = newSince(this.#position);
     const findSuspect = suspectFinder(clock);
-    const start = this.#fileStart();
+    this.#file?.noteNewStream();
     let isJoined = latest === undefined;
     try {
       for await (const batch of engine.logs(this.#id, { ...query, stdout: true, stderr: true }, signal)) {
@@ -205,7 +201,7 @@ export class Follower {
         }
         const suspect = query.follow ? findSuspect(lines) : -1;
         // A busy host makes many lines suspect, and must not get more work for that.
-        const isSafe = suspect < 0 || (start !== undefined && this.#fileStart()?.startsWith(start) === true);
+        const isSafe = suspect < 0 || this.#file?.isSame() === true;
         await this.#add((isSafe ? lines : lines.slice(0, suspect)).filter(isNew));
         if (!isSafe) return 'doubt';
         if (archive.isFull(this.#origin.task_id) && !(await archive.hasRoom(this.#origin.task_id))) return 'blocked';
@@ -235,9 +231,6 @@ export class Follower {
     this.#pace = { since: clock.monotonic(), weight: 0 };
   }
 
-  #fileStart(): string | undefined {
-    return this.#file && this.#deps.startOf(this.#file.path);
-  }
   #finalize(): void {
     if (!this.#isStopped) this.#deps.archive.add(this.#origin, [], { ...this.#position, isFinal: true });
   }

@@ -21,11 +21,12 @@ import { Archive } from './archive.js';
 import { spanOf, type Line, type Origin } from './block.js';
 import { gapOf } from './bounds.js';
 import { Follower, stamped, type FollowerDeps } from './follower.js';
+import type { HostFiles } from './log-file.js';
 import { isKept } from './rules.js';
 import { Searches, type SearchesDeps, type Source } from './searches.js';
 
 /** What the host provides. */
-export interface LogHost extends Pick<FollowerDeps, 'sizeOf' | 'startOf'>, Pick<SearchesDeps, 'patternProgram'> {
+export interface LogHost extends HostFiles, Pick<SearchesDeps, 'patternProgram'> {
   openDb: OpenDb;
 }
 

@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 /** A node keeps each line once, or says that it has not: through kills, rotation, a flood and a full disk. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

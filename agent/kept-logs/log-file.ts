@@ -1,0 +1,45 @@
+/** Watches the file behind an engine's stream, for what the stream does not tell. */
+
+/** Both return undefined for a file that cannot be read. */
+export interface HostFiles {
+  sizeOf: (path: string) => number | undefined;
+  /** Returns the number of its inode and its first bytes, which tell it from its successors. */
+  startOf: (path: string) => string | undefined;
+}
+
+export class LogFile {
+  readonly #host: HostFiles;
+  readonly #path: string;
+  #size: number | undefined;
+  /** When the stream was opened. */
+  #start: string | undefined;
+  #changed = { now: false, before: false };
+
+  constructor(host: HostFiles, path: string) {
+    this.#host = host;
+    this.#path = path;
+    this.#size = host.sizeOf(path);
+  }
+
+  noteNewStream(): void {
+    this.#start = this.#host.startOf(this.#path);
+  }
+  /** Whether it was certainly neither rotated nor truncated since the stream was opened. */
+  isSame(): boolean {
+    return this.#start !== undefined && this.#host.startOf(this.#path)?.startsWith(this.#start) === true;
+  }
+  /** Since the last call. */
+  hasChanged(): boolean {
+    const size = this.#host.sizeOf(this.#path);
+    this.#changed = { now: size !== this.#size, before: this.#changed.now };
+    this.#size = size;
+    return this.#changed.now;
+  }
+  /**
+   * Whether it may have lines that the stream lacks, if that was silent between the last two calls of `hasChanged`. It may
+   * also have been truncated just before, between the last line that arrived and the first of these calls.
+   */
+  isAhead(): boolean {
+    return this.#changed.now || (this.#changed.before && !this.isSame());
+  }
+}
