@@ -71,6 +71,8 @@ export async function controlAnswers(control: Client, local: Client, subjects: S
         ref,
         target: '',
         options,
+        scope: { stack: subjects.stack },
+        filter: { stdout: true, stderr: true },
         since,
         with_data: true,
         with_services: true,
