@@ -131,7 +131,9 @@ export async function pageAnswers(tab: TestTab, subjects: Subjects): Promise<Ans
   const answers: Answers = new Map();
   const { stack } = subjects;
   const times = { since: new Date(0).toISOString(), until: '', time: subjects.now };
-  const logs = { source: { kind: 'stack', name: stack }, from: null, toward: 'earlier', known: [] };
+  const source = { kind: 'stack', name: stack };
+  const query = { source, of: 'output', pattern: '', ignoresCase: false, since: '', until: '' };
+  const logs = { ...query, query, from: null, toward: 'earlier', known: [], searchedAt: 0 };
   const revisions = [0, 1].map((from) => ({ from, to: null, last: 100, revision: 1 }));
   for (const [name, { role, request: shape }] of Object.entries(rows)) {
     if (role !== 'view') continue;
