@@ -107,7 +107,7 @@ test('log search: what it cannot read ends with a message; roles apply, and a pu
     const after = await search('--grep', 'hunter2', 'leak');
     assert.equal(after.stdout, '');
     assert.match(after.stderr, /the lines of leak before .* were purged/);
-    assert.match(await cluster.swarm('timeline', 'leak'), /ada purged the log of leak/);
+    assert.match(await cluster.swarm('timeline', 'leak'), /ada \(root@h2\) purged the log of leak/);
   });
 });
 
