@@ -100,10 +100,10 @@ export async function clearLogs(
 /** Returns the bytes that have become free. */
 async function clearPart(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
   const bytes = await bytesOf([file]);
-  if (!isPresentPart(file)) await rm(file, { force: true });
   // After a rotation, the engine writes on at its old offset, and cannot read past the hole. That is worth some space.
-  else if (mayRotate && bytes <= limits.log_part_spared_bytes) return 0;
-  // The engine holds the file open, so its removal would free nothing.
-  else await truncate(file).catch(unlessMissing);
+  if (isPresentPart(file) && mayRotate && bytes <= limits.log_part_spared_bytes) return 0;
+  // A removal alone frees nothing while the engine writes the file, or holds it open for a reader.
+  await truncate(file).catch(unlessMissing);
+  if (!isPresentPart(file)) await rm(file, { force: true });
   return bytes;
 }

@@ -41,7 +41,8 @@ test('flood: logs have a limit, and a full disk is named with a command that fre
   await chapter('without any setting, 320 MB of lines leave most of the disk free', async () => {
     await create('noisy', 'h2', 'busybox', ...FLOOD);
     await untilPrinted(lab, 'h2', await idOf('h2', 'noisy'));
-    assert.ok((await disk.free()) > 150 * MIB);
+    assert.ok((await disk.free()) > 50 * MIB, 'a slow reader holds at most five removed files');
+    await until('it has read them', async () => (await disk.free()) > 150 * MIB);
     assert.equal(cluster.service('noisy').spec.task_template.log_driver, null);
     assert.deepEqual(await logOptionsOf('h2', 'noisy'), { 'max-file': '5', 'max-size': '20m' });
   });
