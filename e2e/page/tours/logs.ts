@@ -8,7 +8,7 @@ import type { Tour } from '../stage.js';
 const BURST = 'seq 2500 | sed "s/^/line /"; head -c 1000000 /dev/zero | tr "\\0" x; printf "\\nbad \\377 byte\\r\\n"';
 
 export const tour: Tour = async (stage) => {
-  const name = stage.name('burst');
+  const name = stage.name(`burst${process.pid}`); // a lab keeps the lines of an earlier run
   const program = ['busybox:latest', 'sh', '-c', `${BURST}; sleep 1d`];
   await stage.cluster.swarm('service', 'create', '--name', name, '--init', ...program);
 
@@ -125,13 +125,15 @@ export const tour: Tour = async (stage) => {
     await tab.sees('No line matches');
   });
 
-  await stage.step('the failure of a task leads to its lines after its service is removed', async () => {
-    const gone = stage.name('gone');
+  await stage.step('a failed task and its incident lead to the lines after the service is removed', async () => {
+    const gone = stage.name(`gone${process.pid}`);
     const flags = ['--detach', '--restart-condition', 'none', '--no-resolve-image'];
     await stage.cluster.swarm('service', 'create', '--name', gone, ...flags, 'busybox', 'sh', '-c', 'seq 300; exit 3');
-    const tab = await stage.open(`/services/${gone}`, 'view');
+    const tab = await stage.open(`/services/${gone}?show=ended`, 'view');
     const { page } = tab;
     const ofTask = await page.getByRole('link', { name: /^Logs at the end of/ }).getAttribute('href');
+    const atItsTime = page.getByRole('link', { name: 'Logs', exact: true }).and(page.locator('[href*="at="]'));
+    const ofIncident = await atItsTime.getAttribute('href');
     await stage.cluster.swarm('service', 'rm', gone);
     const containers = ['docker', 'ps', '--all', '--quiet', '--filter', `name=${gone}`];
     for (const { name: host } of stage.cluster.lab.hosts)
@@ -139,6 +141,8 @@ export const tour: Tour = async (stage) => {
 
     await tab.open(ofTask ?? '');
     await page.getByRole('heading', { level: 1, name: `${gone}.1` }).waitFor();
+    await tab.sees(/^300$/, page.getByRole('log'));
+    await tab.open(ofIncident ?? '');
     await tab.sees(/^300$/, page.getByRole('log'));
     await tab.open(`/timeline?subject=${gone}`);
     await page
