@@ -100,7 +100,7 @@ function Removed({ list }: { list: readonly RemovedService[] }) {
       <ul class="logs-choices">
         {[...stacks, ...own].map(({ text, href, at }) => (
           <li key={href}>
-            <a href={href}>
+            <a href={href} title={text}>
               <span class="name clip">{text}</span>
               <span class="soft small logs-ago">
                 <Ago time={at} />

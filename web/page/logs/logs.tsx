@@ -150,7 +150,11 @@ function Notices({ reader, onRetry }: { reader: Reader; onRetry: () => void }) {
           {paragraphs.slice(NOTICES_MAX)}
         </details>
       )}
-      {notices.length > 0 && <Button onClick={onRetry}>Ask again</Button>}
+      {notices.length > 0 && (
+        <div class="logs-again">
+          <Button onClick={onRetry}>Ask again</Button>
+        </div>
+      )}
     </Notice>
   );
 }

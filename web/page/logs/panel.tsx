@@ -12,6 +12,7 @@ import { Sentence } from '../ui/text.js';
 import type { Standing } from '../ui/tone.js';
 import { countText, sentenceCase } from '../ui/words.js';
 import { chosenKind } from './choices.js';
+import type { Line } from './lines.js';
 import { List } from './list.js';
 import { Matches } from './matches.js';
 import { RangeChoice } from './range.js';
@@ -118,14 +119,16 @@ function Body({ reader, rows, at }: { reader: Reader; rows: Rows; at: Position |
   );
 }
 
+const countOfLines = (lines: readonly Line[]): number => lines.filter(({ origin }) => origin !== undefined).length;
+
 /** `shown`: what a filter of levels has left. */
 function Loaded({ reader: { lines }, shown }: { reader: Reader; shown: Rows | undefined }) {
   const [first] = lines.all;
-  const found = shown?.heads.filter(({ origin }) => origin !== undefined).length;
+  const found = shown && countOfLines(shown.heads);
   return (
     <>
       {found !== undefined && `${found.toLocaleString('en')} of `}
-      {countText(lines.all.length, 'line')}
+      {countText(countOfLines(lines.all), 'line')}
       {lines.hasOverflowed && ', which is all that a tab keeps'}
       {first && <span class="wide-only">, since {periodText(first.time, first.time)}</span>}
     </>

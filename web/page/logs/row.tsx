@@ -115,14 +115,14 @@ const spanText = ({ from, to }: Span): string => (from > 0 ? periodText(from, to
 
 const TONES = { bad: 'bad', good: 'good', plain: 'busy', gap: 'warn' } as const;
 
-function Event({ line, event, search, isOpen, onToggle }: RowProps & { event: LogEvent }) {
+function Event({ line, event, isOpen, onToggle }: RowProps & { event: LogEvent }) {
   const { tone, text, span, lastLines = [] } = event;
   const shown = isOpen ? lastLines : lastLines.slice(-SHORT_LAST_LINES);
   return (
     <div class="logs-event">
       {tone === 'gap' ? <Scissors /> : tone === 'plain' ? <Flag /> : <ToneIcon tone={tone} />}
       <div>
-        <Text raw={sentenceCase(text)} search={search} most={SHORT_LENGTH} />
+        <Text raw={sentenceCase(text)} search={undefined} most={SHORT_LENGTH} />
         {span && <span class="soft"> ({spanText(span)})</span>}
         {lastLines.length > 0 && (
           <div class="logs-text">
@@ -135,7 +135,7 @@ function Event({ line, event, search, isOpen, onToggle }: RowProps & { event: Lo
             )}
             {shown.map((raw, index) => (
               <div key={index}>
-                <Text raw={raw} search={search} />
+                <Text raw={raw} search={undefined} />
               </div>
             ))}
           </div>

@@ -92,7 +92,7 @@ test('log pages: missing nodes and gaps are named, and the last lines of the tim
   }
   cluster.troubles.set('away', 'node h2 is down');
   cluster.gaps.push({ node_id: 'h1', service_name: 'web', since: timeAt(1), until: timeAt(4), cause: 'disk_full' });
-  const gap = 'lines of web on h1 are missing: the disk was full';
+  const gap = 'some lines of web on h1 are missing: the disk was full';
   const page = await latest(cluster);
   assert.deepEqual(textsOf(page), [gap, 'fine', 'the last lines of away']);
   assert.deepEqual(page.notices, ['node h2 is down']);

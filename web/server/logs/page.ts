@@ -114,7 +114,7 @@ function gapIn(window: Window, gap: LogGap, state: State): LogEvent | undefined 
     is: 'event',
     at: `${time > start ? time : start} !${gap.service_name} ${gap.node_id} ${gap.cause}`,
     tone: 'gap',
-    text: `lines${owner}${place} are missing: ${CAUSES[gap.cause]}`,
+    text: `some lines${owner}${place} are missing: ${CAUSES[gap.cause]}`,
     span: spanOf({ ...gap, since, until }),
   };
 }
