@@ -42,6 +42,8 @@ type Outcome = 'ended' | 'short' | 'doubt' | 'blocked';
 /** Numbers of last lines among which the position is sought first. To find a time, an engine reads all its files. */
 const TAILS = [500, 10_000];
 const ALL = -1;
+/** All that can be asked of a file that begins with a hole. */
+const LAST = 1;
 /** Lines of the two streams are out of order by less than this. */
 const DISORDER: Millis = SECOND;
 /** The pace of reading is checked after each part of a second. */
@@ -165,6 +167,7 @@ export class Follower {
       const { logPath: path } = await engine.inspectContainer(this.#id);
       if (path) this.#file = new LogFile(this.#deps, path);
     }
+    if (this.#file?.hasHole()) return this.#take({ follow, tail: LAST, since: '' });
     const latest = latestOf(this.#position);
     // An engine counts a tail from where it believes that the file ends.
     for (const tail of latest === undefined || this.#mayBeTruncated ? [] : TAILS) {
@@ -187,6 +190,7 @@ export class Follower {
     const isNew = newSince(this.#position);
     const findSuspect = suspectFinder(clock);
     this.#file?.noteNewStream();
+    const isLastTry = !TAILS.includes(query.tail);
     let isJoined = latest === undefined;
     try {
       for await (const batch of engine.logs(this.#id, { ...query, stdout: true, stderr: true }, signal)) {
@@ -195,7 +199,7 @@ export class Follower {
         const first = lines[0]?.timestamp;
         if (first === undefined) continue;
         if (!isJoined && latest !== undefined) {
-          if (query.tail !== ALL && first >= latest) return 'short';
+          if (!isLastTry && first >= latest) return 'short';
           if (first > latest) this.#noteGap('rotated', first);
           isJoined = true;
         }
@@ -209,7 +213,7 @@ export class Follower {
       if (signal.aborted) return 'doubt';
       this.#refusal = undefined;
       this.#lag = 0;
-      return isJoined || query.tail === ALL ? 'ended' : 'short';
+      return isJoined || isLastTry ? 'ended' : 'short';
     } finally {
       this.#stream.abort(); // an open stream keeps the engine's rotated files on the disk
     }

@@ -28,6 +28,11 @@ export class LogFile {
   isSame(): boolean {
     return this.#start !== undefined && this.#host.startOf(this.#path)?.startsWith(this.#start) === true;
   }
+  /** Whether it begins with zeros: the engine may write on at its old place after a truncation, and cannot read them. */
+  hasHole(): boolean {
+    const start = this.#host.startOf(this.#path) ?? '';
+    return start[start.indexOf(' ') + 1] === '\0';
+  }
   /** Since the last call. */
   hasChanged(): boolean {
     const size = this.#host.sizeOf(this.#path);
