@@ -4,10 +4,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../../lab/run.js';
+import { browserProblem, launchBrowser } from '../../page/browser.js';
+import { Site } from '../../page/site.js';
+import { STEP_PATIENCE } from '../../page/tab.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { printedIn } from '../printed.js';
+
+const skip = process.env['CI'] !== 'true' && (browserProblem() ?? false);
 
 const HOSTS = ['h1', 'h2'];
 const LAST_WORDS = 'Error: order 4711 has no address';
@@ -65,5 +70,23 @@ test('kept logs: the last line of a task outlives its container, its stack and t
     const advice = /it was removed at .* run "swarm (.*)"/.exec(stderr)?.[1] ?? assert.fail(stderr);
     const releases = Array.from({ length: RELEASES }, (_, i) => `release ${i + 1}\n`);
     assert.equal(await cluster.swarm(...advice.split(' '), '--raw'), [`${LAST_WORDS}\n`, ...releases].join(''));
+  });
+
+  await t.test('the page finds the line, and leads to the lines around it', { skip }, async (inner) => {
+    const browser = await launchBrowser();
+    const site = new Site(browser, lab.controlSocket('h1'), 'view');
+    inner.after(() => Promise.all([browser.close(), site.process.stop()]));
+    const tab = await site.tab({ patience: STEP_PATIENCE, onFault: assert.fail });
+    const { page } = tab;
+    const log = page.getByRole('log');
+    await tab.open('/logs');
+    await page.getByRole('region', { name: 'Removed' }).getByRole('link', { name: 'Stack shop' }).click();
+    await page.getByRole('heading', { level: 1, name: 'shop' }).waitFor();
+    await page.getByRole('searchbox').fill('order 4711');
+    await tab.sees('1 matching line');
+    await tab.seesNo(/^release/, log);
+    await log.locator('.logs-row', { hasText: LAST_WORDS }).getByRole('link').first().click();
+    await tab.sees(LAST_WORDS, log.locator('.logs-marked'));
+    await tab.sees(/^release 1$/, log);
   });
 });
