@@ -217,6 +217,8 @@ export class FakeSwarm {
       },
       onStop: (listener) => this.io().onInterrupt(listener),
       terminal: () => Promise.resolve(must<Terminal>(undefined, 'a terminal')),
+      // The notice comes by real time, so a busy machine would add it to the output.
+      patience: { noticeMs: 3_600_000 },
       version: '1.2.3',
       swarmd: ['false'],
       trialManager: [process.execPath, fileURLToPath(new URL('../../node/trial.js', import.meta.url))],
