@@ -188,7 +188,7 @@ export class Follower {
     const { signal } = (this.#stream = new AbortController());
     const latest = latestOf(this.#position);
     const isNew = newSince(this.#position);
-    const findSuspect = suspectFinder(clock);
+    const findSuspect = suspectFinder(clock, this.#file?.isReadable ?? false);
     this.#file?.noteNewStream();
     const isLastTry = !TAILS.includes(query.tail);
     let isJoined = latest === undefined;
@@ -204,7 +204,6 @@ export class Follower {
           isJoined = true;
         }
         const suspect = query.follow ? findSuspect(lines) : -1;
-        // A busy host makes many lines suspect, and must not get more work for that.
         const isSafe = suspect < 0 || this.#file?.isSame() === true;
         await this.#add((isSafe ? lines : lines.slice(0, suspect)).filter(isNew));
         if (!isSafe) return 'doubt';

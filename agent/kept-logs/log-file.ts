@@ -21,6 +21,9 @@ export class LogFile {
     this.#size = host.sizeOf(path);
   }
 
+  get isReadable(): boolean {
+    return this.#size !== undefined;
+  }
   noteNewStream(): void {
     this.#start = this.#host.startOf(this.#path);
   }

@@ -2,14 +2,15 @@
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { Line } from './block.js';
 
-/** A skipped file leaves at least such a pause between two lines. */
+/** A skipped file of a megabyte leaves at least such a pause between two lines. */
 const SKIP: Millis = 20;
 
 /**
  * Returns a function that finds the first suspect line in each batch of a new stream; -1 if there is none. Lines that
- * are older than the stream are safe, since the engine opens all its files at the start.
+ * are older than the stream are safe, since the engine opens all its files at the start. `isWatched`: the file can
+ * clear a suspect at little cost, so every pause is one.
  */
-export function suspectFinder(clock: Clock): (lines: readonly Line[]) => number {
+export function suspectFinder(clock: Clock, isWatched: boolean): (lines: readonly Line[]) => number {
   const opened = clock.now();
   const last: Partial<Record<Line['stream'], Line>> = {};
   let before = { written: Infinity, arrived: 0 };
@@ -18,8 +19,9 @@ export function suspectFinder(clock: Clock): (lines: readonly Line[]) => number 
     let found = -1;
     lines.forEach((line, i) => {
       const written = parseTime(line.timestamp);
-      // The engine can only skip a file while its reader is behind.
-      const isSkip = written - before.written >= SKIP && written < before.arrived;
+      const pause = written - before.written;
+      // The engine skips files while its reader is behind.
+      const isSkip = isWatched ? pause > 0 : pause >= SKIP && written < before.arrived;
       if (found < 0 && written > opened && (isSkip || isRepeat(line, last[line.stream]))) found = i;
       before = { written, arrived };
       last[line.stream] = line;
