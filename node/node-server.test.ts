@@ -4,7 +4,6 @@ import { createServer, request, type IncomingMessage } from 'node:http';
 import { connect, createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { PassThrough, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { setTimeout } from 'node:timers/promises';
 import test, { type TestContext } from 'node:test';
 import { must } from '../lib/assert.js';
 import { SystemClock } from '../lib/clock.js';

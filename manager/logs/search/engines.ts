@@ -31,10 +31,13 @@ export async function* engineLines(
   signal: AbortSignal,
 ): AsyncGenerator<Found> {
   const parts = matches(source, task, search, signal);
-  if (search.spans > 0) return yield { counts: await counted(parts, search) };
+  if (search.spans > 0) {
+    yield { counts: await counted(parts, search) };
+    return;
+  }
   yield { origins: [originOf(task)] };
-  if (search.newest_first) return yield* reversed(parts, task, mostOf(search));
-  for await (const lines of parts) yield { lines };
+  if (search.newest_first) yield* reversed(parts, task, mostOf(search));
+  else for await (const lines of parts) yield { lines };
 }
 
 const mostOf = ({ limit, task_limit }: Search): number => Math.min(limit || Infinity, task_limit || Infinity);

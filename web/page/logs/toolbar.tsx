@@ -2,7 +2,7 @@
 import { CaseSensitive, Clock, Download, Regex, TextWrap, type LucideIcon } from 'lucide-preact';
 import { naturalOrder } from '../../../lib/human.js';
 import type { LogSource, LogSubject } from '../../protocol/logs.js';
-import { addressWith, go, param, setParams } from '../address.js';
+import { addressWith, go, setParams } from '../address.js';
 import { nameOfTask, serviceNamed, services, tasksOfService } from '../link/cluster.js';
 import { Button, Choice } from '../ui/button.js';
 import { Filter } from '../ui/table.js';
