@@ -1518,6 +1518,1301 @@ export const schema: object = {
         }
        }
       },
+      "Route": {
+       "fields": {
+        "host": {
+         "type": "string",
+         "id": 1
+        },
+        "path": {
+         "type": "string",
+         "id": 2
+        },
+        "port": {
+         "type": "uint32",
+         "id": 3
+        },
+        "protocol": {
+         "type": "Protocol",
+         "id": 4
+        },
+        "redirect": {
+         "type": "string",
+         "id": 5
+        },
+        "tls": {
+         "type": "Tls",
+         "id": 6
+        },
+        "secret_id": {
+         "type": "string",
+         "id": 7
+        },
+        "secret_name": {
+         "type": "string",
+         "id": 8
+        },
+        "from_label": {
+         "type": "bool",
+         "id": 9
+        },
+        "idle_timeout": {
+         "type": "int64",
+         "id": 10
+        },
+        "log_requests": {
+         "type": "bool",
+         "id": 11
+        }
+       },
+       "nested": {
+        "Protocol": {
+         "values": {
+          "http": 0,
+          "h2c": 1
+         }
+        },
+        "Tls": {
+         "values": {
+          "acme": 0,
+          "internal": 1,
+          "secret": 2,
+          "none": 3
+         }
+        }
+       }
+      },
+      "ProxySettings": {
+       "fields": {
+        "image": {
+         "type": "string",
+         "id": 1
+        },
+        "trusted_networks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "AcmeSettings": {
+       "fields": {
+        "directory": {
+         "type": "string",
+         "id": 1
+        },
+        "ca_certificate": {
+         "type": "string",
+         "id": 2
+        },
+        "email": {
+         "type": "string",
+         "id": 3
+        },
+        "profile": {
+         "type": "string",
+         "id": 4
+        },
+        "eab_id": {
+         "type": "string",
+         "id": 5
+        },
+        "eab_key": {
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "SiteCertificate": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "host": {
+         "type": "string",
+         "id": 5
+        },
+        "issued": {
+         "type": "IssuedCertificate",
+         "id": 6
+        },
+        "order": {
+         "type": "CertificateOrder",
+         "id": 7
+        },
+        "setback": {
+         "type": "Setback",
+         "id": 8
+        },
+        "obstacle": {
+         "type": "string",
+         "id": 9
+        },
+        "node_addresses": {
+         "rule": "repeated",
+         "type": "NodeAddress",
+         "id": 10
+        },
+        "validations": {
+         "rule": "repeated",
+         "type": "Expense",
+         "id": 11
+        },
+        "issuances": {
+         "rule": "repeated",
+         "type": "Expense",
+         "id": 12
+        }
+       }
+      },
+      "IssuedCertificate": {
+       "fields": {
+        "chain": {
+         "type": "string",
+         "id": 1
+        },
+        "key": {
+         "type": "string",
+         "id": 2
+        },
+        "not_before": {
+         "type": "string",
+         "id": 3
+        },
+        "not_after": {
+         "type": "string",
+         "id": 4
+        },
+        "issuer_id": {
+         "type": "string",
+         "id": 5
+        },
+        "profile": {
+         "type": "string",
+         "id": 6
+        },
+        "renew_at": {
+         "type": "string",
+         "id": 7
+        },
+        "renewal_id": {
+         "type": "string",
+         "id": 8
+        },
+        "advice_at": {
+         "type": "string",
+         "id": 9
+        }
+       }
+      },
+      "CertificateOrder": {
+       "fields": {
+        "step": {
+         "type": "Step",
+         "id": 1
+        },
+        "since": {
+         "type": "string",
+         "id": 2
+        },
+        "issuer_id": {
+         "type": "string",
+         "id": 3
+        },
+        "profile": {
+         "type": "string",
+         "id": 4
+        },
+        "key": {
+         "type": "string",
+         "id": 5
+        },
+        "replaces": {
+         "type": "string",
+         "id": 6
+        },
+        "url": {
+         "type": "string",
+         "id": 7
+        },
+        "poll_at": {
+         "type": "string",
+         "id": 8
+        },
+        "sight": {
+         "type": "string",
+         "id": 9
+        },
+        "is_accepted": {
+         "type": "bool",
+         "id": 10
+        }
+       },
+       "nested": {
+        "Step": {
+         "values": {
+          "placing": 0,
+          "placed": 1,
+          "validating": 2,
+          "finalizing": 3
+         }
+        }
+       }
+      },
+      "Setback": {
+       "fields": {
+        "problem": {
+         "type": "string",
+         "id": 1
+        },
+        "count": {
+         "type": "uint32",
+         "id": 2
+        },
+        "at": {
+         "type": "string",
+         "id": 3
+        },
+        "retry_at": {
+         "type": "string",
+         "id": 4
+        },
+        "settings": {
+         "type": "string",
+         "id": 5
+        },
+        "sight": {
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "NodeAddress": {
+       "fields": {
+        "address": {
+         "type": "string",
+         "id": 1
+        },
+        "node_id": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "Expense": {
+       "fields": {
+        "issuer_id": {
+         "type": "string",
+         "id": 1
+        },
+        "at": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "Issuer": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "directory": {
+         "type": "string",
+         "id": 5
+        },
+        "key": {
+         "type": "string",
+         "id": 6
+        },
+        "thumbprint": {
+         "type": "string",
+         "id": 7
+        },
+        "root": {
+         "type": "string",
+         "id": 8
+        },
+        "account_url": {
+         "type": "string",
+         "id": 9
+        },
+        "settings": {
+         "type": "string",
+         "id": 10
+        },
+        "eab_id": {
+         "type": "string",
+         "id": 11
+        },
+        "setback": {
+         "type": "Setback",
+         "id": 12
+        },
+        "orders_paid_at": {
+         "type": "string",
+         "id": 13
+        },
+        "past_setback": {
+         "type": "Setback",
+         "id": 14
+        }
+       }
+      },
+      "ProxyRecord": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "image": {
+         "type": "string",
+         "id": 2
+        },
+        "trusted_networks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "acme_thumbprint": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "RoutedService": {
+       "oneofs": {
+        "_canary_percent": {
+         "oneof": [
+          "canary_percent"
+         ]
+        }
+       },
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "name": {
+         "type": "string",
+         "id": 2
+        },
+        "routes": {
+         "rule": "repeated",
+         "type": "Route",
+         "id": 3
+        },
+        "sticky": {
+         "type": "bool",
+         "id": 4
+        },
+        "canary_percent": {
+         "type": "uint32",
+         "id": 5,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "stack": {
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "RouteTarget": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "service_id": {
+         "type": "string",
+         "id": 2
+        },
+        "address": {
+         "type": "string",
+         "id": 3
+        },
+        "port": {
+         "type": "uint32",
+         "id": 4
+        },
+        "canary": {
+         "type": "bool",
+         "id": 5
+        }
+       }
+      },
+      "ServedCertificate": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
+        },
+        "pem": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ProxyStatus": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "problem": {
+         "type": "string",
+         "id": 2
+        },
+        "image": {
+         "type": "string",
+         "id": 3
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "starting": 0,
+          "serving": 1,
+          "failed": 2
+         }
+        }
+       }
+      },
+      "ListRoutesRequest": {
+       "fields": {}
+      },
+      "ListRoutesResponse": {
+       "fields": {
+        "routes": {
+         "rule": "repeated",
+         "type": "RouteReport",
+         "id": 1
+        },
+        "proxies": {
+         "rule": "repeated",
+         "type": "ProxyReport",
+         "id": 2
+        },
+        "internal_root": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "RouteReport": {
+       "fields": {
+        "route": {
+         "type": "Route",
+         "id": 1
+        },
+        "service_id": {
+         "type": "string",
+         "id": 2
+        },
+        "service_name": {
+         "type": "string",
+         "id": 3
+        },
+        "stack": {
+         "type": "string",
+         "id": 4
+        },
+        "tasks_serving": {
+         "type": "uint32",
+         "id": 5
+        },
+        "tasks_wanted": {
+         "type": "uint32",
+         "id": 6
+        },
+        "certificate": {
+         "type": "CertificateReport",
+         "id": 7
+        }
+       }
+      },
+      "CertificateReport": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "issuer": {
+         "type": "string",
+         "id": 2
+        },
+        "not_after": {
+         "type": "string",
+         "id": 3
+        },
+        "problem": {
+         "type": "string",
+         "id": 4
+        },
+        "next_attempt": {
+         "type": "string",
+         "id": 5
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "pending": 0,
+          "valid": 1,
+          "overdue": 2,
+          "expired": 3
+         }
+        }
+       }
+      },
+      "ProxyReport": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "node_name": {
+         "type": "string",
+         "id": 2
+        },
+        "addr": {
+         "type": "string",
+         "id": 3
+        },
+        "status": {
+         "type": "ProxyStatus",
+         "id": 4
+        },
+        "absence": {
+         "type": "string",
+         "id": 5
+        }
+       }
+      },
+      "Version": {
+       "fields": {
+        "index": {
+         "type": "uint64",
+         "id": 1
+        }
+       }
+      },
+      "ExternalCa": {
+       "fields": {
+        "protocol": {
+         "type": "Protocol",
+         "id": 1
+        },
+        "url": {
+         "type": "string",
+         "id": 2
+        },
+        "options": {
+         "keyType": "string",
+         "type": "string",
+         "id": 3
+        },
+        "ca_cert": {
+         "type": "bytes",
+         "id": 4
+        }
+       },
+       "nested": {
+        "Protocol": {
+         "values": {
+          "cfssl": 0
+         }
+        }
+       }
+      },
+      "ApiCa": {
+       "fields": {
+        "certificate": {
+         "type": "bytes",
+         "id": 1
+        },
+        "key": {
+         "type": "bytes",
+         "id": 2
+        }
+       }
+      },
+      "RootCa": {
+       "fields": {
+        "certificate": {
+         "type": "bytes",
+         "id": 1
+        },
+        "key": {
+         "type": "bytes",
+         "id": 2
+        },
+        "digest": {
+         "type": "string",
+         "id": 3
+        },
+        "worker_join_token": {
+         "type": "string",
+         "id": 4
+        },
+        "manager_join_token": {
+         "type": "string",
+         "id": 5
+        },
+        "rotation": {
+         "type": "RootRotation",
+         "id": 6
+        }
+       }
+      },
+      "RootRotation": {
+       "fields": {
+        "certificate": {
+         "type": "bytes",
+         "id": 1
+        },
+        "key": {
+         "type": "bytes",
+         "id": 2
+        },
+        "cross_signed": {
+         "type": "bytes",
+         "id": 3
+        }
+       }
+      },
+      "Volume": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "name": {
+         "type": "string",
+         "id": 5
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 6
+        },
+        "node_id": {
+         "type": "string",
+         "id": 7
+        },
+        "generation": {
+         "type": "uint64",
+         "id": 8
+        },
+        "has_data": {
+         "type": "bool",
+         "id": 9
+        },
+        "shared": {
+         "type": "bool",
+         "id": 10
+        },
+        "in_use": {
+         "type": "bool",
+         "id": 11
+        },
+        "survey": {
+         "type": "Survey",
+         "id": 12
+        },
+        "copies": {
+         "rule": "repeated",
+         "type": "VolumeCopy",
+         "id": 13
+        },
+        "policy": {
+         "type": "VolumePolicy",
+         "id": 14
+        },
+        "hold": {
+         "type": "VolumeHold",
+         "id": 15
+        },
+        "operation": {
+         "type": "VolumeOperation",
+         "id": 16
+        },
+        "history": {
+         "rule": "repeated",
+         "type": "VolumeOperation",
+         "id": 17
+        },
+        "backup_status": {
+         "type": "BackupStatus",
+         "id": 18
+        },
+        "mark": {
+         "type": "string",
+         "id": 19
+        },
+        "missing": {
+         "type": "Missing",
+         "id": 20
+        },
+        "awaited_nodes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 21
+        },
+        "spread_services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 22
+        },
+        "bypassed": {
+         "type": "bool",
+         "id": 23
+        }
+       },
+       "nested": {
+        "Survey": {
+         "values": {
+          "done": 0,
+          "due": 1,
+          "after_recovery": 2
+         }
+        },
+        "Missing": {
+         "values": {
+          "present": 0,
+          "gone": 1,
+          "replaced": 2
+         }
+        }
+       }
+      },
+      "VolumePolicy": {
+       "fields": {
+        "source": {
+         "type": "string",
+         "id": 1
+        },
+        "on_loss": {
+         "type": "OnLoss",
+         "id": 2
+        },
+        "backup": {
+         "type": "BackupPolicy",
+         "id": 3
+        }
+       },
+       "nested": {
+        "OnLoss": {
+         "values": {
+          "inherit": 0,
+          "wait": 1,
+          "restore": 2,
+          "empty": 3
+         }
+        }
+       }
+      },
+      "BackupPolicy": {
+       "fields": {
+        "target": {
+         "type": "string",
+         "id": 1
+        },
+        "schedule": {
+         "type": "string",
+         "id": 2
+        },
+        "keep": {
+         "type": "BackupRetention",
+         "id": 3
+        },
+        "method": {
+         "type": "Method",
+         "id": 4
+        },
+        "service": {
+         "type": "string",
+         "id": 5
+        },
+        "dump": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 6
+        },
+        "load": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
+        },
+        "ready": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 8
+        },
+        "before": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 9
+        },
+        "after": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 10
+        },
+        "max_pause": {
+         "type": "int64",
+         "id": 11
+        },
+        "timeout": {
+         "type": "int64",
+         "id": 12
+        }
+       },
+       "nested": {
+        "Method": {
+         "values": {
+          "unset": 0,
+          "stop": 1,
+          "dump": 2,
+          "live": 3
+         }
+        }
+       }
+      },
+      "BackupRetention": {
+       "fields": {
+        "last": {
+         "type": "uint32",
+         "id": 1
+        },
+        "hourly": {
+         "type": "uint32",
+         "id": 2
+        },
+        "daily": {
+         "type": "uint32",
+         "id": 3
+        },
+        "weekly": {
+         "type": "uint32",
+         "id": 4
+        },
+        "monthly": {
+         "type": "uint32",
+         "id": 5
+        },
+        "yearly": {
+         "type": "uint32",
+         "id": 6
+        }
+       }
+      },
+      "VolumeCopy": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "state": {
+         "type": "State",
+         "id": 2
+        },
+        "since": {
+         "type": "string",
+         "id": 3
+        },
+        "name": {
+         "type": "string",
+         "id": 4
+        },
+        "cause": {
+         "type": "Cause",
+         "id": 5
+        },
+        "mark": {
+         "type": "string",
+         "id": 6
+        },
+        "settled_at": {
+         "type": "string",
+         "id": 7
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "stale": 0,
+          "split": 1,
+          "copied": 2
+         }
+        },
+        "Cause": {
+         "values": {
+          "forked": 0,
+          "guessed": 1,
+          "lost": 2,
+          "written": 3,
+          "replica": 4,
+          "found": 5
+         }
+        }
+       }
+      },
+      "VolumeHold": {
+       "fields": {
+        "since": {
+         "type": "string",
+         "id": 1
+        },
+        "max": {
+         "type": "int64",
+         "id": 2
+        }
+       }
+      },
+      "VolumeOperation": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "kind": {
+         "type": "Kind",
+         "id": 2
+        },
+        "state": {
+         "type": "State",
+         "id": 3
+        },
+        "requested_at": {
+         "type": "string",
+         "id": 4
+        },
+        "ended_at": {
+         "type": "string",
+         "id": 5
+        },
+        "automatic": {
+         "type": "bool",
+         "id": 6
+        },
+        "attempts": {
+         "type": "uint32",
+         "id": 7
+        },
+        "node_id": {
+         "type": "string",
+         "id": 8
+        },
+        "backup": {
+         "type": "BackupChoice",
+         "id": 9
+        },
+        "progress": {
+         "type": "VolumeProgress",
+         "id": 10
+        },
+        "message": {
+         "type": "string",
+         "id": 11
+        },
+        "paused": {
+         "type": "int64",
+         "id": 12
+        },
+        "max_pause": {
+         "type": "int64",
+         "id": 13
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 14
+        },
+        "accept": {
+         "type": "bool",
+         "id": 15
+        },
+        "replace": {
+         "type": "bool",
+         "id": 16
+        },
+        "suspect": {
+         "type": "bool",
+         "id": 17
+        }
+       },
+       "nested": {
+        "Kind": {
+         "values": {
+          "move": 0,
+          "backup": 1,
+          "restore": 2,
+          "test": 3
+         }
+        },
+        "State": {
+         "values": {
+          "running": 0,
+          "succeeded": 1,
+          "failed": 2,
+          "cancelled": 3
+         }
+        }
+       }
+      },
+      "BackupChoice": {
+       "fields": {
+        "target": {
+         "type": "string",
+         "id": 1
+        },
+        "cluster_id": {
+         "type": "string",
+         "id": 2
+        },
+        "snapshot": {
+         "type": "string",
+         "id": 3
+        },
+        "volume_id": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "VolumeProgress": {
+       "fields": {
+        "step": {
+         "type": "string",
+         "id": 1
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 2
+        },
+        "total_bytes": {
+         "type": "uint64",
+         "id": 3
+        },
+        "expected_pause": {
+         "type": "int64",
+         "id": 4
+        }
+       }
+      },
+      "BackupStatus": {
+       "fields": {
+        "last_turn": {
+         "type": "string",
+         "id": 1
+        },
+        "last_good_at": {
+         "type": "string",
+         "id": 2
+        },
+        "last_snapshot": {
+         "type": "string",
+         "id": 3
+        },
+        "last_bytes": {
+         "type": "uint64",
+         "id": 4
+        },
+        "failure": {
+         "type": "string",
+         "id": 5
+        },
+        "checked_at": {
+         "type": "string",
+         "id": 6
+        },
+        "damage": {
+         "type": "string",
+         "id": 7
+        },
+        "tested_at": {
+         "type": "string",
+         "id": 8
+        },
+        "repository": {
+         "type": "string",
+         "id": 9
+        },
+        "restored": {
+         "type": "BackupChoice",
+         "id": 10
+        },
+        "restore_failure": {
+         "type": "string",
+         "id": 11
+        },
+        "suspect": {
+         "type": "SuspectBackup",
+         "id": 12
+        },
+        "empty_accepted": {
+         "type": "bool",
+         "id": 13
+        }
+       }
+      },
+      "SuspectBackup": {
+       "fields": {
+        "snapshot": {
+         "type": "string",
+         "id": 1
+        },
+        "began_at": {
+         "type": "string",
+         "id": 2
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 3
+        }
+       }
+      },
+      "BackupTarget": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "spec": {
+         "type": "BackupTargetSpec",
+         "id": 5
+        },
+        "managers_status": {
+         "type": "BackupStatus",
+         "id": 6
+        },
+        "password_known_to": {
+         "type": "KnownTo",
+         "id": 7
+        }
+       },
+       "nested": {
+        "KnownTo": {
+         "values": {
+          "unrecorded": 0,
+          "managers": 1,
+          "workers": 2
+         }
+        }
+       }
+      },
+      "BackupTargetSpec": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "address": {
+         "type": "string",
+         "id": 2
+        },
+        "credentials": {
+         "type": "BackupCredentials",
+         "id": 3
+        },
+        "known_hosts": {
+         "type": "string",
+         "id": 4
+        },
+        "ca_certificate": {
+         "type": "string",
+         "id": 5
+        },
+        "region": {
+         "type": "string",
+         "id": 6
+        },
+        "image": {
+         "type": "string",
+         "id": 7
+        },
+        "managers_schedule": {
+         "type": "string",
+         "id": 8
+        },
+        "managers_keep": {
+         "type": "BackupRetention",
+         "id": 9
+        }
+       }
+      },
+      "BackupCredentials": {
+       "fields": {
+        "password": {
+         "type": "string",
+         "id": 1
+        },
+        "access_key_id": {
+         "type": "string",
+         "id": 2
+        },
+        "secret_access_key": {
+         "type": "string",
+         "id": 3
+        },
+        "ssh_key": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
       "ContainerSpec": {
        "oneofs": {
         "_stop_grace_period": {
@@ -2241,14 +3536,6 @@ export const schema: object = {
         }
        }
       },
-      "Version": {
-       "fields": {
-        "index": {
-         "type": "uint64",
-         "id": 1
-        }
-       }
-      },
       "SecretSpec": {
        "fields": {
         "name": {
@@ -2339,604 +3626,6 @@ export const schema: object = {
         },
         "spec": {
          "type": "ConfigSpec",
-         "id": 5
-        }
-       }
-      },
-      "Route": {
-       "fields": {
-        "host": {
-         "type": "string",
-         "id": 1
-        },
-        "path": {
-         "type": "string",
-         "id": 2
-        },
-        "port": {
-         "type": "uint32",
-         "id": 3
-        },
-        "protocol": {
-         "type": "Protocol",
-         "id": 4
-        },
-        "redirect": {
-         "type": "string",
-         "id": 5
-        },
-        "tls": {
-         "type": "Tls",
-         "id": 6
-        },
-        "secret_id": {
-         "type": "string",
-         "id": 7
-        },
-        "secret_name": {
-         "type": "string",
-         "id": 8
-        },
-        "from_label": {
-         "type": "bool",
-         "id": 9
-        },
-        "idle_timeout": {
-         "type": "int64",
-         "id": 10
-        },
-        "log_requests": {
-         "type": "bool",
-         "id": 11
-        }
-       },
-       "nested": {
-        "Protocol": {
-         "values": {
-          "http": 0,
-          "h2c": 1
-         }
-        },
-        "Tls": {
-         "values": {
-          "acme": 0,
-          "internal": 1,
-          "secret": 2,
-          "none": 3
-         }
-        }
-       }
-      },
-      "ProxySettings": {
-       "fields": {
-        "image": {
-         "type": "string",
-         "id": 1
-        },
-        "trusted_networks": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "AcmeSettings": {
-       "fields": {
-        "directory": {
-         "type": "string",
-         "id": 1
-        },
-        "ca_certificate": {
-         "type": "string",
-         "id": 2
-        },
-        "email": {
-         "type": "string",
-         "id": 3
-        },
-        "profile": {
-         "type": "string",
-         "id": 4
-        },
-        "eab_id": {
-         "type": "string",
-         "id": 5
-        },
-        "eab_key": {
-         "type": "string",
-         "id": 6
-        }
-       }
-      },
-      "SiteCertificate": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "host": {
-         "type": "string",
-         "id": 5
-        },
-        "issued": {
-         "type": "IssuedCertificate",
-         "id": 6
-        },
-        "order": {
-         "type": "CertificateOrder",
-         "id": 7
-        },
-        "setback": {
-         "type": "Setback",
-         "id": 8
-        },
-        "obstacle": {
-         "type": "string",
-         "id": 9
-        },
-        "node_addresses": {
-         "rule": "repeated",
-         "type": "NodeAddress",
-         "id": 10
-        },
-        "validations": {
-         "rule": "repeated",
-         "type": "Expense",
-         "id": 11
-        },
-        "issuances": {
-         "rule": "repeated",
-         "type": "Expense",
-         "id": 12
-        }
-       }
-      },
-      "IssuedCertificate": {
-       "fields": {
-        "chain": {
-         "type": "string",
-         "id": 1
-        },
-        "key": {
-         "type": "string",
-         "id": 2
-        },
-        "not_before": {
-         "type": "string",
-         "id": 3
-        },
-        "not_after": {
-         "type": "string",
-         "id": 4
-        },
-        "issuer_id": {
-         "type": "string",
-         "id": 5
-        },
-        "profile": {
-         "type": "string",
-         "id": 6
-        },
-        "renew_at": {
-         "type": "string",
-         "id": 7
-        },
-        "renewal_id": {
-         "type": "string",
-         "id": 8
-        },
-        "advice_at": {
-         "type": "string",
-         "id": 9
-        }
-       }
-      },
-      "CertificateOrder": {
-       "fields": {
-        "step": {
-         "type": "Step",
-         "id": 1
-        },
-        "since": {
-         "type": "string",
-         "id": 2
-        },
-        "issuer_id": {
-         "type": "string",
-         "id": 3
-        },
-        "profile": {
-         "type": "string",
-         "id": 4
-        },
-        "key": {
-         "type": "string",
-         "id": 5
-        },
-        "replaces": {
-         "type": "string",
-         "id": 6
-        },
-        "url": {
-         "type": "string",
-         "id": 7
-        },
-        "poll_at": {
-         "type": "string",
-         "id": 8
-        },
-        "sight": {
-         "type": "string",
-         "id": 9
-        },
-        "is_accepted": {
-         "type": "bool",
-         "id": 10
-        }
-       },
-       "nested": {
-        "Step": {
-         "values": {
-          "placing": 0,
-          "placed": 1,
-          "validating": 2,
-          "finalizing": 3
-         }
-        }
-       }
-      },
-      "Setback": {
-       "fields": {
-        "problem": {
-         "type": "string",
-         "id": 1
-        },
-        "count": {
-         "type": "uint32",
-         "id": 2
-        },
-        "at": {
-         "type": "string",
-         "id": 3
-        },
-        "retry_at": {
-         "type": "string",
-         "id": 4
-        },
-        "settings": {
-         "type": "string",
-         "id": 5
-        },
-        "sight": {
-         "type": "string",
-         "id": 6
-        }
-       }
-      },
-      "NodeAddress": {
-       "fields": {
-        "address": {
-         "type": "string",
-         "id": 1
-        },
-        "node_id": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "Expense": {
-       "fields": {
-        "issuer_id": {
-         "type": "string",
-         "id": 1
-        },
-        "at": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "Issuer": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "directory": {
-         "type": "string",
-         "id": 5
-        },
-        "key": {
-         "type": "string",
-         "id": 6
-        },
-        "thumbprint": {
-         "type": "string",
-         "id": 7
-        },
-        "root": {
-         "type": "string",
-         "id": 8
-        },
-        "account_url": {
-         "type": "string",
-         "id": 9
-        },
-        "settings": {
-         "type": "string",
-         "id": 10
-        },
-        "eab_id": {
-         "type": "string",
-         "id": 11
-        },
-        "setback": {
-         "type": "Setback",
-         "id": 12
-        },
-        "orders_paid_at": {
-         "type": "string",
-         "id": 13
-        },
-        "past_setback": {
-         "type": "Setback",
-         "id": 14
-        }
-       }
-      },
-      "ProxyRecord": {
-       "fields": {
-        "key": {
-         "type": "string",
-         "id": 1
-        },
-        "image": {
-         "type": "string",
-         "id": 2
-        },
-        "trusted_networks": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 3
-        },
-        "acme_thumbprint": {
-         "type": "string",
-         "id": 4
-        }
-       }
-      },
-      "RoutedService": {
-       "oneofs": {
-        "_canary_percent": {
-         "oneof": [
-          "canary_percent"
-         ]
-        }
-       },
-       "fields": {
-        "key": {
-         "type": "string",
-         "id": 1
-        },
-        "name": {
-         "type": "string",
-         "id": 2
-        },
-        "routes": {
-         "rule": "repeated",
-         "type": "Route",
-         "id": 3
-        },
-        "sticky": {
-         "type": "bool",
-         "id": 4
-        },
-        "canary_percent": {
-         "type": "uint32",
-         "id": 5,
-         "options": {
-          "proto3_optional": true
-         }
-        },
-        "stack": {
-         "type": "string",
-         "id": 6
-        }
-       }
-      },
-      "RouteTarget": {
-       "fields": {
-        "key": {
-         "type": "string",
-         "id": 1
-        },
-        "service_id": {
-         "type": "string",
-         "id": 2
-        },
-        "address": {
-         "type": "string",
-         "id": 3
-        },
-        "port": {
-         "type": "uint32",
-         "id": 4
-        },
-        "canary": {
-         "type": "bool",
-         "id": 5
-        }
-       }
-      },
-      "ServedCertificate": {
-       "fields": {
-        "key": {
-         "type": "string",
-         "id": 1
-        },
-        "pem": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "ProxyStatus": {
-       "fields": {
-        "state": {
-         "type": "State",
-         "id": 1
-        },
-        "problem": {
-         "type": "string",
-         "id": 2
-        },
-        "image": {
-         "type": "string",
-         "id": 3
-        }
-       },
-       "nested": {
-        "State": {
-         "values": {
-          "starting": 0,
-          "serving": 1,
-          "failed": 2
-         }
-        }
-       }
-      },
-      "ListRoutesRequest": {
-       "fields": {}
-      },
-      "ListRoutesResponse": {
-       "fields": {
-        "routes": {
-         "rule": "repeated",
-         "type": "RouteReport",
-         "id": 1
-        },
-        "proxies": {
-         "rule": "repeated",
-         "type": "ProxyReport",
-         "id": 2
-        },
-        "internal_root": {
-         "type": "string",
-         "id": 3
-        }
-       }
-      },
-      "RouteReport": {
-       "fields": {
-        "route": {
-         "type": "Route",
-         "id": 1
-        },
-        "service_id": {
-         "type": "string",
-         "id": 2
-        },
-        "service_name": {
-         "type": "string",
-         "id": 3
-        },
-        "stack": {
-         "type": "string",
-         "id": 4
-        },
-        "tasks_serving": {
-         "type": "uint32",
-         "id": 5
-        },
-        "tasks_wanted": {
-         "type": "uint32",
-         "id": 6
-        },
-        "certificate": {
-         "type": "CertificateReport",
-         "id": 7
-        }
-       }
-      },
-      "CertificateReport": {
-       "fields": {
-        "state": {
-         "type": "State",
-         "id": 1
-        },
-        "issuer": {
-         "type": "string",
-         "id": 2
-        },
-        "not_after": {
-         "type": "string",
-         "id": 3
-        },
-        "problem": {
-         "type": "string",
-         "id": 4
-        },
-        "next_attempt": {
-         "type": "string",
-         "id": 5
-        }
-       },
-       "nested": {
-        "State": {
-         "values": {
-          "pending": 0,
-          "valid": 1,
-          "overdue": 2,
-          "expired": 3
-         }
-        }
-       }
-      },
-      "ProxyReport": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        },
-        "node_name": {
-         "type": "string",
-         "id": 2
-        },
-        "addr": {
-         "type": "string",
-         "id": 3
-        },
-        "status": {
-         "type": "ProxyStatus",
-         "id": 4
-        },
-        "absence": {
-         "type": "string",
          "id": 5
         }
        }
@@ -3254,695 +3943,6 @@ export const schema: object = {
           "switched": 2,
           "promoted": 3
          }
-        }
-       }
-      },
-      "ExternalCa": {
-       "fields": {
-        "protocol": {
-         "type": "Protocol",
-         "id": 1
-        },
-        "url": {
-         "type": "string",
-         "id": 2
-        },
-        "options": {
-         "keyType": "string",
-         "type": "string",
-         "id": 3
-        },
-        "ca_cert": {
-         "type": "bytes",
-         "id": 4
-        }
-       },
-       "nested": {
-        "Protocol": {
-         "values": {
-          "cfssl": 0
-         }
-        }
-       }
-      },
-      "ApiCa": {
-       "fields": {
-        "certificate": {
-         "type": "bytes",
-         "id": 1
-        },
-        "key": {
-         "type": "bytes",
-         "id": 2
-        }
-       }
-      },
-      "RootCa": {
-       "fields": {
-        "certificate": {
-         "type": "bytes",
-         "id": 1
-        },
-        "key": {
-         "type": "bytes",
-         "id": 2
-        },
-        "digest": {
-         "type": "string",
-         "id": 3
-        },
-        "worker_join_token": {
-         "type": "string",
-         "id": 4
-        },
-        "manager_join_token": {
-         "type": "string",
-         "id": 5
-        },
-        "rotation": {
-         "type": "RootRotation",
-         "id": 6
-        }
-       }
-      },
-      "RootRotation": {
-       "fields": {
-        "certificate": {
-         "type": "bytes",
-         "id": 1
-        },
-        "key": {
-         "type": "bytes",
-         "id": 2
-        },
-        "cross_signed": {
-         "type": "bytes",
-         "id": 3
-        }
-       }
-      },
-      "Volume": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "name": {
-         "type": "string",
-         "id": 5
-        },
-        "services": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 6
-        },
-        "node_id": {
-         "type": "string",
-         "id": 7
-        },
-        "generation": {
-         "type": "uint64",
-         "id": 8
-        },
-        "has_data": {
-         "type": "bool",
-         "id": 9
-        },
-        "shared": {
-         "type": "bool",
-         "id": 10
-        },
-        "in_use": {
-         "type": "bool",
-         "id": 11
-        },
-        "survey": {
-         "type": "Survey",
-         "id": 12
-        },
-        "copies": {
-         "rule": "repeated",
-         "type": "VolumeCopy",
-         "id": 13
-        },
-        "policy": {
-         "type": "VolumePolicy",
-         "id": 14
-        },
-        "hold": {
-         "type": "VolumeHold",
-         "id": 15
-        },
-        "operation": {
-         "type": "VolumeOperation",
-         "id": 16
-        },
-        "history": {
-         "rule": "repeated",
-         "type": "VolumeOperation",
-         "id": 17
-        },
-        "backup_status": {
-         "type": "BackupStatus",
-         "id": 18
-        },
-        "mark": {
-         "type": "string",
-         "id": 19
-        },
-        "missing": {
-         "type": "Missing",
-         "id": 20
-        },
-        "awaited_nodes": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 21
-        },
-        "spread_services": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 22
-        },
-        "bypassed": {
-         "type": "bool",
-         "id": 23
-        }
-       },
-       "nested": {
-        "Survey": {
-         "values": {
-          "done": 0,
-          "due": 1,
-          "after_recovery": 2
-         }
-        },
-        "Missing": {
-         "values": {
-          "present": 0,
-          "gone": 1,
-          "replaced": 2
-         }
-        }
-       }
-      },
-      "VolumePolicy": {
-       "fields": {
-        "source": {
-         "type": "string",
-         "id": 1
-        },
-        "on_loss": {
-         "type": "OnLoss",
-         "id": 2
-        },
-        "backup": {
-         "type": "BackupPolicy",
-         "id": 3
-        }
-       },
-       "nested": {
-        "OnLoss": {
-         "values": {
-          "inherit": 0,
-          "wait": 1,
-          "restore": 2,
-          "empty": 3
-         }
-        }
-       }
-      },
-      "BackupPolicy": {
-       "fields": {
-        "target": {
-         "type": "string",
-         "id": 1
-        },
-        "schedule": {
-         "type": "string",
-         "id": 2
-        },
-        "keep": {
-         "type": "BackupRetention",
-         "id": 3
-        },
-        "method": {
-         "type": "Method",
-         "id": 4
-        },
-        "service": {
-         "type": "string",
-         "id": 5
-        },
-        "dump": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 6
-        },
-        "load": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 7
-        },
-        "ready": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 8
-        },
-        "before": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 9
-        },
-        "after": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 10
-        },
-        "max_pause": {
-         "type": "int64",
-         "id": 11
-        },
-        "timeout": {
-         "type": "int64",
-         "id": 12
-        }
-       },
-       "nested": {
-        "Method": {
-         "values": {
-          "unset": 0,
-          "stop": 1,
-          "dump": 2,
-          "live": 3
-         }
-        }
-       }
-      },
-      "BackupRetention": {
-       "fields": {
-        "last": {
-         "type": "uint32",
-         "id": 1
-        },
-        "hourly": {
-         "type": "uint32",
-         "id": 2
-        },
-        "daily": {
-         "type": "uint32",
-         "id": 3
-        },
-        "weekly": {
-         "type": "uint32",
-         "id": 4
-        },
-        "monthly": {
-         "type": "uint32",
-         "id": 5
-        },
-        "yearly": {
-         "type": "uint32",
-         "id": 6
-        }
-       }
-      },
-      "VolumeCopy": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        },
-        "state": {
-         "type": "State",
-         "id": 2
-        },
-        "since": {
-         "type": "string",
-         "id": 3
-        },
-        "name": {
-         "type": "string",
-         "id": 4
-        },
-        "cause": {
-         "type": "Cause",
-         "id": 5
-        },
-        "mark": {
-         "type": "string",
-         "id": 6
-        },
-        "settled_at": {
-         "type": "string",
-         "id": 7
-        }
-       },
-       "nested": {
-        "State": {
-         "values": {
-          "stale": 0,
-          "split": 1,
-          "copied": 2
-         }
-        },
-        "Cause": {
-         "values": {
-          "forked": 0,
-          "guessed": 1,
-          "lost": 2,
-          "written": 3,
-          "replica": 4,
-          "found": 5
-         }
-        }
-       }
-      },
-      "VolumeHold": {
-       "fields": {
-        "since": {
-         "type": "string",
-         "id": 1
-        },
-        "max": {
-         "type": "int64",
-         "id": 2
-        }
-       }
-      },
-      "VolumeOperation": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "kind": {
-         "type": "Kind",
-         "id": 2
-        },
-        "state": {
-         "type": "State",
-         "id": 3
-        },
-        "requested_at": {
-         "type": "string",
-         "id": 4
-        },
-        "ended_at": {
-         "type": "string",
-         "id": 5
-        },
-        "automatic": {
-         "type": "bool",
-         "id": 6
-        },
-        "attempts": {
-         "type": "uint32",
-         "id": 7
-        },
-        "node_id": {
-         "type": "string",
-         "id": 8
-        },
-        "backup": {
-         "type": "BackupChoice",
-         "id": 9
-        },
-        "progress": {
-         "type": "VolumeProgress",
-         "id": 10
-        },
-        "message": {
-         "type": "string",
-         "id": 11
-        },
-        "paused": {
-         "type": "int64",
-         "id": 12
-        },
-        "max_pause": {
-         "type": "int64",
-         "id": 13
-        },
-        "volumes": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 14
-        },
-        "accept": {
-         "type": "bool",
-         "id": 15
-        },
-        "replace": {
-         "type": "bool",
-         "id": 16
-        },
-        "suspect": {
-         "type": "bool",
-         "id": 17
-        }
-       },
-       "nested": {
-        "Kind": {
-         "values": {
-          "move": 0,
-          "backup": 1,
-          "restore": 2,
-          "test": 3
-         }
-        },
-        "State": {
-         "values": {
-          "running": 0,
-          "succeeded": 1,
-          "failed": 2,
-          "cancelled": 3
-         }
-        }
-       }
-      },
-      "BackupChoice": {
-       "fields": {
-        "target": {
-         "type": "string",
-         "id": 1
-        },
-        "cluster_id": {
-         "type": "string",
-         "id": 2
-        },
-        "snapshot": {
-         "type": "string",
-         "id": 3
-        },
-        "volume_id": {
-         "type": "string",
-         "id": 4
-        }
-       }
-      },
-      "VolumeProgress": {
-       "fields": {
-        "step": {
-         "type": "string",
-         "id": 1
-        },
-        "bytes": {
-         "type": "uint64",
-         "id": 2
-        },
-        "total_bytes": {
-         "type": "uint64",
-         "id": 3
-        },
-        "expected_pause": {
-         "type": "int64",
-         "id": 4
-        }
-       }
-      },
-      "BackupStatus": {
-       "fields": {
-        "last_turn": {
-         "type": "string",
-         "id": 1
-        },
-        "last_good_at": {
-         "type": "string",
-         "id": 2
-        },
-        "last_snapshot": {
-         "type": "string",
-         "id": 3
-        },
-        "last_bytes": {
-         "type": "uint64",
-         "id": 4
-        },
-        "failure": {
-         "type": "string",
-         "id": 5
-        },
-        "checked_at": {
-         "type": "string",
-         "id": 6
-        },
-        "damage": {
-         "type": "string",
-         "id": 7
-        },
-        "tested_at": {
-         "type": "string",
-         "id": 8
-        },
-        "repository": {
-         "type": "string",
-         "id": 9
-        },
-        "restored": {
-         "type": "BackupChoice",
-         "id": 10
-        },
-        "restore_failure": {
-         "type": "string",
-         "id": 11
-        },
-        "suspect": {
-         "type": "SuspectBackup",
-         "id": 12
-        },
-        "empty_accepted": {
-         "type": "bool",
-         "id": 13
-        }
-       }
-      },
-      "SuspectBackup": {
-       "fields": {
-        "snapshot": {
-         "type": "string",
-         "id": 1
-        },
-        "began_at": {
-         "type": "string",
-         "id": 2
-        },
-        "bytes": {
-         "type": "uint64",
-         "id": 3
-        }
-       }
-      },
-      "BackupTarget": {
-       "fields": {
-        "id": {
-         "type": "string",
-         "id": 1
-        },
-        "version": {
-         "type": "Version",
-         "id": 2
-        },
-        "created_at": {
-         "type": "string",
-         "id": 3
-        },
-        "updated_at": {
-         "type": "string",
-         "id": 4
-        },
-        "spec": {
-         "type": "BackupTargetSpec",
-         "id": 5
-        },
-        "managers_status": {
-         "type": "BackupStatus",
-         "id": 6
-        },
-        "password_known_to": {
-         "type": "KnownTo",
-         "id": 7
-        }
-       },
-       "nested": {
-        "KnownTo": {
-         "values": {
-          "unrecorded": 0,
-          "managers": 1,
-          "workers": 2
-         }
-        }
-       }
-      },
-      "BackupTargetSpec": {
-       "fields": {
-        "name": {
-         "type": "string",
-         "id": 1
-        },
-        "address": {
-         "type": "string",
-         "id": 2
-        },
-        "credentials": {
-         "type": "BackupCredentials",
-         "id": 3
-        },
-        "known_hosts": {
-         "type": "string",
-         "id": 4
-        },
-        "ca_certificate": {
-         "type": "string",
-         "id": 5
-        },
-        "region": {
-         "type": "string",
-         "id": 6
-        },
-        "image": {
-         "type": "string",
-         "id": 7
-        },
-        "managers_schedule": {
-         "type": "string",
-         "id": 8
-        },
-        "managers_keep": {
-         "type": "BackupRetention",
-         "id": 9
-        }
-       }
-      },
-      "BackupCredentials": {
-       "fields": {
-        "password": {
-         "type": "string",
-         "id": 1
-        },
-        "access_key_id": {
-         "type": "string",
-         "id": 2
-        },
-        "secret_access_key": {
-         "type": "string",
-         "id": 3
-        },
-        "ssh_key": {
-         "type": "string",
-         "id": 4
         }
        }
       },

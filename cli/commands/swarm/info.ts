@@ -10,7 +10,7 @@ import { asAsked, asLines } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 import { warnOfUnchosen } from '../volume/notes.js';
 
-/** Defaults of a cluster that stores no value (proto/objects.proto, Cluster). */
+/** Defaults of a cluster that stores no value (proto/cluster.proto). */
 const DEFAULT_POOL = ['10.0.0.0/8'];
 const DEFAULT_SUBNET_SIZE = 24;
 const DEFAULT_DATA_PATH_PORT = 4789;

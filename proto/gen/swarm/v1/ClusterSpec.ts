@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/cluster.proto
 
 import type { EncryptionConfigInput as _swarm_v1_EncryptionConfigInput, EncryptionConfig as _swarm_v1_EncryptionConfig } from '../../swarm/v1/EncryptionConfig.js';
 import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm_v1_ExternalCa } from '../../swarm/v1/ExternalCa.js';

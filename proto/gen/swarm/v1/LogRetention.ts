@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/cluster.proto
 
 import type { Long } from '@grpc/proto-loader';
 
