@@ -13,7 +13,7 @@ const GENERATED = '`npm run docs` makes this page from the texts of `--help`.';
 const BACK = `[All commands](README.md). ${GENERATED}`;
 
 /** Commands outside of the groups that get a page of their own, because one page for all would be too long. */
-const FOR_CONTAINERS = new Set(['attach', 'cp', 'exec', 'logs', 'port-forward', 'stats', 'top']);
+const FOR_CONTAINERS = new Set(['attach', 'cp', 'exec', 'logs', 'port-forward', 'run', 'stats', 'top']);
 /** Commands whose many flags would make the page of their group too long. */
 const WITH_SETTINGS = new Set(['swarm service create', 'swarm service update']);
 
