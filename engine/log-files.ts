@@ -101,7 +101,7 @@ export async function clearLogs(
 async function clearPart(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
   const bytes = await bytesOf([file]);
   // After a rotation, the engine writes on at its old offset, and cannot read past the hole. That is worth some space.
-  if (isPresentPart(file) && mayRotate && bytes <= limits.log_part_spared_bytes) return 0;
+  if (isPresentPart(file) && mayRotate && bytes <= limits.log_part_kept_bytes) return 0;
   // A removal alone frees nothing while the engine writes the file, or holds it open for a reader.
   await truncate(file).catch(unlessMissing);
   if (!isPresentPart(file)) await rm(file, { force: true });

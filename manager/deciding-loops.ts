@@ -12,7 +12,7 @@ import { RevisionRecorder } from './revisions/recorder.js';
 import { Scheduler } from './scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 import { VolumeTracker } from './volumes/tracker.js';
-import { RunKeeper } from './runs/keeper.js';
+import { RunReconciler } from './runs/reconciler.js';
 
 /** The leader's loops that call nobody but the store, in the order in which they start. */
 export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
@@ -22,7 +22,7 @@ export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): L
   new PayloadRemover(options),
   new GrantRemover(options),
   new Evictor(options),
-  new RunKeeper(options),
+  new RunReconciler(options),
   new TaskReaper(options),
   new VolumeTracker(options),
   new Scheduler(options),

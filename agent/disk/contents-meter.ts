@@ -152,9 +152,12 @@ class Measurement {
     const { clock, log } = this.#options;
     const began = clock.monotonic();
     this.#isRunning = true;
-    this.last = await measure().catch(
-      (error: unknown) => void log.debug({ reason: messageOf(error) }, 'cannot measure what fills the disk'),
-    );
+    try {
+      this.last = await measure();
+    } catch (error) {
+      this.last = undefined;
+      log.debug({ reason: messageOf(error) }, 'cannot measure what fills the disk');
+    }
     this.#isRunning = false;
     this.#endedAt = clock.monotonic();
     this.#took = this.#endedAt - began;

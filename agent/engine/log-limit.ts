@@ -45,8 +45,8 @@ export class LogLimit {
   async #defaults(image: string): Promise<LogConfig> {
     while (this.#ofEngine) {
       // The failure of another caller may be due to its image.
-      const known = await this.#ofEngine.catch(() => undefined);
-      if (known) return known;
+      const [probe] = await Promise.allSettled([this.#ofEngine]);
+      if (probe.status === 'fulfilled') return probe.value;
     }
     this.#ofEngine = this.#probe(image).catch((error: unknown) => {
       this.forget();

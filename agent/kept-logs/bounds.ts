@@ -1,4 +1,4 @@
-/** What goes when the lines exceed their bounds, and the gaps that tell of it. Pure. */
+/** What goes when the lines exceed their bounds, and the gaps that report it. Pure. */
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
 import type { LogGap } from '../../proto/gen/swarm/v1/LogGap.js';

@@ -14,7 +14,7 @@ export async function* loaded<Item, Result>(
   for (let next = 0; ;) {
     for (const item of items.slice(next, next + AHEAD - loading.length)) {
       const result = load(item);
-      result.catch(() => undefined); // it is thrown when its turn comes, unless the reader has gone
+      void Promise.allSettled([result]); // a failure is thrown when its turn comes, unless the reader has gone
       loading.push(result);
       next++;
     }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { hasCode } from '../../lib/errors.js';
 import { SeededRandom } from '../../lib/random.js';
 import { compilePattern } from '../../model/logs/pattern.js';
 import { wordsOf } from './words.js';
@@ -18,7 +19,9 @@ test('words: no match of a random pattern lacks them', async () => {
   let checked = 0;
   for (let i = 0; i < 2500; i++) {
     const pattern = some(tokens.split(' '), 6);
-    const matches = await compilePattern({ pattern, ignore_case: false }).catch(() => undefined);
+    const matches = await compilePattern({ pattern, ignore_case: false }).catch((error: unknown) => {
+      if (!hasCode(error, 'LOG_PATTERN_INVALID')) throw error;
+    });
     const words = wordsOf(pattern).map((word) => word.toLowerCase());
     for (let j = 0; matches && !words.includes('') && j < 30; j++) {
       const line = some([...'aaabbB.|]{é'], 6);

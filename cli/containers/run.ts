@@ -53,7 +53,7 @@ export class Run {
   }
   start(): void {
     this.#wantsStart = true;
-    this.#ask().catch(() => undefined); // the next call of #follow asks again
+    void Promise.allSettled([this.#ask()]); // after a failure, the next call of #follow asks again
   }
   /** Stops the task. The second time, nothing waits for its end any more. */
   interrupt(): void {

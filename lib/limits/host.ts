@@ -37,7 +37,7 @@ export const host = {
   container_log_file_mb: 20,
   container_log_files: 5,
   /** `node clear-logs` leaves the newest file of a running task's log up to this size: a bit more than one of ours. */
-  log_part_spared_bytes: 25e6,
+  log_part_kept_bytes: 25e6,
   /** Lines of the daemon's own log that wait while the disk is full. Later lines are dropped. */
   log_pending_bytes_max: 1024 * 1024,
   /**

@@ -13,7 +13,7 @@ import type { PurgeLogsResponse } from '../../proto/gen/swarm/v1/PurgeLogsRespon
 import type { Node } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { withPurges } from '../logs/purges.js';
-import { away, whyAway } from '../logs/task-lines.js';
+import { away, namesNode, whyAway } from '../logs/task-lines.js';
 import type { Store } from '../store/types.js';
 import type { CallNode } from '../volumes/node-calls.js';
 
@@ -31,7 +31,7 @@ export async function purgeLogs(
 ): Promise<PurgeLogsResponse> {
   const { store, clock } = options;
   const field = 'service_names';
-  if (names.length === 0) throw swarmError('MISSING_FIELD', { field, expected: 'whose logs are to be purged' });
+  if (names.length === 0) throw swarmError('MISSING_FIELD', { field, expected: 'the services whose logs must go' });
   const wrong = names.find((name) => anyName(name, field));
   if (wrong !== undefined) throw swarmError('INVALID_FIELD', { field, value: wrong, expected: 'names of services' });
   await store.update((view) => {
@@ -60,7 +60,7 @@ async function purgeOn(
     await inTime(clock, limit, (over) => callNode(node.id, 'logs-purge', { purges }, { signal: over }));
     return [];
   } catch (error) {
-    const why = messageOf(error);
-    return [{ node_id: node.id, message: why.includes(nodeName(node)) ? why : `${nodeName(node)}: ${why}` }];
+    const subject = namesNode(error) ? '' : `${nodeName(node)}: `;
+    return [{ node_id: node.id, message: subject + messageOf(error) }];
   }
 }

@@ -3,7 +3,7 @@ import { EngineFailure } from '../../engine/client.js';
 import { readLogs, type EngineLogLine } from '../../engine/streams/logs.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { isAtLeast } from '../../model/task/state.js';
-import { swarmError, SwarmError } from '../../lib/errors.js';
+import { hasCode, swarmError, SwarmError } from '../../lib/errors.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { Task } from '../../proto/types.js';
 import { nodeName } from '../resolve.js';
@@ -111,3 +111,6 @@ export function away(view: StoreView, nodeId: string, why: string): SwarmError {
   const node = view.nodes.get(nodeId);
   return swarmError('NODE_AWAY', { node: (node && nodeName(node)) || nodeId, why });
 }
+
+/** Whether the error's message says which node it is about. */
+export const namesNode = (error: unknown): boolean => hasCode(error, 'NODE_AWAY') || hasCode(error, 'NODE_CALL_BROKEN');

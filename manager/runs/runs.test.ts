@@ -7,7 +7,7 @@ import type { PrepareRunRequest } from '../../proto/gen/swarm/v1/PrepareRunReque
 import type { Task } from '../../proto/types.js';
 import { apiWith } from '../testing/api.js';
 import { VolumeCluster } from '../testing/volume-cluster.js';
-import { RunKeeper } from './keeper.js';
+import { RunReconciler } from './reconciler.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { makeNode } from '../../proto/objects.js';
 import { collect } from '../../lib/listing.js';
@@ -23,8 +23,8 @@ async function setUp(level = FEATURE_LEVEL) {
     const object = makeNode({ ...node, description: { ...node.description, feature_level: FEATURE_LEVEL } });
     await cluster.write({ action: 'update', kind: 'node', object });
   }
-  const keeper = new RunKeeper(cluster.options);
-  keeper.start();
+  const reconciler = new RunReconciler(cluster.options);
+  reconciler.start();
   const api = apiWith(cluster.options);
   const stored = (id: string): Task => cluster.view.tasks.get(id) ?? assert.fail('it is removed');
   const create = (ref: string, more: Partial<PrepareRunRequest> = {}, call = ADMIN) =>
@@ -43,7 +43,7 @@ async function setUp(level = FEATURE_LEVEL) {
     api.setStopped({ refs: ['db'], stopped }, ADMIN).then(() => cluster.settle());
   const isReadOnly = (id: string) => stored(id).spec.container_spec.mounts[0]?.read_only;
   await cluster.deployAll({ db: {}, web: { mounts: [] } });
-  return { cluster, keeper, api, stored, create, follow, run, setStopped, isReadOnly };
+  return { cluster, reconciler, api, stored, create, follow, run, setStopped, isReadOnly };
 }
 
 test('runs: a run is no task of its service, outlasts its update, and is not replaced', async () => {
@@ -61,11 +61,11 @@ test('runs: a run is no task of its service, outlasts its update, and is not rep
 });
 
 test('runs: the leader removes one that nobody renews, and a new leader counts from the start', async () => {
-  const { cluster, keeper, stored, follow, run } = await setUp();
+  const { cluster, reconciler, stored, follow, run } = await setUp();
   const [kept, left] = [await run('web'), await run('web')];
   await cluster.settle(limits.run_lease_ms / 2);
-  await keeper.stop();
-  keeper.start();
+  await reconciler.stop();
+  reconciler.start();
   await cluster.settle(limits.run_lease_ms * 0.75);
   assert.equal(stored(left).status.state, 'running');
   await follow(kept);
@@ -77,7 +77,7 @@ test('runs: one that was ended never starts', async () => {
   const { cluster, api, create, follow } = await setUp();
   const { id } = (await create('web')).task;
   await api.endRun({ id }, ADMIN);
-  await follow(id).catch(() => undefined);
+  await Promise.allSettled([follow(id)]); // it may be gone already
   await cluster.settle();
   assert.equal(cluster.view.tasks.get(id), undefined);
 });

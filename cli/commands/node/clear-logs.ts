@@ -16,10 +16,10 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 It empties the files in which the node's engine keeps the output of tasks, also of those that have ended. The tasks keep
-running, and the lines that the node has kept for searches stay. This works on a full disk, and with "self" also while
-the manager on this host is not running.
+running, and the lines that the node has kept for searches stay. It needs no free space, and with "self" it also
+runs while the manager on this host is stopped.
 
-If the log of a running task has a limit, its newest file stays unless it has more than ${limits.log_part_spared_bytes / 1e6} MB. After a larger one was
+If the log of a running task has a limit, its newest file stays unless it has more than ${limits.log_part_kept_bytes / 1e6} MB. After a larger one was
 emptied, the engine may show new lines only with --tail or --follow, until the task is replaced.
 
 Example: swarm node clear-logs worker-2 shop_web`,

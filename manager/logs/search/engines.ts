@@ -77,22 +77,22 @@ async function counted(parts: AsyncIterable<LogLine[]>, { filter, spans }: Searc
 /** An engine only reads forward. So this holds the last lines, and says so if they did not all fit. */
 async function* reversed(parts: AsyncIterable<LogLine[]>, task: Task, most: number): AsyncGenerator<Found> {
   const bytesOf = ({ data }: LogLine): number => data.length + LINE_BYTES;
-  const held: LogLine[] = [];
+  const last: LogLine[] = [];
   let [bytes, isCut] = [0, false];
   for await (const lines of parts) {
     for (const line of lines) {
-      held.push({ ...line, data: Buffer.from(line.data) }); // or it would hold all that was read with it
+      last.push({ ...line, data: Buffer.from(line.data) }); // or it would hold all that was read with it
       bytes += bytesOf(line);
     }
     let dropped = 0;
-    for (const line of held) {
-      if (held.length - dropped <= most && bytes <= limits.log_reversed_bytes_max) break;
+    for (const line of last) {
+      if (last.length - dropped <= most && bytes <= limits.log_reversed_bytes_max) break;
       bytes -= bytesOf(line);
       dropped++;
     }
-    held.splice(0, dropped);
-    if (dropped > 0) isCut = held.length < most;
+    last.splice(0, dropped);
+    if (dropped > 0) isCut = last.length < most;
   }
-  const message = `${taskName(task)}: only its last ${held.length} lines were read, since its node runs an older version`;
-  yield { lines: held.reverse(), missing: isCut ? [{ node_id: task.node_id, message }] : [] };
+  const message = `${taskName(task)}: only its last ${last.length} lines were read, since its node runs an older version`;
+  yield { lines: last.reverse(), missing: isCut ? [{ node_id: task.node_id, message }] : [] };
 }

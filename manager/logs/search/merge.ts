@@ -35,6 +35,6 @@ export async function* merged<Line extends Timed>(
     }
   } finally {
     // Not awaited: after an error, others may still wait for their nodes.
-    for (const { parts } of heads) parts.return?.().catch(() => undefined);
+    void Promise.allSettled(heads.map(async ({ parts }) => parts.return?.()));
   }
 }

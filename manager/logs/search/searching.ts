@@ -18,7 +18,7 @@ import { nodeLevel } from '../../features/levels.js';
 import type { CallNode } from '../../volumes/node-calls.js';
 import { purgeGaps } from '../purges.js';
 import type { Reader } from '../readers.js';
-import { away, mayHaveLines, whyAway, type LineSource } from '../task-lines.js';
+import { away, mayHaveLines, namesNode, whyAway, type LineSource } from '../task-lines.js';
 import { engineLines, originOf } from './engines.js';
 import { keptLines } from './kept.js';
 import { merged } from './merge.js';
@@ -186,9 +186,8 @@ export class Searching {
   }
 
   async #lack({ node, task }: Place, error: unknown): Promise<void> {
-    const namesNode = hasCode(error, 'NODE_AWAY') || hasCode(error, 'NODE_CALL_BROKEN');
     const subject = task ? taskName(task) : nodeName(node);
-    const message = namesNode ? `${messageOf(error)}; lines may be missing` : `${subject}: ${messageOf(error)}`;
+    const message = namesNode(error) ? `${messageOf(error)}; lines may be missing` : `${subject}: ${messageOf(error)}`;
     if (this.#told.has(message)) return;
     this.#told.add(message);
     await this.#put({ missing: [{ node_id: node.id, message }] });

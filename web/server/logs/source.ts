@@ -38,7 +38,7 @@ export const tailOf = (source: LogSource, state: State): number =>
 export const refOf = ({ kind, name }: LogSource): Pick<ServiceLogsRequest, 'ref' | 'stack'> =>
   kind === 'stack' ? { ref: '', stack: { name, service_names: [] } } : { ref: name, stack: null };
 
-/** `origins`: what a search has told of tasks, which the state may have forgotten. */
+/** `origins`: what a search has said about tasks, which the state may have forgotten. */
 type Origins = ReadonlyMap<string, LogOrigin>;
 const NO_ORIGINS: Origins = new Map();
 

@@ -1,5 +1,5 @@
 /**
- * The keeper of runs: hands the task of `swarm run` to the scheduler, and ends it when it cannot continue.
+ * The loop that hands the task of `swarm run` to the scheduler, and ends it when it cannot continue.
  *
  * - Owns: the time since each run's command last renewed it.
  * - Watches: the tasks of runs; services, nodes and volumes while there are runs.
@@ -13,8 +13,8 @@ import type { Watches } from '../store/watches.js';
 import { nextOfRun } from './decide.js';
 
 /** The keys are ids of tasks. */
-export class RunKeeper extends KeyedLoop {
-  readonly name = 'run-keeper';
+export class RunReconciler extends KeyedLoop {
+  readonly name = 'runs';
   /** `until` is monotonic, so the clocks of the managers need not agree. */
   readonly #leases = new Map<string, { renewedAt: string; until: Millis }>();
 
