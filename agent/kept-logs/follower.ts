@@ -66,6 +66,8 @@ export class Follower {
   #refusal: { message: string; checks: number } | undefined;
   #file: LogFile | undefined;
   #mayBeTruncated = false;
+  /** Whether lines have arrived that were not taken, and no stream has joined the position since. */
+  #lacksLines = false;
   /** Whether lines have arrived since the last check. */
   #hasHeard = false;
   #lag: Millis = 0;
@@ -203,6 +205,8 @@ export class Follower {
           if (first > latest) this.#noteGap('rotated', first);
           isJoined = true;
         }
+        this.#lacksLines = this.#file?.hasLostParts() ?? false;
+        if (this.#lacksLines) return 'doubt';
         const suspect = query.follow ? findSuspect(lines) : -1;
         const isSafe = suspect < 0 || this.#file?.isSame() === true;
         await this.#add((isSafe ? lines : lines.slice(0, suspect)).filter(isNew));
@@ -212,7 +216,10 @@ export class Follower {
       if (signal.aborted) return 'doubt';
       this.#refusal = undefined;
       this.#lag = 0;
-      return isJoined || isLastTry ? 'ended' : 'short';
+      if (!isJoined && !isLastTry) return 'short';
+      if (this.#lacksLines) this.#noteGap('rotated');
+      this.#lacksLines = false;
+      return 'ended';
     } finally {
       this.#stream.abort(); // an open stream keeps the engine's rotated files on the disk
     }

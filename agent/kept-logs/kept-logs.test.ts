@@ -222,3 +222,25 @@ test('kept logs: requests are kept apart from the lines of tasks', async (t) => 
   assert.deepEqual((await world.search({ requests: true })).texts, ['GET / 200']);
   assert.deepEqual((await world.search()).texts, ['one']);
 });
+
+test('kept logs: rotated files that are cleared before they were read leave a gap', async (t) => {
+  const world = await LogWorld.create(t);
+  world.files.set('log', 1).set('log.1', 1);
+  const log = world.run('web');
+  const printedBefore = (seconds: number, text: string) =>
+    log.lines.push({
+      timestamp: stampAt(world.clock.now() - seconds * 1000),
+      stream: 'stdout',
+      data: Buffer.from(text),
+    });
+  printedBefore(30, 'read');
+  await world.untilFound('read');
+  printedBefore(20, 'cleared');
+  printedBefore(10, 'left');
+  world.files.delete('log.1');
+  log.dropped = log.jumpTo = 2;
+  world.print('web', []);
+  await world.untilFound('left', 1000);
+  const { texts, gaps } = await world.search();
+  assert.deepEqual([texts, gaps.map(({ cause }) => cause)], [['read', 'left'], ['rotated']]);
+});

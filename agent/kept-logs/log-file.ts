@@ -7,12 +7,17 @@ export interface HostFiles {
   startOf: (path: string) => string | undefined;
 }
 
+/** Rotated files that are looked for. A log of ours has four. */
+const PARTS_MAX = 20;
+
 export class LogFile {
   readonly #host: HostFiles;
   readonly #path: string;
   #size: number | undefined;
   /** When the stream was opened. */
   #start: string | undefined;
+  /** The oldest of the rotated files at that time. */
+  #oldest: string | undefined;
   #changed = { now: false, before: false };
 
   constructor(host: HostFiles, path: string) {
@@ -26,6 +31,16 @@ export class LogFile {
   }
   noteNewStream(): void {
     this.#start = this.#host.startOf(this.#path);
+    this.#oldest = undefined;
+    for (let number = 1; number <= PARTS_MAX; number++) {
+      const part = [`${this.#path}.${number}`, `${this.#path}.${number}.gz`].find((path) => this.#host.sizeOf(path));
+      if (part === undefined) break;
+      this.#oldest = part;
+    }
+  }
+  /** Whether somebody has emptied the rotated files since the stream was opened. It then skips them without a sign. */
+  hasLostParts(): boolean {
+    return this.#oldest !== undefined && !this.#host.sizeOf(this.#oldest);
   }
   /** Whether it was certainly neither rotated nor truncated since the stream was opened. */
   isSame(): boolean {

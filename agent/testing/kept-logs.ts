@@ -39,6 +39,8 @@ export class LogWorld {
   readonly clock = new SimClock();
   readonly containers = new Map<string, ContainerLog>();
   readonly dir: string;
+  /** Sizes of the engine's files, by path. With a file "log", the engine names that for each container. */
+  readonly files = new Map<string, number>();
   freeBytes = Infinity;
   /** Stands between the node and its disk. */
   onWrite = (write: () => Promise<void>): Promise<void> => write();
@@ -149,9 +151,9 @@ export class LogWorld {
       ...{ nodeId: 'n1', hostname: () => 'h1', clock, log: silentLog, openDb },
       engine: {
         logs: (id, query, signal) => this.#logs(id, query, signal),
-        inspectContainer: () => Promise.resolve({}),
+        inspectContainer: () => Promise.resolve(this.files.has('log') ? { logPath: 'log' } : {}),
       },
-      sizeOf: () => undefined,
+      sizeOf: (path) => this.files.get(path),
       startOf: () => undefined,
       patternProgram: new URL('../../node/pattern-thread.js', import.meta.url),
     });
