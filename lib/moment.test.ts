@@ -9,3 +9,11 @@ test('moment: a day must exist in its month', () => {
   assert.equal(momentOf('2026-03-01T00:30:00+02:00', 0), Date.UTC(2026, 1, 28, 22, 30));
   assert.equal(momentOf('2026-02', 0), Date.UTC(2026, 1));
 });
+
+test('momentOf takes seconds since 1970, but no number that looks like a time of day, a year or a date', () => {
+  assert.deepEqual(
+    ['0', '1', '1767225600.25'].map((text) => momentOf(text, 0)),
+    [0, 1000, 1767225600250],
+  );
+  for (const text of ['23.00', '0.54', '2200', '2027', '20261230']) assert.equal(momentOf(text, 0), undefined, text);
+});

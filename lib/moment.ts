@@ -6,6 +6,8 @@ import { parseDuration } from './units.js';
 export const MOMENT_FORMS =
   'a time such as 22:00, "yesterday 22:00" or 2026-01-02T15:04:05Z, or a duration such as 10m, 2h or 3d before now';
 
+/** As seconds, these would be in 1970. Whoever types 23.00, 2027 or 20261230 means something else. */
+const MISTYPED = /^(\d\d?\.\d\d|\d{4}|\d{8})$/;
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 
 /**
@@ -21,7 +23,7 @@ export const isTimeOfDay = (text: string): boolean => TIME_OF_DAY.test(text.trim
 
 function unchecked(text: string, now: Millis, zone: Zone): Millis {
   if (/^\d{4}-/.test(text)) return parseWrittenTime(text);
-  if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1000;
+  if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED.test(text) ? NaN : Number(text) * 1000;
   const words = text.toLowerCase();
   if (words === 'now') return now;
   const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
