@@ -66,7 +66,8 @@ export const addCommand: AddCommand = (command, app) => {
     .addOption(new Option('--rm').hideHelp())
     .addHelpText('after', HELP)
     .action(
-      app.action<Options>(async ([ref = '', ...args], options) => {
+      app.action<Options>(async ([ref = '', ...words], options) => {
+        const args = commandIn(words, command.options);
         const terminal = await app.io.terminal();
         const { entrypoint, user = '', workdir: dir = '', volumes } = options;
         const { tty = terminal.isTyped && terminal.size() !== undefined } = options;
@@ -86,6 +87,15 @@ export const addCommand: AddCommand = (command, app) => {
       }),
     );
 };
+
+/** All after the service is the command, which may be a flag for its entrypoint. One of ours is surely a mistake. */
+function commandIn(words: string[], flags: readonly Option[]): string[] {
+  const [first = '', ...rest] = words;
+  if (first === '--') return rest;
+  const [name] = first.split('=');
+  if (!flags.some(({ long, short }) => name === long || name === short)) return words;
+  throw swarmError('USAGE', { why: `put ${name} before the service. To give it to the entrypoint, put -- before it` });
+}
 
 async function create(app: App, request: PrepareRunRequestInput): Promise<Task> {
   // A task whose answer was lost never starts, so the call may be repeated.

@@ -69,6 +69,7 @@ test('run: one task with the settings of a service, on another node', async (t) 
     assert.deepEqual([code, stdout, stderr.split('\n').at(-2)], [7, '1 2 the key hello web\n', 'oh']);
     const missing = await type('swarm run --entrypoint nothing shop_web at-all');
     assert.deepEqual([missing.code, /nothing/.test(missing.stderr)], [127, true]);
+    assert.match((await type('swarm run shop_web --volumes write ls')).stderr, /put --volumes before the service/);
     const unstarted = await type('swarm run --user nobody-at-all shop_web true');
     assert.deepEqual([unstarted.code, /did not start: .*nobody-at-all/.test(unstarted.stderr)], [125, true]);
     await allAreGone();
@@ -80,7 +81,7 @@ test('run: one task with the settings of a service, on another node', async (t) 
 
   await chapter('piped bytes pass unchanged, and a terminal has its size', async () => {
     const sums = await does(
-      'head -c 5000000 /dev/urandom > /run/in; md5sum < /run/in; swarm run shop_web cat < /run/in | md5sum',
+      'head -c 5000000 /dev/urandom > /run/in; md5sum < /run/in; swarm run shop_web -- cat < /run/in | md5sum',
     );
     assert.equal(new Set(sums.split('\n')).size, 1);
     const typed =
