@@ -7,6 +7,11 @@ import { unary } from '../../call.js';
 import { parseTemplate } from '../../render/template.js';
 import type { App } from '../../app.js';
 import { asAsked, asLines } from '../../render/visible.js';
+import { formatSpan } from '../../../lib/format.js';
+import { formatSize } from '../../../lib/units.js';
+import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
+import { retentionOf } from '../../../model/logs/retention.js';
+import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import type { AddCommand } from '../shared.js';
 import { warnOfUnchosen } from '../volume/notes.js';
 
@@ -32,6 +37,7 @@ interface ClusterFacts {
   data_path_port: number;
   feature_level: number;
   on_loss: OnLoss;
+  keep_logs: string;
 }
 
 /**
@@ -48,12 +54,19 @@ async function factsOf({ control }: App, { manager }: LocalStatus): Promise<Clus
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
       on_loss: cluster.spec?.on_loss ?? 'inherit',
+      keep_logs: keptText(cluster.spec?.log_retention, feature_level),
     };
   } catch (error) {
     // The quorum was lost between the two requests. The other facts are still shown.
     if (error instanceof SwarmError && error.retryable) return undefined;
     throw error;
   }
+}
+
+function keptText(setting: LogRetention | null | undefined, level: number): string {
+  if (setting?.off || level < KEPT_LOGS_LEVEL) return 'off';
+  const { age, bytes } = retentionOf(setting);
+  return `${formatSpan(age)}, up to ${formatSize(bytes)} on each node`;
 }
 
 function renderStatus(status: LocalStatus, facts: ClusterFacts | undefined, format: string): string {
@@ -103,6 +116,7 @@ function factLines(facts: ClusterFacts | undefined): string[] {
   return [
     ` Feature Level: ${facts.feature_level}`,
     ` On Loss: ${facts.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : facts.on_loss}`,
+    ` Keep Logs: ${facts.keep_logs}`,
     ` Default Address Pool: ${facts.default_addr_pool.join('  ')}`,
     ` SubnetSize: ${facts.subnet_size}`,
     ` Data Path Port: ${facts.data_path_port}`,

@@ -189,7 +189,7 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
     '--keep-logs <duration|off>',
     'How long nodes keep the log lines of their tasks. "off" also removes those that they have (default 14d)',
     (spec, value, flag) => {
-      if (value.toLowerCase() === 'off') return setRetention(spec, { off: true });
+      if (/^(off|false)$/i.test(value)) return setRetention(spec, { off: true });
       const age = spanOf(value);
       if (!age)
         throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a duration such as 12h or 14d, or off' });
