@@ -59,6 +59,7 @@ const OWN_WORDS = new Set([
   'swarm init --dispatcher-heartbeat',
   'swarm update --dispatcher-heartbeat',
   'swarm init --force-new-cluster',
+  'service logs --since',
 ]);
 /** Docker explains the forms of --format in a dozen lines for each command. Our commands have one line. */
 const hasOwnWords = ({ command, name }: DockerFlag): boolean =>

@@ -114,7 +114,7 @@ for (const when of ['before', 'after']) {
 
 test('a full disk is as old as it is, also before its alert', async () => {
   const world = await AlertWorld.start();
-  world.use.set('n1', { engine_disk: { used: 99, total: 100 } } as HostSample);
+  world.use.set('n1', { engine_disk: { used: 95, total: 100, fillers: [] } } as Partial<HostSample> as HostSample);
   await world.clock.advance(4 * MINUTE);
   assert.ok((await lasting(world, /disk/)) >= 4 * MINUTE - 5_000);
   await world.clock.advance(8 * MINUTE);
