@@ -12,7 +12,7 @@ import { nextTurn, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Log } from '../../lib/log.js';
-import { FIRST_STAMP, stampAfter, stampAt, type Stamp } from '../../model/logs/stamp.js';
+import { FIRST_STAMP, stampAfter, stampAt, type Stamp } from '../../lib/log-stamp.js';
 import type { ProxyFolder } from './folder.js';
 import { REQUESTS_SOCKET } from './paths.js';
 import type { ProxyEvents } from './proxy.js';

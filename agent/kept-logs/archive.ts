@@ -11,7 +11,7 @@ import { HistoryStore, unlessUnavailable } from '../../lib/history/store.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
-import { FIRST_STAMP, stampAt, type Stamp } from '../../model/logs/stamp.js';
+import { FIRST_STAMP, stampAt, type Stamp } from '../../lib/log-stamp.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import { Block, encodeBlock, spanOf, weightOf, type Line, type Origin, type Piece, type Span } from './block.js';
 import { gapOf, withGaps, type Gap } from './bounds.js';

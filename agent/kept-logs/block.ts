@@ -5,7 +5,7 @@
  */
 import type { EngineLogLine } from '../../engine/streams/logs.js';
 import { parseTime, rfc3339, SECOND, type Millis } from '../../lib/clock.js';
-import type { Stamp } from '../../model/logs/stamp.js';
+import type { Stamp } from '../../lib/log-stamp.js';
 
 /** Its timestamp is a Stamp. */
 export type Line = EngineLogLine;

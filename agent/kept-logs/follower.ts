@@ -10,7 +10,7 @@ import { parseTime, SECOND, sleep, type Clock, type Millis } from '../../lib/clo
 import { hasCode, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { resolvesWithin } from '../../lib/within.js';
-import { stampAt, stampOf, type Stamp } from '../../model/logs/stamp.js';
+import { stampAt, stampOf, type Stamp } from '../../lib/log-stamp.js';
 import type { Container, Engine } from '../engine/engine.js';
 import type { Archive } from './archive.js';
 import { weightOf, type Line, type Origin } from './block.js';

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { DAY, HOUR, SECOND } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { sizeOf } from '../../lib/history/sealed-db.js';
-import { stampAt } from '../../model/logs/stamp.js';
+import { stampAt } from '../../lib/log-stamp.js';
 import { LogWorld } from '../testing/kept-logs.js';
 
 const MIB = 2 ** 20;

@@ -12,7 +12,7 @@ import type { Log } from '../../lib/log.js';
 import { resolvesWithin } from '../../lib/within.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { encodeAnswer } from '../../model/logs/calls.js';
-import { FIRST_STAMP, stampOf } from '../../model/logs/stamp.js';
+import { FIRST_STAMP, stampOf } from '../../lib/log-stamp.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import type { Task } from '../../proto/types.js';

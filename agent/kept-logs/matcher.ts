@@ -6,7 +6,8 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { Turns } from '../../lib/turns.js';
 import { inTime } from '../../lib/within.js';
-import { compilePattern, literalOf, type PatternText } from '../../model/logs/pattern.js';
+import { literalOf } from '../../lib/literal-pattern.js';
+import { compilePattern, type PatternText } from '../../model/logs/pattern.js';
 import { Block } from './block.js';
 import { wordsOf } from './words.js';
 

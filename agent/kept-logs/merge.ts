@@ -1,5 +1,5 @@
 /** Merges sorted runs of lines whose times overlap, and loads each run only when its turn comes. */
-import type { Stamp } from '../../model/logs/stamp.js';
+import type { Stamp } from '../../lib/log-stamp.js';
 import type { Span } from './block.js';
 
 /** Pieces that are loaded at once. Their decompression runs in other threads. */

@@ -1,5 +1,5 @@
 /** How far a container's log has been read. An engine has no offsets, so a position consists of times. Pure. */
-import type { Stamp } from '../../model/logs/stamp.js';
+import type { Stamp } from '../../lib/log-stamp.js';
 import type { Line } from './block.js';
 
 /** The stamp of a stream's last line, and how many lines in a row have had it. */

@@ -2,7 +2,7 @@
 import type { Millis } from '../../lib/clock.js';
 import { purgedUntil } from '../../model/logs/filter.js';
 import { retentionOf } from '../../model/logs/retention.js';
-import { stampAt, type Stamp } from '../../model/logs/stamp.js';
+import { stampAt, type Stamp } from '../../lib/log-stamp.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import type { Origin } from './block.js';

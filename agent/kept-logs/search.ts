@@ -2,7 +2,7 @@
 import { nextTurn, parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Period } from '../../model/logs/filter.js';
-import { LAST_STAMP } from '../../model/logs/stamp.js';
+import { LAST_STAMP } from '../../lib/log-stamp.js';
 import type { LogGapInput } from '../../proto/gen/swarm/v1/LogGap.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';

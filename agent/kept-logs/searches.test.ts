@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test';
 import { DAY, SECOND } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { compilePattern } from '../../model/logs/pattern.js';
-import { stampAt } from '../../model/logs/stamp.js';
+import { stampAt } from '../../lib/log-stamp.js';
 import { LogWorld } from '../testing/kept-logs.js';
 
 /** Two services take turns, with a line each second. */

@@ -4,7 +4,7 @@ import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { hasOrigin, hasService, periodOf, purgedUntil, type Period } from '../../model/logs/filter.js';
 import { compilePattern, type PatternText } from '../../model/logs/pattern.js';
-import { FIRST_STAMP } from '../../model/logs/stamp.js';
+import { FIRST_STAMP } from '../../lib/log-stamp.js';
 import type { LogScope } from '../../proto/gen/swarm/v1/LogScope.js';
 import type { MissingLogs } from '../../proto/gen/swarm/v1/MissingLogs.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';

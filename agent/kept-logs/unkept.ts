@@ -4,7 +4,7 @@ import { deflateRaw, inflateRaw } from 'node:zlib';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Period } from '../../model/logs/filter.js';
-import { LAST_STAMP } from '../../model/logs/stamp.js';
+import { LAST_STAMP } from '../../lib/log-stamp.js';
 import type { Engine } from '../engine/engine.js';
 import { Block, encodeBlock, spanOf, weightOf, type Line, type Origin } from './block.js';
 import { stamped } from './follower.js';

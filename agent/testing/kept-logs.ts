@@ -10,7 +10,7 @@ import { swarmError } from '../../lib/errors.js';
 import { SealedDb, UNSEALED, type HistoryDb, type Write } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { searchAnswers } from '../../model/logs/calls.js';
-import { stampAt } from '../../model/logs/stamp.js';
+import { stampAt } from '../../lib/log-stamp.js';
 import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';

@@ -6,7 +6,7 @@ import type { Line } from '../../agent/kept-logs/block.js';
 import { DAY, SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { stampAt } from '../../model/logs/stamp.js';
+import { stampAt } from '../../lib/log-stamp.js';
 import { logHost } from '../../node/log-host.js';
 
 export const SERVICE = 'shop';

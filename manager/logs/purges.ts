@@ -5,7 +5,7 @@ import { limits } from '../../lib/limits.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { hasService, periodOf, purgedUntil } from '../../model/logs/filter.js';
 import { DEFAULT_LOG_AGE, retentionOf } from '../../model/logs/retention.js';
-import { stampAt } from '../../model/logs/stamp.js';
+import { stampAt } from '../../lib/log-stamp.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { LogGap } from '../../proto/gen/swarm/v1/LogGap.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';

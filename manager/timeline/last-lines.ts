@@ -9,7 +9,7 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { areLastLinesOff } from '../../model/labels.js';
 import { purgedUntil } from '../../model/logs/filter.js';
-import { FIRST_STAMP, stampOf, type Stamp } from '../../model/logs/stamp.js';
+import { FIRST_STAMP, stampOf, type Stamp } from '../../lib/log-stamp.js';
 import type { Task } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { TaskLines } from '../logs/task-lines.js';

@@ -3,7 +3,7 @@ import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { LogScope } from '../../proto/gen/swarm/v1/LogScope.js';
-import { FIRST_STAMP, LAST_STAMP, stampOf, type Stamp } from './stamp.js';
+import { FIRST_STAMP, LAST_STAMP, stampOf, type Stamp } from '../../lib/log-stamp.js';
 
 /** From `since` up to `until`, which no longer counts. */
 export interface Period {

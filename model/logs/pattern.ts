@@ -1,18 +1,13 @@
 /** The patterns of searches in logs: regular expressions of RE2, which take linear time. */
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { literalOf } from '../../lib/literal-pattern.js';
 import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 
 export type PatternText = Pick<LogFilter, 'pattern' | 'ignore_case'>;
 
 /** Whether a line matches. A long line and a large pattern can take seconds together. */
 export type Pattern = (line: Buffer) => boolean;
-
-/** Returns the text that a pattern stands for, or undefined if it has operators. */
-export function literalOf(pattern: string): string | undefined {
-  const isPlain = /^(?:[^\\.+*?()|[\]{}^$\n]|\\[!-/:-@[-^`{-~ ])*$/.test(pattern);
-  return isPlain ? pattern.replace(/\\(.)/g, '$1') : undefined;
-}
 
 /** Throws LOG_PATTERN_INVALID. Only a pattern that needs the library loads it. */
 export async function compilePattern({ pattern, ignore_case }: PatternText): Promise<Pattern> {

@@ -1,7 +1,7 @@
 /** Prints the lines that the nodes keep. */
 import { parseTime } from '../../../lib/clock.js';
 import type { Zone } from '../../../lib/time-zone.js';
-import type { Stamp } from '../../../model/logs/stamp.js';
+import type { Stamp } from '../../../lib/log-stamp.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';

@@ -5,7 +5,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { searchAnswers } from '../../../model/logs/calls.js';
 import { hasOrigin, periodOf } from '../../../model/logs/filter.js';
-import { isStamp } from '../../../model/logs/stamp.js';
+import { isStamp } from '../../../lib/log-stamp.js';
 import * as is from '../../../proto/check.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';

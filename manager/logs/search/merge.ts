@@ -1,5 +1,5 @@
 /** Merges sorted streams of lines. It holds one part of each, and asks for the next only when that has been taken. */
-import type { Stamp } from '../../../model/logs/stamp.js';
+import type { Stamp } from '../../../lib/log-stamp.js';
 
 interface Timed {
   timestamp: Stamp;

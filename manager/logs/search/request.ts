@@ -1,7 +1,7 @@
 /** Checks the request of a search, before any node sees it. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { stampOf } from '../../../model/logs/stamp.js';
+import { stampOf } from '../../../lib/log-stamp.js';
 import type { LogFilter } from '../../../proto/gen/swarm/v1/LogFilter.js';
 import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
 import type { SearchLogsRequest } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';

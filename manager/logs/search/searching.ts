@@ -8,7 +8,7 @@ import { someOf } from '../../../lib/some-of.js';
 import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
 import { hasOrigin, periodOf, purgedUntil } from '../../../model/logs/filter.js';
 import { compilePattern } from '../../../model/logs/pattern.js';
-import { stampOf, type Stamp } from '../../../model/logs/stamp.js';
+import { stampOf, type Stamp } from '../../../lib/log-stamp.js';
 import { nodeName } from '../../../model/node/name.js';
 import { taskName } from '../../../model/task/name.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';

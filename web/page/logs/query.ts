@@ -1,7 +1,7 @@
 /** From what the user has written to what the nodes are asked. Pure. */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { momentOf, spanOf } from '../../../lib/moment.js';
-import { stampAt, stampOf } from '../../../model/logs/stamp.js';
+import { stampAt, stampOf } from '../../../lib/log-stamp.js';
 import type { LogQuery, LogSource, Position } from '../../protocol/logs.js';
 import type { Range } from '../charts/period.js';
 

@@ -1,5 +1,5 @@
 /** Finds what to mark in the lines that the nodes have found. */
-import { literalOf } from '../../../model/logs/pattern.js';
+import { literalOf } from '../../../lib/literal-pattern.js';
 import type { LogQuery } from '../../protocol/logs.js';
 
 /** Of characters in a text: from `start`, up to but without `end`. */

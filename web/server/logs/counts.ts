@@ -1,6 +1,6 @@
 /** Counts the matches of a query over time. */
 import { parseTime, SECOND, type Millis } from '../../../lib/clock.js';
-import { stampAt } from '../../../model/logs/stamp.js';
+import { stampAt } from '../../../lib/log-stamp.js';
 import type { LogCounts, LogQuery } from '../../protocol/logs.js';
 import type { Context } from '../context.js';
 import type { Channel } from '../row.js';

@@ -1,5 +1,5 @@
 /** Turns what the managers send into entries with positions. */
-import { FIRST_STAMP, stampOf } from '../../../model/logs/stamp.js';
+import { FIRST_STAMP, stampOf } from '../../../lib/log-stamp.js';
 import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';

@@ -1,6 +1,6 @@
 /** Follows a search by asking again for the last seconds. */
 import { sleep, type Millis } from '../../../lib/clock.js';
-import { stampAt, type Stamp } from '../../../model/logs/stamp.js';
+import { stampAt, type Stamp } from '../../../lib/log-stamp.js';
 import { byPosition, type LogEntry, type LogFollowRequest, type LogPart, type Position } from '../../protocol/logs.js';
 import type { Context } from '../context.js';
 import { drained, type Channel } from '../row.js';

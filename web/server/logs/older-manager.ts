@@ -1,8 +1,8 @@
 /** Stands in for the search of a manager that has none. `swarm ui` may be newer than its cluster. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { periodOf } from '../../../model/logs/filter.js';
-import { literalOf } from '../../../model/logs/pattern.js';
-import { FIRST_STAMP, stampOf } from '../../../model/logs/stamp.js';
+import { literalOf } from '../../../lib/literal-pattern.js';
+import { FIRST_STAMP, stampOf } from '../../../lib/log-stamp.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';

@@ -1,6 +1,6 @@
 /** Reads the entries before or after a position: the kept lines, their gaps, and the events between them. */
 import { swarmError } from '../../../lib/errors.js';
-import { FIRST_STAMP, LAST_STAMP, stampAfter, stampOf } from '../../../model/logs/stamp.js';
+import { FIRST_STAMP, LAST_STAMP, stampAfter, stampOf } from '../../../lib/log-stamp.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import {
   byPosition,

@@ -1,4 +1,4 @@
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { parseTime, rfc3339, type Millis } from './clock.js';
 
 /** The time of a log line: RFC 3339 in UTC, with nine digits after the point. So stamps sort as text. */
 export type Stamp = string;
