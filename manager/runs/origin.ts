@@ -6,7 +6,7 @@ import type { StoreView } from '../store/types.js';
 /** What a run is made from. */
 export interface Origin {
   service: Service;
-  /** The task whose data the user means. Undefined: any. */
+  /** The task whose data the user means. Without one, the run chooses. */
   task?: Task;
 }
 
