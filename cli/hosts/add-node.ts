@@ -21,6 +21,7 @@ const READY_MS: Millis = 120_000;
 /** Returns the node that a host already is, or undefined if it may join. Changes nothing. Throws HOST_TAKEN. */
 export async function nodeOn(host: Host, view: SwarmView, clusterId: string): Promise<Node | undefined> {
   const taken = (why: string): SwarmError => swarmError('HOST_TAKEN', { host: host.name, why });
+  if (!(await host.hasTraces())) return undefined;
   const status = await host.status();
   if (!status) {
     if (!(await host.survey()).hasIdentity) return undefined;

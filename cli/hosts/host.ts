@@ -1,52 +1,87 @@
 /** A host on which a command installs swarm-ts. */
 import { swarmError } from '../../lib/errors.js';
-import { DEFAULT_HOST } from '../connect.js';
+import { DEFAULT_HOST, socketPath } from '../connect.js';
+import { DEFAULT_STATE_DIR } from '../daemon.js';
 import type { ScriptResult, SshHost } from '../remote/ssh.js';
 import type { Answer, Installer, Request } from './installer/requests.js';
 import { FACTS_SCRIPT, lacksOf } from './needs.js';
+import type { Kit } from './packages.js';
+import { PROGRAMS } from './release.js';
+import { RUNTIME_FILE } from './runtime/layout.js';
+import { HostRuntime } from './runtime/on-host.js';
 import { asRoot, type Shell } from './shell.js';
 
 const FOLDER = '/run/swarm-ts';
 /** `$1`: the size of the program. A connection that breaks looks like the end of the input. */
 const RECEIVE = `mkdir -p -m 700 ${FOLDER} && cd ${FOLDER} && cat >$$ && [ "$(wc -c <$$)" -eq "$1" ] && mv $$ installer.cjs`;
-const READ = `exec node ${FOLDER}/installer.cjs`;
-/** Waits for a restart that an interrupted command has left running. */
-const CHANGE = `exec flock ${FOLDER}/lock node ${FOLDER}/installer.cjs`;
+/** `$1`: a Node.js. */
+const READ = `exec "$1" ${FOLDER}/installer.cjs`;
+/**
+ * Waits for a restart that an interrupted command has left running. The request arrives first, so that a connection
+ * that falls silent holds no lock.
+ */
+const CHANGE = `request=$(cat) && printf %s "$request" | flock ${FOLDER}/lock "$1" ${FOLDER}/installer.cjs`;
 
-/** Runs the `swarm` at `$1` with the words in its input. Every version takes them so, and no list of processes has them. */
-const SWARM = `exec node -e '
+/**
+ * Runs the `swarm` in the folder `$1` with the words in its input. Every version takes them so, and no list of processes
+ * has them.
+ */
+const SWARM = `top=$1/../lib/node_modules/swarm-ts
+node=$top/${RUNTIME_FILE}; [ -x "$node" ] || node=node
+exec "$node" -e '
 const main = fs.realpathSync(process.argv[1]);
 process.argv = [process.execPath, main, ...JSON.parse(fs.readFileSync(0, "utf8"))];
-import(url.pathToFileURL(main));' "$1"`;
+import(url.pathToFileURL(main));' "$top/${PROGRAMS.swarm}"`;
 
-/** All methods throw the errors of `SshHost`, SUDO_NEEDED and INSTALLER_FAILED. */
+/** `$1`: the control socket. */
+const TRACES = `for trace in "$1" ${DEFAULT_STATE_DIR}/node.json /etc/systemd/system/swarmd*.service; do
+  [ ! -e "$trace" ] || echo "$trace"
+done`;
+
+/**
+ * All methods throw the errors of `SshHost`, SUDO_NEEDED and INSTALLER_FAILED. Those of the installer
+ * need a Node.js, so they send one to a host that has none, and also throw the errors of `HostRuntime`.
+ */
 export class Host implements Installer {
   /** For messages: its address. */
   readonly name: string;
-  readonly #shell: Shell;
+  /** Runs scripts as root. */
+  readonly shell: Shell;
   readonly #socket: string;
   readonly #program: string;
+  readonly #runtime: HostRuntime;
   #hasProgram = false;
 
-  /** `socket`: the address of its daemon's control socket. `program`: the installer's code. */
-  constructor(name: string, shell: Shell, socket: string, program: string) {
+  /** `socket`: the address of its daemon's control socket. */
+  constructor(name: string, shell: Shell, socket: string, { installer, supply }: Kit) {
     this.name = name;
-    this.#shell = asRoot(shell, name);
+    this.shell = asRoot(shell, name);
     this.#socket = socket;
-    this.#program = program;
+    this.#program = installer;
+    this.#runtime = new HostRuntime(name, (...call) => this.#must(...call), supply);
   }
 
-  /** Throws HOST_LACKS. Other methods need Node.js on the host. */
+  /** Throws HOST_LACKS. */
   async check(hasOwnEngine: boolean): Promise<void> {
     const lacks = lacksOf(await this.#must(FACTS_SCRIPT, ''), hasOwnEngine);
     if (lacks.length > 0)
       throw swarmError('HOST_LACKS', { host: this.name, lines: lacks.map((lack) => `\n${lack}`).join('') });
   }
 
+  /** Returns the Node.js that `unpack` would send, in words. Changes nothing. Throws the errors of `HostRuntime`. */
+  runtimeNeeded(): Promise<string | undefined> {
+    return this.#runtime.needed();
+  }
+
+  /** Whether a swarmd has ever been started here. Changes nothing. */
+  async hasTraces(): Promise<boolean> {
+    return (await this.#must(TRACES, '', [socketPath(this.#socket)])) !== '';
+  }
+
   /** Runs the `swarm` in a folder of the host. The words may contain secrets. */
   swarm(bin: string, words: readonly string[]): Promise<ScriptResult> {
     const input = JSON.stringify(['--host', this.#socket, ...words]);
-    return this.#shell.run(SWARM, { args: [`${bin}/swarm`], input });
+    return this.shell.run(SWARM, { args: [bin], input });
   }
 
   readonly status = this.#method('status', READ);
@@ -63,16 +98,19 @@ export class Host implements Installer {
     const call = async (argument: unknown): Promise<unknown> => {
       if (!this.#hasProgram) await this.#must(RECEIVE, this.#program, [String(Buffer.byteLength(this.#program))]);
       this.#hasProgram = true;
-      const request: Request = { socket: this.#socket, method, argument };
-      const answer = JSON.parse(await this.#must(script, JSON.stringify(request))) as Answer;
+      const runtime = method === 'unpack' ? await this.#runtime.forNewVersion() : undefined;
+      const request: Request = { socket: this.#socket, runtime, method, argument };
+      const node = await this.#runtime.forInstaller();
+      const answer = JSON.parse(await this.#must(script, JSON.stringify(request), [node])) as Answer;
+      if (method === 'adopt') this.#runtime.forget();
       if ('error' in answer) throw swarmError('INSTALLER_FAILED', { host: this.name, why: answer.error });
       return answer.value;
     };
     return call as Installer[M];
   }
 
-  async #must(script: string, input: string, args: readonly string[] = []): Promise<string> {
-    const { code, stdout, stderr } = await this.#shell.run(script, { args, input });
+  async #must(script: string, input: string | Uint8Array, args: readonly string[] = []): Promise<string> {
+    const { code, stdout, stderr } = await this.shell.run(script, { args, input });
     if (code === 0) return stdout;
     this.#hasProgram = false; // a reboot empties /run
     // Node.js prints the line of code with an error, which is the whole program.
@@ -82,7 +120,7 @@ export class Host implements Installer {
 }
 
 /** The caller closes `ssh`. */
-export function hostOver(ssh: SshHost, program: string): Host {
+export function hostOver(ssh: SshHost, kit: Kit): Host {
   const { text, socket } = ssh.address;
-  return new Host(text, ssh, socket === undefined ? DEFAULT_HOST : `unix://${socket}`, program);
+  return new Host(text, ssh, socket === undefined ? DEFAULT_HOST : `unix://${socket}`, kit);
 }

@@ -6,7 +6,7 @@ import type { Machine } from '../endpoint/route.js';
 import { parseSshAddress, SshHost } from '../remote/ssh.js';
 import { sshAddressOf } from './address.js';
 import { Host, hostOver } from './host.js';
-import { installerOf } from './packages.js';
+import { kitOf, type Kit } from './packages.js';
 import { ownShell } from './shell.js';
 
 export class Hosts {
@@ -16,14 +16,14 @@ export class Hosts {
   /** The host of that node, unless the command reaches it over TLS. */
   readonly #machine: Machine | undefined;
   /** Read at once, because an upgrade of this host moves the files of this command. */
-  readonly #program: string;
+  readonly #kit: Kit;
   readonly #logins: SshHost[] = [];
 
   private constructor(app: App, entry: string, machine: Machine | undefined) {
     this.#app = app;
     this.entry = entry;
     this.#machine = machine;
-    this.#program = installerOf(app.io);
+    this.#kit = kitOf(app.io);
   }
 
   /** Closes all logins when `work` has ended. Throws NOT_BUNDLED. */
@@ -41,14 +41,14 @@ export class Hosts {
   at(address: string): Host {
     const ssh = new SshHost(parseSshAddress(address), this.#app.io.env);
     this.#logins.push(ssh);
-    return hostOver(ssh, this.#program);
+    return hostOver(ssh, this.#kit);
   }
 
   /** Throws INVALID_FIELD for a wrong label. */
   of(node: Node): Host {
     const machine = this.#machine;
     if (!machine || node.id !== this.entry) return this.at(sshAddressOf(node, machine?.ssh?.address));
-    if (machine.ssh) return hostOver(machine.ssh, this.#program);
-    return new Host('this host', ownShell(this.#app.io.env), machine.socket, this.#program);
+    if (machine.ssh) return hostOver(machine.ssh, this.#kit);
+    return new Host('this host', ownShell(this.#app.io.env), machine.socket, this.#kit);
   }
 }

@@ -6,6 +6,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import { archiveOf, filesIn, filesOf, PACKAGE_BYTES_MAX, type Files } from './archive.js';
 import { INSTALLER_FILE, isBuild, RELEASE_FILE, type Release } from './release.js';
+import { Supply } from './runtime/supply.js';
 
 export interface Package {
   /** In base64, as the installer takes it. */
@@ -34,8 +35,18 @@ export async function ownPackage(io: Io): Promise<Package> {
   return described(await archiveOf(files), files);
 }
 
-/** Returns the code of this command's installer. Throws NOT_BUNDLED. */
-export const installerOf = (io: Io): string => readFileSync(join(ownFolder(io), INSTALLER_FILE), 'utf8');
+/** What a command brings to its hosts, whatever package they get. */
+export interface Kit {
+  /** The code of its installer. */
+  installer: string;
+  supply: Supply;
+}
+
+/** Throws NOT_BUNDLED. */
+export const kitOf = (io: Io): Kit => ({
+  installer: readFileSync(join(ownFolder(io), INSTALLER_FILE), 'utf8'),
+  supply: new Supply(io),
+});
 
 function ownFolder({ swarmd }: Io): string {
   const folder = resolve(swarmd.at(-1) ?? '', '../../../..');

@@ -6,16 +6,19 @@ import { text } from 'node:stream/consumers';
 import { swarmError } from '../../lib/errors.js';
 import type { Env } from '../author.js';
 import type { RunOptions, ScriptResult } from '../remote/ssh.js';
+import { RUNTIME_FILE } from './runtime/layout.js';
 
 /** Runs scripts for sh, as `SshHost` does. */
 export interface Shell {
-  run(script: string, options?: RunOptions & { input?: string }): Promise<ScriptResult>;
+  run(script: string, options?: RunOptions & { input?: string | Uint8Array }): Promise<ScriptResult>;
 }
 
 /** The shell of this host. Its scripts have a session of their own, so that Ctrl-C ends none halfway. */
 export const ownShell = (env: Env): Shell => ({
   run: async (script, { args = [], input = '' } = {}) => {
-    const PATH = `${dirname(process.execPath)}:${env['PATH'] ?? '/usr/bin:/bin'}`;
+    // The Node.js that came with this command is not the host's own.
+    const node = process.execPath.endsWith(`/${RUNTIME_FILE}`) ? [] : [dirname(process.execPath)];
+    const PATH = [...node, env['PATH'] ?? '/usr/bin:/bin'].join(':');
     const child = spawn('/bin/sh', ['-c', script, 'sh', ...args], { env: { ...env, PATH }, detached: true });
     child.stdin.on('error', () => undefined).end(input); // a script may end without reading; its exit code counts
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);

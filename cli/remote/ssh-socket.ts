@@ -1,10 +1,11 @@
 /**
- * A local socket of another host, as the input and output of a script there. The script needs only Node.js, so it works
+ * A local socket of another host, as the input and output of a script there. The script needs only a Node.js, so it works
  * with every version of swarm-ts, and with servers that forbid ssh to forward ports.
  */
 import { Duplex, type Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { FIND_RUNTIME } from '../hosts/runtime/layout.js';
 import { AfterMark } from './after-mark.js';
 import { NO_SUCH_PROGRAM, type Script } from './script.js';
 import { plainLines } from './ssh-login.js';
@@ -13,7 +14,9 @@ const CONNECTED = 'connected';
 
 /** Prints CONNECTED and then copies both ways, or else prints the code of the error. Arguments: as for `SshHost.open`. */
 export const RELAY = `for socket; do [ -d "\${socket%/*}" ] && break; done
-exec node -e '
+${FIND_RUNTIME}
+[ -x "$ours" ] || ours=node
+exec "$ours" -e '
 const socket = require("net").connect(process.argv[1]);
 const end = (text) => process.stdout.write(text, () => process.exit());
 const refuse = (error) => end(error.code);

@@ -10,7 +10,7 @@ export const remote = {
   ),
   SSH_BROKEN: row('the connection to {host} broke: {said}', 'UNAVAILABLE', true),
   SSH_NO_NODE: row(
-    '{host} has no Node.js in the PATH of commands that ssh runs. Install it, or link it into /usr/local/bin',
+    '{host} has neither swarm-ts nor Node.js in the PATH of commands that ssh runs. "swarm init" and "swarm node add" install all that it needs',
     'FAILED_PRECONDITION',
   ),
   NOT_INSTALLED_THERE: row(

@@ -46,6 +46,8 @@ export const host = {
    */
   disk_free_advised_bytes: 2e9,
   disk_free_least_bytes: 100e6,
+  /** A download of Node.js, and its program: twice the size of release 24. It keeps a wrong file from filling the memory. */
+  nodejs_bytes_max: 256 * 1024 * 1024,
   /** Things that a sample names as filling a disk. A message has room for three. */
   disk_fillers_max: 8,
   /** The size from which a log without a limit is reported, or a tenth of a small disk. Quiet ones do no harm. */

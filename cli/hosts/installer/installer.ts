@@ -12,7 +12,7 @@ import { pathsOf, type DaemonIo } from '../../system-service.js';
 import { archiveOf, filesIn, filesOf } from '../archive.js';
 import { PROGRAMS, type Release } from '../release.js';
 import type { Installer, Restart, Survey, Switch } from './requests.js';
-import { prefixOf, Shelf } from './shelf.js';
+import { nodeOf, prefixOf, runtimeOf, Shelf, unpackedAt } from './shelf.js';
 
 /** How the host's daemon is started. */
 interface Setup {
@@ -31,6 +31,8 @@ interface Note {
 export interface Place {
   io: Omit<DaemonIo, 'swarmd'>;
   socket: string;
+  /** As in `Request`. */
+  runtime: string | undefined;
   noteFile: string;
 }
 
@@ -59,7 +61,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view'> {
     const stateDir = this.#setup?.stateDir ?? DEFAULT_STATE_DIR;
     const obstacle = obstacleOf(this.#setup);
     return {
-      builds: [...(await this.#shelf.folders()).keys()],
+      builds: [...(await this.#folders()).keys()],
       hasIdentity: existsSync(join(stateDir, 'node.json')),
       ...(obstacle !== undefined && { obstacle }),
       room: { programs: roomIn(this.#shelf.versions), state: roomIn(stateDir) },
@@ -72,7 +74,10 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view'> {
   }
 
   async unpack(archive: string): Promise<string> {
-    return this.#shelf.add(await filesIn(Buffer.from(archive, 'base64'), 'this'));
+    // After a restart, nothing tells any more where the old version was unpacked.
+    const unpacked = unpackedAt(this.#setup?.program ?? '');
+    if (unpacked !== undefined) await this.#shelf.add(filesOf(unpacked), runtimeOf(unpacked));
+    return this.#shelf.add(await filesIn(Buffer.from(archive, 'base64'), 'this'), this.#place.runtime);
   }
 
   async switchTo({ from, to, mayGoBack, unlockKey }: Switch): Promise<string> {
@@ -111,15 +116,19 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view'> {
 
   async #restart(folder: string, unlockKey: string): Promise<void> {
     const { io, socket } = this.#place;
-    const swarmd = [process.execPath, ...DAEMON_FLAGS, join(folder, PROGRAMS.swarmd)] as const;
+    const swarmd = [nodeOf(folder), ...DAEMON_FLAGS, join(folder, PROGRAMS.swarmd)] as const;
     await restartDaemon({ ...io, swarmd }, socket, { last: this.#setup?.launch });
     if (unlockKey === '') return;
     // If this fails, the command finds the manager locked.
-    await io.runHelper(process.execPath, ['--', join(folder, PROGRAMS.swarm), '--host', socket, 'unlock'], unlockKey);
+    await io.runHelper(nodeOf(folder), ['--', join(folder, PROGRAMS.swarm), '--host', socket, 'unlock'], unlockKey);
+  }
+
+  #folders(): Promise<Map<string, string>> {
+    return this.#shelf.folders(unpackedAt(this.#setup?.program ?? ''));
   }
 
   async #folderOf(build: string): Promise<string> {
-    const folder = (await this.#shelf.folders()).get(build);
+    const folder = (await this.#folders()).get(build);
     if (folder === undefined) throw new Error(`the files of ${build} are not in ${this.#shelf.versions}`);
     return folder;
   }
@@ -138,7 +147,7 @@ function setupOf({ io, socket }: Place, note: Note | undefined): Setup | undefin
 
 function obstacleOf(setup: Setup | undefined): string | undefined {
   if (!setup) return 'its swarmd was not started by "swarm init", "swarm join" or "swarm restore"';
-  if (prefixOf(setup.program) !== undefined) return undefined;
+  if ((prefixOf(setup.program) ?? unpackedAt(setup.program)) !== undefined) return undefined;
   return `its swarmd is ${setup.program}, which neither "npm install -g" nor a swarm command has installed`;
 }
 

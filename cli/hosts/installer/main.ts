@@ -27,10 +27,10 @@ const io: Place['io'] = {
   ...(existsSync('/run/systemd/system') && { unitFolder: '/etc/systemd/system' }),
 };
 
-async function serve({ socket, method, argument }: Request): Promise<unknown> {
+async function serve({ socket, runtime, method, argument }: Request): Promise<unknown> {
   if (method === 'status') return status(socket);
   if (method === 'view') return view(socket);
-  const installer = await HostInstaller.open({ io, socket, noteFile: NOTE_FILE });
+  const installer = await HostInstaller.open({ io, socket, runtime, noteFile: NOTE_FILE });
   return installer[method](argument as never);
 }
 

@@ -52,6 +52,8 @@ export interface Installer {
 export interface Request {
   /** The control socket of the host's daemon. */
   socket: string;
+  /** For `unpack`: the Node.js that the version gets, as a file on the host. Undefined: it uses the host's own. */
+  runtime: string | undefined;
   method: keyof Installer;
   argument: unknown;
 }

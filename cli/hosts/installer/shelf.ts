@@ -1,23 +1,49 @@
 /**
  * The versions of swarm-ts on a host, below the prefix of npm:
  *
- *     lib/swarm-ts/BUILD/           a version
+ *     lib/swarm-ts/BUILD/           a version, with its own Node.js if the host has none (runtime/layout.ts)
  *     lib/node_modules/swarm-ts     a link to the installed version, or the folder that npm has installed
  *     bin/swarm, bin/swarmd         links through it
  *
  * The last two lines are as npm has them, so `npm install -g` can replace them at any time.
  */
-import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  linkSync,
+  statSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
 import { ellipsis } from '../../../lib/human.js';
+import { trySystemCall } from '../../../lib/system-errors.js';
 import type { DaemonIo } from '../../system-service.js';
 import type { Files } from '../archive.js';
 import { isBuild, PROGRAMS } from '../release.js';
+import { LAUNCHERS, RUNTIME_FILE } from '../runtime/layout.js';
 
 /** Returns the prefix below which npm or a `Shelf` has put this main file, or undefined if neither has. */
 export const prefixOf = (program: string): string | undefined =>
   /^(.*)\/lib\/(?:node_modules\/swarm-ts|swarm-ts\/[^/]+)\/dist\/bundle\/node\/main\.js$/.exec(program)?.[1];
+
+/** Returns the folder of this main file, if somebody has unpacked the archive of a release there. */
+export function unpackedAt(program: string): string | undefined {
+  const folder = program.slice(0, -`/${PROGRAMS.swarmd}`.length);
+  return program !== '' && prefixOf(program) === undefined && runtimeOf(folder) !== undefined ? folder : undefined;
+}
+
+/** Returns the Node.js in the folder of a version. */
+export const runtimeOf = (folder: string): string | undefined => [join(folder, RUNTIME_FILE)].find(existsSync);
+
+/** Returns the Node.js that runs a version. */
+export const nodeOf = (folder: string): string => runtimeOf(folder) ?? process.execPath;
 
 export class Shelf {
   readonly bin: string;
@@ -32,21 +58,31 @@ export class Shelf {
     this.#run = run;
   }
 
-  /** Returns the folder of each build. */
-  async folders(): Promise<Map<string, string>> {
+  /** Returns the folder of each build. `other`: a version that lies elsewhere. */
+  async folders(other?: string): Promise<Map<string, string>> {
     const folders = new Map(this.#kept().map((build) => [build, join(this.versions, build)]));
-    const ofNpm = isLink(this.#installed) ? undefined : await this.#installedBuild();
-    return ofNpm === undefined || folders.has(ofNpm) ? folders : folders.set(ofNpm, this.#installed);
+    for (const folder of [isLink(this.#installed) ? undefined : this.#installed, other]) {
+      if (folder === undefined) continue;
+      const build = await this.#buildIn(folder);
+      if (build !== undefined && !folders.has(build)) folders.set(build, folder);
+    }
+    return folders;
   }
 
-  /** Adds a version, whole or not at all. Returns its build. Throws PACKAGE_INVALID. */
-  async add(files: Files): Promise<string> {
+  /** Adds a version, whole or not at all. `runtime`: its Node.js. Returns its build. Throws PACKAGE_INVALID. */
+  async add(files: Files, runtime?: string): Promise<string> {
     const draft = join(this.versions, '.draft');
+    const placeOf = (path: string): string => {
+      mkdirSync(dirname(join(draft, path)), { recursive: true });
+      return join(draft, path);
+    };
     remove(draft);
     try {
-      for (const [path, data] of files) {
-        mkdirSync(dirname(join(draft, path)), { recursive: true });
-        writeFileSync(join(draft, path), data, { mode: path.endsWith('/main.js') ? 0o755 : 0o644 });
+      for (const [path, data] of files)
+        writeFileSync(placeOf(path), data, { mode: path.endsWith('/main.js') ? 0o755 : 0o644 });
+      if (runtime !== undefined) {
+        share(runtime, placeOf(RUNTIME_FILE));
+        for (const [path, text] of Object.entries(LAUNCHERS)) writeFileSync(placeOf(path), text, { mode: 0o755 });
       }
       const trial = await this.#try(draft);
       if ('failure' in trial) throw swarmError('PACKAGE_INVALID', { what: 'this', why: trial.failure });
@@ -63,20 +99,22 @@ export class Shelf {
   async install(build: string): Promise<void> {
     for (const path of Object.keys(PROGRAMS).map((name) => join(this.bin, name)))
       if (existsSync(path) && !isLink(path)) throw new Error(`${path} is another program: move it away`);
-    const before = await this.#installedBuild();
+    const before = await this.#buildIn(this.#installed);
     if (!isLink(this.#installed) && before !== undefined && !this.#kept().includes(before))
       this.#place(this.#installed, before);
     if (!isLink(this.#installed)) remove(this.#installed);
     link(this.#installed, join(this.versions, build));
-    for (const [name, main] of Object.entries(PROGRAMS)) link(join(this.bin, name), join(this.#installed, main));
+    const hasRuntime = runtimeOf(this.#installed) !== undefined;
+    for (const [name, main] of Object.entries(PROGRAMS))
+      link(join(this.bin, name), join(this.#installed, hasRuntime ? `bin/${name}` : main));
     if (before === build) return;
     for (const other of this.#kept()) if (other !== build && other !== before) remove(join(this.versions, other));
   }
 
-  /** Returns the build that `swarm` is, or undefined if none starts. */
-  async #installedBuild(): Promise<string | undefined> {
-    if (!existsSync(this.#installed)) return undefined;
-    const trial = await this.#try(this.#installed);
+  /** Returns undefined if no version there starts. */
+  async #buildIn(folder: string): Promise<string | undefined> {
+    if (!existsSync(folder)) return undefined;
+    const trial = await this.#try(folder);
     return 'build' in trial ? trial.build : undefined;
   }
 
@@ -92,7 +130,7 @@ export class Shelf {
 
   /** Starts both programs of a package. swarmd loads its native code even for `--version`. */
   async #try(folder: string): Promise<{ build: string } | { failure: string }> {
-    const start = (main: string) => this.#run(process.execPath, ['--', join(folder, main), '--version'], '');
+    const start = (main: string) => this.#run(nodeOf(folder), ['--', join(folder, main), '--version'], '');
     const [swarm, swarmd] = await Promise.all([start(PROGRAMS.swarm), start(PROGRAMS.swarmd)]);
     const build = swarmd.output.trim();
     if (swarm.code === 0 && swarmd.code === 0 && isBuild(build)) return { build };
@@ -105,6 +143,13 @@ export class Shelf {
 
 const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
+
+/** Gives a file a second name, which takes no room. Copies it to another disk, and if another user could change it. */
+function share(file: string, path: string): void {
+  const copy = (): void => copyFileSync(file, path);
+  if (statSync(file).uid === process.getuid?.()) trySystemCall(() => linkSync(file, path), copy);
+  else copy();
+}
 
 /** Creates or replaces a link in one step. */
 function link(path: string, target: string): void {

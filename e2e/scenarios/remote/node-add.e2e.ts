@@ -75,7 +75,7 @@ test('node add: a laptop makes a cluster of hosts that have only Docker and Node
     const addresses = ['ssh://root@h2', `ssh://${GUEST}@h3`];
     const flags = ['--role', 'manager', '--advertise-addr', 'eth0', '--availability', 'pause', '--no-service'];
     const processes = await processesDuring(() => succeeds(add(...flags, ...addresses)));
-    assert.ok(processes.includes('/usr/local/bin/swarm'), 'the joins were seen');
+    assert.ok(processes.includes('/usr/local/bin/../lib/node_modules/swarm-ts/'), 'the joins were seen');
     assert.ok(!processes.includes(await cluster.token('manager')));
     await cluster.agreed(['h1', 'h2', 'h3']);
     const nodes = ['h1', 'h2', 'h3'].map((host) => cluster.node(host));

@@ -1,0 +1,99 @@
+/** The archives in which nodejs.org publishes Node.js. */
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readdirSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import { OLDEST_NODE } from '../../../host/check.js';
+import { messageOf, swarmError, type SwarmError } from '../../../lib/errors.js';
+import { fileError } from '../../../lib/files.js';
+import { limits } from '../../../lib/limits.js';
+import { isOlder } from '../release.js';
+
+export const PLATFORMS = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] as const;
+export type Platform = (typeof PLATFORMS)[number];
+
+export interface NodeArchive {
+  /** The name of its file, such as "node-v24.1.0-linux-x64.tar.gz". */
+  name: string;
+  version: string;
+  platform: Platform;
+  /** The file or URL, for messages. */
+  from: string;
+  /** Returns its file on this machine, after it has checked it. Throws NODEJS_UNUSABLE. */
+  file(): Promise<string>;
+}
+
+/** Checksums in hex, by the names of files. */
+export type Checksums = Readonly<Record<string, string>>;
+
+export const sha256 = (data: Uint8Array): string => createHash('sha256').update(data).digest('hex');
+
+export const unusable = (from: string, why: string, cause?: unknown): SwarmError =>
+  swarmError('NODEJS_UNUSABLE', { from, why }, { cause });
+
+/** Returns undefined for other files, and for platforms that we do not know. */
+export function parseName(name: string): Pick<NodeArchive, 'name' | 'version' | 'platform'> | undefined {
+  const [, version, rest] = /^node-v(\d+\.\d+\.\d+)-(.+)\.tar\.[gx]z$/.exec(name) ?? [];
+  const platform = PLATFORMS.find((each) => each === rest);
+  return version === undefined || platform === undefined ? undefined : { name, version, platform };
+}
+
+export const isNewEnough = (version: string): boolean => !isOlder(version, OLDEST_NODE.join('.'));
+
+/** Returns the newest archive for a platform. Throws NODEJS_UNUSABLE if that is too old. */
+export function newestFor(platform: Platform, archives: readonly NodeArchive[]): NodeArchive | undefined {
+  const newest = archives
+    .filter((archive) => archive.platform === platform)
+    .reduce<NodeArchive | undefined>(
+      (best, next) => (!best || isOlder(best.version, next.version) ? next : best),
+      undefined,
+    );
+  if (!newest || isNewEnough(newest.version)) return newest;
+  throw unusable(newest.from, `it is too old, and ${OLDEST_NODE.join('.')} is needed`);
+}
+
+/** Returns the archive at a path, or those in a folder. One that is `pinned` must match. Throws FILE_UNREADABLE, NODEJS_UNUSABLE. */
+export function archivesAt(path: string, pinned: Checksums): NodeArchive[] {
+  const archives = filesAt(path).flatMap((from): NodeArchive[] => {
+    const named = parseName(basename(from));
+    if (!named) return [];
+    const file = async (): Promise<string> => {
+      const expected = pinned[named.name];
+      if (expected !== undefined) check(from, await readFile(from), expected);
+      return from;
+    };
+    return [{ ...named, from, file }];
+  });
+  if (archives.length > 0) return archives;
+  throw unusable(path, 'an archive must have the name that nodejs.org gives it, such as node-v24.1.0-linux-x64.tar.gz');
+}
+
+function filesAt(path: string): string[] {
+  try {
+    return statSync(path).isDirectory() ? readdirSync(path).map((name) => join(path, name)) : [path];
+  } catch (error) {
+    throw fileError('FILE_UNREADABLE', path, error);
+  }
+}
+
+/** Throws NODEJS_UNUSABLE. */
+export function check(from: string, data: Uint8Array, expected: string): void {
+  const found = sha256(data);
+  if (found !== expected) throw unusable(from, `its SHA-256 is ${found}, but must be ${expected}`);
+}
+
+/** Returns a file below the archive's top folder. The system's tar also reads xz. Throws NODEJS_UNUSABLE. */
+export async function readFrom(archive: NodeArchive, path: 'bin/node' | 'LICENSE'): Promise<Buffer> {
+  const args = ['-xOf', await archive.file(), `node-v${archive.version}-${archive.platform}/${path}`];
+  try {
+    return (await promisify(execFile)('tar', args, { encoding: 'buffer', maxBuffer: limits.nodejs_bytes_max })).stdout;
+  } catch (error) {
+    const said =
+      messageOf(error)
+        .replace(/^Command failed.*\n\s*/, '')
+        .split('\n')[0] ?? '';
+    throw unusable(archive.from, `it does not unpack (${said})`, error);
+  }
+}

@@ -1,0 +1,91 @@
+/** The step before the installer, in sh: finds a Node.js on a host, or sends one. */
+import { swarmError } from '../../../lib/errors.js';
+import { FACTS_SCRIPT, parseFacts, platformOf, replaces, usesOwn, type Facts, type Found } from './choice.js';
+import type { Offer, Supply } from './supply.js';
+
+/** Not in /run or /var, where hosts may forbid programs. The folders of versions get hard links to it. */
+const SENT = '/usr/local/lib/swarm-ts/.sent/bin/node';
+
+/**
+ * `$1`: the place, `$2`: the checksum, `$3`: the version. A connection that breaks looks like the end of the input, so
+ * the file gets its name only when it is whole and has run. No lock, which a silent connection would hold for hours.
+ */
+const RECEIVE = `umask 022 && mkdir -p "\${1%/*}" && cd "\${1%/*}" && rm -f draft.* || exit
+fail() { rm -f draft.$$; echo "$1" >&2; exit 1; }
+gzip -dc >draft.$$ && [ "$(sha256sum <draft.$$)" = "$2  -" ] || fail "Node.js has not arrived whole. Run this command again"
+chmod 755 draft.$$ && said=$(./draft.$$ --version 2>&1) && [ "$said" = "v$3" ] || fail "Node.js $3 does not run here: $said"
+sync draft.$$; mv draft.$$ "$1"`;
+
+/** Runs a script as root, and returns its output. Throws if it fails. */
+export type Run = (script: string, input: string | Uint8Array, args: readonly string[]) => Promise<string>;
+
+type Choice = { kind: 'own' } | { kind: 'keep'; ours: Found } | { kind: 'send'; offer: Offer };
+
+/** All methods throw NO_RUNTIME, and the errors of `Supply` and `run`. */
+export class HostRuntime {
+  readonly #host: string;
+  readonly #run: Run;
+  readonly #supply: Supply;
+  readonly #sent: string;
+  #facts: Facts | undefined;
+
+  constructor(host: string, run: Run, supply: Supply, sent = SENT) {
+    this.#host = host;
+    this.#run = run;
+    this.#supply = supply;
+    this.#sent = sent;
+  }
+
+  /** Returns the Node.js that the host would get, in words, once this machine has it. Changes nothing on the host. */
+  async needed(): Promise<string | undefined> {
+    const choice = await this.#choose();
+    if (choice.kind !== 'send') return undefined;
+    await choice.offer.load();
+    return `Node.js ${choice.offer.version} (from ${choice.offer.from})`;
+  }
+
+  /** Returns the Node.js for the folder of a new version, as a file on the host. Undefined: it uses the host's own. */
+  async forNewVersion(): Promise<string | undefined> {
+    const choice = await this.#choose();
+    if (choice.kind === 'own') return undefined;
+    return choice.kind === 'keep' ? choice.ours.path : this.#send(choice.offer);
+  }
+
+  /** Prefers one that has worked on this host, because the installer must be able to take a new one back. */
+  async forInstaller(): Promise<string> {
+    const { ours, own, sent } = await this.#look();
+    return (ours ?? own ?? sent)?.path ?? (await this.forNewVersion()) ?? 'node';
+  }
+
+  /** Call it when another version has been installed. */
+  forget(): void {
+    this.#facts = undefined;
+  }
+
+  async #look(): Promise<Facts> {
+    return (this.#facts ??= parseFacts(await this.#run(FACTS_SCRIPT, '', [this.#sent])));
+  }
+
+  async #choose(): Promise<Choice> {
+    const facts = await this.#look();
+    if (usesOwn(facts)) return { kind: 'own' };
+    const { ours } = facts;
+    const platform = platformOf(facts);
+    const offer = typeof platform === 'string' ? await this.#supply.offerFor(platform) : undefined;
+    if (offer && (!ours || replaces(offer, ours))) return { kind: 'send', offer };
+    if (ours) return { kind: 'keep', ours };
+    const why =
+      typeof platform === 'string'
+        ? `this command has none for ${platform}. Download node-v24.*-${platform}.tar.gz from https://nodejs.org/dist/latest-v24.x/, and name that file in $SWARM_NODEJS`
+        : platform.why;
+    throw swarmError('NO_RUNTIME', { host: this.#host, why });
+  }
+
+  async #send(offer: Offer): Promise<string> {
+    if ((await this.#look()).sent?.version === offer.version) return this.#sent;
+    const { gzipped, sha256 } = await offer.load();
+    await this.#run(RECEIVE, gzipped, [this.#sent, sha256, offer.version]);
+    this.forget();
+    return this.#sent;
+  }
+}
