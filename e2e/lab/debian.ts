@@ -130,7 +130,7 @@ async function fetch(
 }
 
 /** Returns the site from which this machine gets its own packages. */
-async function machineSource(): Promise<string> {
+export async function machineSource(): Promise<string> {
   const query = ['indextargets', '--format', '$(SITE) $(RELEASE)', 'Created-By: Packages', 'Component: main'];
   const { stdout } = await run(['apt-get', ...query]).catch(() => ({ stdout: '' }));
   const sources = stdout.split('\n').map((line) => line.split(' '));

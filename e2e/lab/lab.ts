@@ -118,11 +118,16 @@ export class Lab {
 
   /** Switches a host on: its namespaces, its network card and its engine. Its disk has kept its content. */
   async boot(host: string): Promise<void> {
+    await this.powerOn(host);
+    await this.startEngine(host);
+  }
+
+  /** Like `boot`, without the engine. */
+  async powerOn(host: string): Promise<void> {
     const state = this.#host(host);
     state.init = await hosts.startInit(this.name, host);
     saveInit(this.name, host, state.init);
     await hosts.plugIn(this.#switch(), this.#on(host));
-    await hosts.startEngine(this.#on(host));
   }
 
   /** Switches a host off like a power failure: all of its processes end at once, but its disk stays. */

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs inside a lab host. Boots this machine's Debian there, with systemd as the first process.
-# Usage: machine-start.sh DISK HIDDEN...
-# DISK is a folder for everything that is written. All other files are read from this machine. The folders HIDDEN are
-# empty or missing. The pid of the first process, in the host's pid namespace, is written to /run/lab/first.pid.
+# Runs inside a lab host. Boots a Debian there, with systemd as the first process.
+# Usage: machine-start.sh SYSTEM SERVICE DISK HIDDEN...
+# DISK is a folder for everything that is written. All other files are read from SYSTEM, such as /. The folders HIDDEN
+# are empty or missing. The pid of the first process, in the host's pid namespace, is written to /run/lab/first.pid.
 set -euo pipefail
-disk=$1
-shift
+system=$1 service=$2 disk=$3
+shift 3
 root=/run/machine
 first_boot=$([ -e "$disk" ] || echo yes)
 mkdir -p "$disk"/{files,work,docker,containerd} "$root"
@@ -14,9 +14,9 @@ mkdir -p "$disk"/{files,work,docker,containerd} "$root"
 # shellcheck disable=SC2016  # the inner shell expands these
 exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   set -euo pipefail
-  disk=$1 root=$2 first_boot=$3
-  shift 3
-  mount -t overlay -o "lowerdir=/,upperdir=$disk/files,workdir=$disk/work" overlay "$root"
+  system=$1 service=$2 disk=$3 root=$4 first_boot=$5
+  shift 5
+  mount -t overlay -o "lowerdir=$system,upperdir=$disk/files,workdir=$disk/work" overlay "$root"
   for folder in docker containerd; do # engines cannot store images on an overlay
     mkdir -p "$root/var/lib/$folder"
     mount --bind "$disk/$folder" "$root/var/lib/$folder"
@@ -24,6 +24,8 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   mount -t tmpfs -o mode=755 tmpfs "$root/run"
   mount -t tmpfs tmpfs "$root/tmp"
   mount -t proc proc "$root/proc"
+  cat /proc/sys/kernel/random/uuid >"$root/run/boot_id"
+  mount --bind "$root/run/boot_id" "$root/proc/sys/kernel/random/boot_id"
   mount -t sysfs -o ro sysfs "$root/sys" # systemd must not set up hardware of this machine
   mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
   mount -t tmpfs -o mode=755 tmpfs "$root/dev"
@@ -34,11 +36,13 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   mkdir "$root"/dev/{pts,shm}
   mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
   ln -s pts/ptmx "$root/dev/ptmx"
-  # Enables only the engine among the services of this machine, and none that configures the kernel.
+  # Enables only SERVICE. What configures the kernel must not start, even if a new package asks for it.
   if [ -n "$first_boot" ]; then
     rm -f "$root/etc/hostname" # systemd then keeps the name of the host
     rm -f "$root"/etc/systemd/system/*.wants/*
-    ln -s /lib/systemd/system/docker.service "$root/etc/systemd/system/multi-user.target.wants/"
+    ln -s "/lib/systemd/system/$service.service" "$root/etc/systemd/system/multi-user.target.wants/"
+    for unit in sysctl binfmt modules-load; do ln -sf /dev/null "$root/etc/systemd/system/systemd-$unit.service"; done
+    [ "$system" = / ] || cp /etc/hosts /etc/resolv.conf "$root/etc/"
   fi
   for target in sysinit multi-user graphical timers; do
     [ ! -d "$root/lib/systemd/system/$target.target.wants" ] || mount -t tmpfs tmpfs "$root/lib/systemd/system/$target.target.wants"
@@ -54,4 +58,4 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   pivot_root . run/outside
   umount --lazy /run/outside
   exec env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=console
-' machine-start "$disk" "$root" "$first_boot" "$@"
+' machine-start "$system" "$service" "$disk" "$root" "$first_boot" "$@"

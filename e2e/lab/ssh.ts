@@ -63,8 +63,8 @@ export class LabSsh {
       'PidFile none',
       `SetEnv "PATH=${path}"`,
     ];
-    this.#write(host, 'host', this.#key('host'), 0o600);
-    this.#write(host, 'user.pub', this.#key('user.pub'));
+    this.#write(host, 'host', this.key('host'), 0o600);
+    this.#write(host, 'user.pub', this.key('user.pub'));
     this.#write(host, 'sshd_config', settings.join('\n'));
     await this.#setUpUsers(host);
     await this.#lab.must(host, ['tee', `${SSH_HOME}/.bashrc`], { input: profile });
@@ -79,14 +79,18 @@ export class LabSsh {
    * the environment for its commands, which keeps them out of the machine's home.
    */
   async client(host: string, known = this.#lab.hosts.map(({ name }) => name)): Promise<Record<string, string>> {
-    const lines = known.map((name) => `${name},${this.#lab.address(name)} ${this.#key('host.pub')}`);
-    this.#write(host, 'id_ed25519', this.#key('user'), 0o600);
+    const lines = known.map((name) => `${name},${this.#lab.address(name)} ${this.key('host.pub')}`);
+    this.#write(host, 'id_ed25519', this.key('user'), 0o600);
     this.#write(host, 'known_hosts', lines.join(''));
     this.#write(host, '../bin/ssh', `#!/bin/sh\nexec ${this.#program('bin/ssh').map(shellWord).join(' ')} "$@"`, 0o755);
     await this.#setUpUsers(host);
     await this.#lab.must(host, ['cp', '-p', `${OWN}/id_ed25519`, `${OWN}/known_hosts`, `${SSH_HOME}/.ssh`]);
     // Without a terminal or a program to ask with, ssh refuses an unknown host key.
     return { HOME: SSH_HOME, XDG_CONFIG_HOME: `${SSH_HOME}/.config`, SSH_AUTH_SOCK: '', SSH_ASKPASS_REQUIRE: 'never' };
+  }
+
+  key(name: `${'user' | 'host'}${'' | '.pub'}`): string {
+    return readFileSync(join(this.#keys, name), 'utf8');
   }
 
   /** Replaces the machine's users within the host, because OpenSSH takes the home from there, and not from $HOME. */
@@ -104,9 +108,6 @@ export class LabSsh {
 
   #program(path: string): string[] {
     return ['env', `LD_LIBRARY_PATH=${libraryFolders(this.#root).join(':')}`, join(this.#root, 'usr', path)];
-  }
-  #key(name: string): string {
-    return readFileSync(join(this.#keys, name), 'utf8');
   }
   #write(host: string, name: string, text: string, mode = 0o644): void {
     const folder = join(hostDir(this.#lab.name, host), 'ssh');
