@@ -77,6 +77,8 @@ export interface AgentOptions {
   apiAt?: string | undefined;
   /** See NodeDescription.page. */
   pageAt?: string | undefined;
+  /** See NodeDescription.boot_id. */
+  bootId?: string;
   /** See NodeDescription.listeners. */
   listeners?: readonly OwnListener[];
   /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
@@ -151,7 +153,7 @@ export class Agent {
    * background.
    */
   async start(): Promise<void> {
-    const { nodeId, engine, clock, random, log, stateDir, transport, managers } = this.#options;
+    const { nodeId, engine, clock, random, log, stateDir, transport, managers, bootId } = this.#options;
     const { allowed, apiAt = '', pageAt = '', listeners = [], commands, databases, disk, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
     const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
@@ -295,7 +297,7 @@ export class Agent {
       const { wireguardKey, problems } = networks;
       const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
       sessions.describe(
-        describeNode(info(), { ...own, shortcomings: shortcomings?.known ?? [], proxy: proxy?.status }),
+        describeNode(info(), { ...own, bootId, shortcomings: shortcomings?.known ?? [], proxy: proxy?.status }),
       );
     };
     const onInfo = (told: EngineInfo): void => {

@@ -29,6 +29,8 @@ export interface OwnFacts {
   apiAt: string;
   /** See NodeDescription.page. */
   pageAt: string;
+  /** See NodeDescription.boot_id. */
+  bootId?: string | undefined;
   listeners?: readonly OwnListener[] | undefined;
   proxy?: ProxyStatus | undefined;
 }
@@ -64,6 +66,7 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     encryption_problem: cut(encryption, limits.status_text_bytes_max),
     docker_api: own.apiAt,
     page: own.pageAt,
+    boot_id: own.bootId ?? '',
     listeners: [...(own.listeners ?? [])],
     proxy: own.proxy ?? null,
   });

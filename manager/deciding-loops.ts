@@ -8,6 +8,7 @@ import { Orchestrator, type OrchestratorOptions } from './orchestrator/orchestra
 import { Evictor } from './orchestrator/evictor.js';
 import { TaskReaper } from './orchestrator/task-reaper.js';
 import { RebalanceOnJoin } from './rebalance/on-join.js';
+import { RebootLoop } from './reboots/reboot-loop.js';
 import { RevisionRecorder } from './revisions/recorder.js';
 import { Scheduler } from './scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
@@ -27,6 +28,7 @@ export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): L
   new VolumeTracker(options),
   new Scheduler(options),
   new RebalanceOnJoin(options),
+  new RebootLoop(options),
   new RevisionRecorder(options),
   new Deployer(options),
   new LevelLoop(options),

@@ -1,3 +1,4 @@
+import { rebootText } from '../../model/node/reboot.js';
 import { nodeReason } from '../../model/reasons.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { GenericResource, Node, NodeStatus } from '../../proto/types.js';
@@ -55,6 +56,7 @@ export function renderNodePretty(node: Node): string {
     ...(node.status.message ? [` Message:              	${capital(node.status.message)}`] : []),
     ` Availability:         	${capital(node.spec.availability)}`,
     ...(node.spec.drain_deadline ? [` Drain deadline:		${node.spec.drain_deadline}`] : []),
+    ...(node.reboot ? [` Reboot:		It ${rebootText(node.reboot, node.status.state === 'ready')}`] : []),
     ...(node.status.addr ? [` Address:		${node.status.addr}`] : []),
   ];
   if (manager) {

@@ -30,6 +30,10 @@ export const hosts = {
     '{host} has joined, but is not ready: {why}. "swarm check" on it shows more. Run this command again to keep waiting',
     'DEADLINE_EXCEEDED',
   ),
+  REBOOT_UNDER_WAY: row(
+    'one host reboots at a time, and {node} {how}. To finish that, run "swarm node reboot {ref}"',
+    'FAILED_PRECONDITION',
+  ),
   UPGRADE_REFUSED: row('the upgrade cannot begin. Nothing was changed.{lines}', 'FAILED_PRECONDITION'),
   UPGRADE_STOPPED: row('the upgrade has stopped at {node}: {why}\n{left}', 'ABORTED'),
 };

@@ -22,6 +22,8 @@ export const orchestration = {
    * boot in less. On another node, a job would run twice, and a volume would be empty.
    */
   node_patience_ms: 60_000,
+  /** Milliseconds that a planned reboot may take. For that long, the loss of its node is neither told nor made up for. */
+  reboot_ms_max: 6 * 3_600_000,
   /**
    * Milliseconds without changes after a node has joined, before services are rebalanced. A node that joins and leaves
    * must not move anything.

@@ -12,6 +12,7 @@ import { OUTAGES_LEVEL } from '../../model/features/table.js';
 import { activeSilences } from '../../model/health/muting.js';
 import { lengthOf, outageText, WAS_DOWN } from '../../model/health/outage.js';
 import { timesOf } from '../../model/health/times.js';
+import { leaderlessUntil } from '../../model/node/reboot.js';
 import { makeNotice } from '../../proto/alert-objects.js';
 import type { Downtime } from '../../proto/gen/swarm/v1/Downtime.js';
 import type { Notice } from '../../proto/types.js';
@@ -72,12 +73,13 @@ export class OutageLoop extends KeyedLoop<LoopOptions & { contact: Pick<Contact,
   }
 }
 
-/** An outage that follows one that is not told yet shares its message. */
+/** An outage that follows one that is not told yet shares its message. That of a planned reboot needs none. */
 function recording(view: StoreView, gap: Gap): StoreChange[] {
   const last = view.cluster()?.last_outage;
   if (clusterLevel(view) < OUTAGES_LEVEL || last?.to === rfc3339(gap.to)) return [];
   const isSame = last?.is_told === false && gap.from - parseTime(last.to) < 2 * TELL_AFTER;
-  return storing(view, { from: isSame ? last.from : lastSignOfLife(view, gap), to: rfc3339(gap.to), is_told: false });
+  const is_told = !isSame && gap.to <= (leaderlessUntil(view) ?? 0);
+  return storing(view, { from: isSame ? last.from : lastSignOfLife(view, gap), to: rfc3339(gap.to), is_told });
 }
 
 /** The timeline must not show a change in the outage that was made just after the last note. */

@@ -5,6 +5,7 @@
  * - Watches: volumes; nodes that go, come or are removed.
  * - Writes: that field; the request for an automatic restore, and its end if the node returns.
  * - Never: counts time for which this manager has not led. After a power cut, nodes would seem to be down for hours.
+ *   Nor the time of a planned reboot.
  */
 import type { Millis } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
@@ -80,7 +81,12 @@ export class LossRestorer extends KeyedLoop {
 
   /** Returns for how much longer the node is awaited. */
   #patienceWith(nodeId: string): Millis {
-    const now = this.options.clock.monotonic();
+    const { store, clock } = this.options;
+    if (store.view.nodes.get(nodeId)?.reboot) {
+      this.#goneSince.delete(nodeId);
+      return LOOK_AGAIN;
+    }
+    const now = clock.monotonic();
     const since = this.#goneSince.get(nodeId) ?? now;
     this.#goneSince.set(nodeId, since);
     return since + limits.restore_after_loss_ms - now;

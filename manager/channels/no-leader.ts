@@ -10,6 +10,7 @@ import { capital } from '../../lib/human.js';
 import { OUTAGES_LEVEL } from '../../model/features/table.js';
 import { outageText } from '../../model/health/outage.js';
 import { nodeName } from '../../model/node/name.js';
+import { leaderlessUntil } from '../../model/node/reboot.js';
 import { makeNotice } from '../../proto/alert-objects.js';
 import type { GetOutageResponse } from '../../proto/gen/swarm/v1/GetOutageResponse.js';
 import type { AlertChannel, Notice } from '../../proto/types.js';
@@ -81,7 +82,8 @@ export class NoLeaderAlert {
   async #report(outage: Outage): Promise<void> {
     const { store, group } = this.#options;
     const { signal } = outage.over;
-    if (!(await this.#waits(WAIT_MS, signal))) return;
+    const planned = (leaderlessUntil(store.view) ?? 0) - outage.since;
+    if (!(await this.#waits(Math.max(WAIT_MS, planned), signal))) return;
     const { id: self, membership } = group.status();
     const rank = [...membership.members].sort().indexOf(self);
     const channels = [...store.view.alertChannels.values()].filter(takesMessages);

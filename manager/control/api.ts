@@ -58,7 +58,7 @@ import { prepareRun, endRun, followRun } from './runs.js';
 import { setStopped } from './stop-start.js';
 import { TaskApi } from './tasks.js';
 import { revisionNeeds } from '../revisions/needs.js';
-import { nodeQuestions, updateNode, type LeaderOptions } from './through-leader.js';
+import { nodeQuestions, planReboot, updateNode, type LeaderOptions } from './through-leader.js';
 import { findContainer, findNode, listContainers, whyVolumeClosed } from '../tunnels/containers.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { moveVolume, previewMove } from './volume-moves.js';
@@ -168,6 +168,7 @@ function handlers(options: Options): Handlers {
     getNode: ({ ref }) => nodes.get(ref),
     updateNode: (request, call) => updateNode(nodes, request, options, call),
     removeNode: (request) => nodes.remove(request),
+    planReboot: (request, call) => planReboot(request, options, call),
 
     createService: (request, { author }) => services.create(request, author),
     listServices: (request) => ({ services: services.list(request) }),

@@ -2,6 +2,8 @@ import type { Call } from '../../model/cluster-api.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { FindListenersRequest } from '../../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../../proto/gen/swarm/v1/FindListenersResponse.js';
+import type { PlanRebootRequest } from '../../proto/gen/swarm/v1/PlanRebootRequest.js';
+import type { PlanRebootResponse } from '../../proto/gen/swarm/v1/PlanRebootResponse.js';
 import type { UpdateNodeRequest } from '../../proto/gen/swarm/v1/UpdateNodeRequest.js';
 import type { VerifyNetworksResponse } from '../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import { storedNode } from '../../proto/objects.js';
@@ -9,6 +11,7 @@ import type { Caller } from '../../proto/rpc/caller.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { Node } from '../../proto/types.js';
 import { notLeader } from '../not-leader.js';
+import { servePlanReboot, type RebootOptions } from '../reboots/requests.js';
 import type { LeaderLink } from './leader-link.js';
 
 /** Requests to all nodes. Only the leader can make them, since it knows where their sessions are. */
@@ -39,6 +42,17 @@ export async function updateNode(
   const addr = request.drain_time === undefined || caller.kind === 'node' ? undefined : leaderAddr();
   if (addr === undefined) return nodes.update(request);
   return storedNode(await leaderLink.call(addr, (leader) => unary(leader, 'UpdateNode', request, { author })));
+}
+
+/** The leader computes when a reboot is given up, for the same reason. */
+export function planReboot(
+  request: PlanRebootRequest,
+  options: RebootOptions & Pick<LeaderOptions, 'leaderAddr' | 'leaderLink'>,
+  { caller, author = '' }: Pick<Call, 'caller' | 'author'>,
+): Promise<PlanRebootResponse> {
+  const addr = request.action !== 'begin' || caller.kind === 'node' ? undefined : options.leaderAddr();
+  if (addr === undefined) return servePlanReboot(options, request);
+  return options.leaderLink.call(addr, (leader) => unary(leader, 'PlanReboot', request, { author }));
 }
 
 /** The nodes have a few seconds to answer, all at the same time. */

@@ -105,7 +105,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       if (this.#concerns(event)) this.mark(event.object.service_id);
     },
     node: (event) => {
-      if (event.action !== 'update' || movesTasks(event.old, event.object)) this.#markNode(event.object);
+      const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
+      if (isNews || movesTasks(event.old, event.object)) this.#markNode(event.object);
     },
     volume: ({ object }) => this.#markUsers(object.name),
     cluster: (event) => {

@@ -48,7 +48,7 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
       else if (cause.deadline !== Infinity) plan.wake(cause.deadline);
       if (isReplacedAnyway && hasNoPlace) giveUpMove(plan, task, cause); // the update itself waits for room
       if (cause.deadline <= now || isReplacedAnyway || movesWithVolume(task, view)) continue;
-    } else if (isOutdated || !isOpen(cause.to, own, view)) {
+    } else if (isOutdated || (cause.to !== '' && !isOpen(cause.to, own, view))) {
       plan.stay(task);
       continue;
     }
@@ -120,7 +120,9 @@ export function isLeaving(task: Task, service: Service, view: StoreView): boolea
 
 type Cause =
   /** `deadline`: when the task stops at the latest. Infinity: there is no such time. */
-  { kind: 'drained'; deadline: Millis } | { kind: 'asked'; to: string };
+  | { kind: 'drained'; deadline: Millis }
+  /** `to`: "" if the scheduler chooses. */
+  | { kind: 'asked'; to: string };
 
 function causeOf(task: Task, service: Service, view: StoreView): Cause | undefined {
   if (!movesInTurn(task, service)) return undefined;
@@ -179,7 +181,7 @@ function isOpen(nodeId: string, service: Service, view: StoreView): boolean {
  * that both write. Two tasks never write to the true copy of a volume at once. An old task that is not ready does not
  * wait for a successor that may never be ready either.
  */
-function isStartFirst(service: Service, old: Task, view: StoreView): boolean {
+export function isStartFirst(service: Service, old: Task, view: StoreView): boolean {
   const { spec } = service;
   if (sharesCopy(old, service, view) || runsUnready(old)) return false;
   if (spec.update_config) return spec.update_config.order === 'start_first';

@@ -110,9 +110,10 @@ export function awaitsNodeUntil(task: Task, service: Service, view: StoreView, n
 /**
  * Returns until when a node that is down is expected back. Undefined: it is not down, or has been down for too long.
  */
-export function returnsUntil({ status }: Node, now: Millis): Millis | undefined {
+export function returnsUntil({ status, reboot }: Node, now: Millis): Millis | undefined {
   if (status.state !== 'down' || status.down_since === '') return undefined;
-  const until = waitsUntil(parseTime(status.down_since), limits.node_patience_ms, now);
+  const usual = waitsUntil(parseTime(status.down_since), limits.node_patience_ms, now);
+  const until = reboot ? Math.max(usual, parseTime(reboot.until)) : usual;
   return until > now ? until : undefined;
 }
 

@@ -28,8 +28,12 @@ export async function rebalance(options: Options, request: RebalanceRequest): Pr
 }
 
 /** Returns the moves that it has written. It leaves out tasks that have begun to stop or to move since the plan. */
-export async function askToMove({ store, clock }: Options, moves: readonly TaskMove[]): Promise<TaskMove[]> {
-  const overtaken = new Set<TaskMove>();
+export async function askToMove<Move extends Pick<TaskMove, 'task_id' | 'to_node_id'>>(
+  { store, clock }: Options,
+  moves: readonly Move[],
+  reason = 'rebalance',
+): Promise<Move[]> {
+  const overtaken = new Set<Move>();
   await commitBatches(store, moves, (view, batch) =>
     batch.flatMap((move): StoreChange[] => {
       const task = view.tasks.get(move.task_id);
@@ -37,7 +41,7 @@ export async function askToMove({ store, clock }: Options, moves: readonly TaskM
         overtaken.add(move);
         return [];
       }
-      const relocation = { reason: 'rebalance', requested_at: rfc3339(clock.now()), node_id: move.to_node_id };
+      const relocation = { reason, requested_at: rfc3339(clock.now()), node_id: move.to_node_id };
       return [{ action: 'update', kind: 'task', object: { ...task, relocation } }];
     }),
   );

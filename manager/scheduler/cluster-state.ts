@@ -21,7 +21,7 @@ function isPlaceable(task: Task): boolean {
  */
 function groupKey(task: Task, networks: Networks): string {
   const has = [...volumeNamesOf(task), ...task.networks.map(({ network_id }) => network_id)];
-  const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${has.join()}`;
+  const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${task.replaces && 'moves'} ${has.join()}`;
   return task.spec_version.index === 0 ? `${key} ${new Demands(task, networks).key} ${preferencesOf(task)}` : key;
 }
 

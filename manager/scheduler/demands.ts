@@ -1,6 +1,6 @@
 import { knownFeatures } from '../../model/features/features.js';
 import type { Task } from '../../proto/types.js';
-import { available } from './filters/available.js';
+import { available, staying } from './filters/available.js';
 import { constraints } from './filters/constraints.js';
 import { featureLevel } from './filters/features.js';
 import type { Demand, Filter, Networks } from './filters/filter.js';
@@ -19,6 +19,7 @@ import type { NodeInfo } from './node-info.js';
  */
 const filters: readonly Filter[] = [
   available,
+  staying,
   resources,
   plugins,
   optIns,

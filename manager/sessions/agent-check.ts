@@ -117,6 +117,7 @@ const description = fields<NodeDescription>({
   tunnels: anything,
   wireguard_key: orEmpty(wireguardKey),
   swarm_version: word,
+  boot_id: word,
   feature_level: anything,
   network_problem: sentence,
   encryption_problem: sentence,

@@ -19,6 +19,7 @@ export const CLUSTER_CALLS = {
   getNode: 'view',
   updateNode: 'admin',
   removeNode: 'admin',
+  planReboot: 'admin',
 
   createService: 'deploy',
   listServices: 'view',

@@ -69,6 +69,7 @@ export const FEATURES: readonly Feature[] = [
     level: 9,
     marks: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
   },
+  { name: 'swarm node reboot', level: 10, marks: ['Node.reboot', 'PlanRebootRequest.time'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

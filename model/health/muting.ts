@@ -5,6 +5,7 @@ import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import type { Service, Silence } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
+import { rebootingNode } from '../node/reboot.js';
 import type { Traced } from './causes.js';
 import { alertSettingsOf } from './labels.js';
 import type { Facts, Problem } from './problem.js';
@@ -26,13 +27,21 @@ export function checkSilence(duration: Nanos, comment: string): void {
 export const silencedText = ({ scope, name }: Pick<Silence, 'scope' | 'name'>): string =>
   scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
-/** A silence also covers all that its subject hurts. */
+/** A silence also covers all that its subject hurts. So does a planned reboot. */
 export function isSilenced(problem: Traced, silences: readonly Silence[], facts: Facts): boolean {
   // A node that is lost together with another one is not hurt by it.
   const chain = problem.subject.kind === 'node' ? [problem] : [problem, ...problem.behind];
+  if (chain.some((link) => comesWithReboot(link, facts))) return true;
   return silences.some(
     ({ scope, name }) => scope === 'cluster' || chain.some(({ subject }) => labelsOf(subject, facts)[scope] === name),
   );
+}
+
+/** Whether a planned reboot explains the problem: the node is away, or it is back and its services start. */
+function comesWithReboot({ subject: { kind, id }, rule: { topic } }: Problem, { view }: Facts): boolean {
+  if (kind === 'node') return ['lost', 'proxy'].includes(topic) && Boolean(view.nodes.get(id)?.reboot);
+  if (kind !== 'service' || !['tasks', 'requests'].includes(topic)) return false;
+  return rebootingNode(view)?.reboot?.services[id] !== undefined;
 }
 
 /** Returns the services whose labels count for a problem. */

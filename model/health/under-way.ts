@@ -6,6 +6,7 @@ import type { Node, Volume } from '../../proto/types.js';
 import { leftOn } from '../convergence/drain.js';
 import { waitsFor } from '../convergence/observed.js';
 import { nodeName } from '../node/name.js';
+import { rebootText } from '../node/reboot.js';
 import { nodeReason } from '../reasons.js';
 import { isUnderWay } from '../revision/stack-history.js';
 import { isOnTrial } from '../service/canary.js';
@@ -43,6 +44,7 @@ function ofNode(node: Node, { view }: Facts): string | undefined {
   const { spec, status } = node;
   const name = nodeName(node);
   if (status.has_left) return `node ${name} has left. Use "swarm node rm ${name}" to remove it`;
+  if (node.reboot) return `node ${name} ${rebootText(node.reboot, status.state === 'ready')}`;
   if (nodeReason(status) === 'restarting') return `the daemon of node ${name} restarts`;
   if (spec.availability !== 'drain') return undefined;
   if (status.state === 'down') return `node ${name} is drained, and down`;

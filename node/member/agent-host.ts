@@ -14,6 +14,7 @@ import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
 import type { Meter } from '../../agent/usage/meter.js';
 import { EngineClient } from '../../engine/client.js';
+import { bootId } from '../../host/boot-id.js';
 import { diskSpace } from '../../lib/disk.js';
 import { limits } from '../../lib/limits.js';
 import { newId } from '../../lib/id.js';
@@ -75,6 +76,7 @@ export class AgentHost implements Part, AgentOwner {
       apiAt: options.apiAt && formatAddr(options.apiAt),
       pageAt: options.pageAt && formatAddr(options.pageAt),
       listeners: [...listenersAt({ '--listen-addr': parseAddr(file.state.listenAddr) }), ...(options.listeners ?? [])],
+      bootId: bootId(),
       allowed: options.allowed,
       commands: options.commands,
       shortcomings: options.shortcomings,

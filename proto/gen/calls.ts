@@ -8,6 +8,7 @@ export interface ControlCalls {
   GetNode: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Node.js").Node; answerName: "Node"; isStream: false };
   UpdateNode: { request: import("./swarm/v1/UpdateNodeRequest.js").UpdateNodeRequest; answer: import("./swarm/v1/Node.js").Node; answerName: "Node"; isStream: false };
   RemoveNode: { request: import("./swarm/v1/RemoveNodeRequest.js").RemoveNodeRequest; answer: import("./swarm/v1/RemoveNodeResponse.js").RemoveNodeResponse; answerName: "RemoveNodeResponse"; isStream: false };
+  PlanReboot: { request: import("./swarm/v1/PlanRebootRequest.js").PlanRebootRequest; answer: import("./swarm/v1/PlanRebootResponse.js").PlanRebootResponse; answerName: "PlanRebootResponse"; isStream: false };
   CreateService: { request: import("./swarm/v1/CreateServiceRequest.js").CreateServiceRequest; answer: import("./swarm/v1/Service.js").Service; answerName: "Service"; isStream: false };
   ListServices: { request: import("./swarm/v1/ListRequest.js").ListRequest; answer: import("./swarm/v1/ListServicesResponse.js").ListServicesResponse; answerName: "ListServicesResponse"; isStream: false };
   GetService: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Service.js").Service; answerName: "Service"; isStream: false };

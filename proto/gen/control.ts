@@ -200,6 +200,8 @@ import type { OutagesClient as _swarm_v1_OutagesClient, OutagesDefinition as _sw
 import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from './swarm/v1/OwnListener.js';
 import type { PlacementInput as _swarm_v1_PlacementInput, Placement as _swarm_v1_Placement } from './swarm/v1/Placement.js';
 import type { PlacementPreferenceInput as _swarm_v1_PlacementPreferenceInput, PlacementPreference as _swarm_v1_PlacementPreference } from './swarm/v1/PlacementPreference.js';
+import type { PlanRebootRequestInput as _swarm_v1_PlanRebootRequestInput, PlanRebootRequest as _swarm_v1_PlanRebootRequest } from './swarm/v1/PlanRebootRequest.js';
+import type { PlanRebootResponseInput as _swarm_v1_PlanRebootResponseInput, PlanRebootResponse as _swarm_v1_PlanRebootResponse } from './swarm/v1/PlanRebootResponse.js';
 import type { PlatformInput as _swarm_v1_PlatformInput, Platform as _swarm_v1_Platform } from './swarm/v1/Platform.js';
 import type { PluginDescriptionInput as _swarm_v1_PluginDescriptionInput, PluginDescription as _swarm_v1_PluginDescription } from './swarm/v1/PluginDescription.js';
 import type { PortConfigInput as _swarm_v1_PortConfigInput, PortConfig as _swarm_v1_PortConfig } from './swarm/v1/PortConfig.js';
@@ -226,6 +228,7 @@ import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from './swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from './swarm/v1/RebalanceResponse.js';
+import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from './swarm/v1/Relocation.js';
 import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from './swarm/v1/RemoveAlertChannelResponse.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from './swarm/v1/RemoveBackupTargetResponse.js';
@@ -560,6 +563,8 @@ export interface ProtoGrpcType {
       OwnListener: MessageTypeDefinition<_swarm_v1_OwnListenerInput, _swarm_v1_OwnListener>
       Placement: MessageTypeDefinition<_swarm_v1_PlacementInput, _swarm_v1_Placement>
       PlacementPreference: MessageTypeDefinition<_swarm_v1_PlacementPreferenceInput, _swarm_v1_PlacementPreference>
+      PlanRebootRequest: MessageTypeDefinition<_swarm_v1_PlanRebootRequestInput, _swarm_v1_PlanRebootRequest>
+      PlanRebootResponse: MessageTypeDefinition<_swarm_v1_PlanRebootResponseInput, _swarm_v1_PlanRebootResponse>
       Platform: MessageTypeDefinition<_swarm_v1_PlatformInput, _swarm_v1_Platform>
       PluginDescription: MessageTypeDefinition<_swarm_v1_PluginDescriptionInput, _swarm_v1_PluginDescription>
       PortConfig: MessageTypeDefinition<_swarm_v1_PortConfigInput, _swarm_v1_PortConfig>
@@ -587,6 +592,7 @@ export interface ProtoGrpcType {
       Rebalance: EnumTypeDefinition
       RebalanceRequest: MessageTypeDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceRequest>
       RebalanceResponse: MessageTypeDefinition<_swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceResponse>
+      Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
       Relocation: MessageTypeDefinition<_swarm_v1_RelocationInput, _swarm_v1_Relocation>
       RemoveAlertChannelResponse: MessageTypeDefinition<_swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_RemoveAlertChannelResponse>
       RemoveBackupTargetResponse: MessageTypeDefinition<_swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_RemoveBackupTargetResponse>

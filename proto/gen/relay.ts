@@ -121,6 +121,7 @@ import type { PublishedPortInput as _swarm_v1_PublishedPortInput, PublishedPort 
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
+import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
 import type { RelayClient as _swarm_v1_RelayClient, RelayDefinition as _swarm_v1_RelayDefinition } from './swarm/v1/Relay.js';
 import type { RelayBatchInput as _swarm_v1_RelayBatchInput, RelayBatch as _swarm_v1_RelayBatch } from './swarm/v1/RelayBatch.js';
 import type { RelayBeatInput as _swarm_v1_RelayBeatInput, RelayBeat as _swarm_v1_RelayBeat } from './swarm/v1/RelayBeat.js';
@@ -320,6 +321,7 @@ export interface ProtoGrpcType {
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
       ReadyCheck: MessageTypeDefinition<_swarm_v1_ReadyCheckInput, _swarm_v1_ReadyCheck>
       Rebalance: EnumTypeDefinition
+      Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
       Relay: SubtypeConstructor<typeof grpc.Client, _swarm_v1_RelayClient> & { service: _swarm_v1_RelayDefinition }
       RelayBatch: MessageTypeDefinition<_swarm_v1_RelayBatchInput, _swarm_v1_RelayBatch>
       RelayBeat: MessageTypeDefinition<_swarm_v1_RelayBeatInput, _swarm_v1_RelayBeat>

@@ -994,6 +994,48 @@ export const schema: object = {
          "rule": "repeated",
          "type": "NodeImage",
          "id": 13
+        },
+        "reboot": {
+         "type": "Reboot",
+         "id": 14
+        }
+       }
+      },
+      "Reboot": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "waits_for": {
+         "type": "string",
+         "id": 2
+        },
+        "until": {
+         "type": "string",
+         "id": 3
+        },
+        "boot_id": {
+         "type": "string",
+         "id": 4
+        },
+        "services": {
+         "keyType": "string",
+         "type": "uint32",
+         "id": 5
+        },
+        "had_proxy": {
+         "type": "bool",
+         "id": 6
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "preparing": 0,
+          "prepared": 1,
+          "booted": 2
+         }
         }
        }
       },
@@ -1123,6 +1165,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "OwnListener",
          "id": 21
+        },
+        "boot_id": {
+         "type": "string",
+         "id": 22
         }
        },
        "reserved": [
@@ -6130,6 +6176,10 @@ export const schema: object = {
          "requestType": "RemoveNodeRequest",
          "responseType": "RemoveNodeResponse"
         },
+        "PlanReboot": {
+         "requestType": "PlanRebootRequest",
+         "responseType": "PlanRebootResponse"
+        },
         "CreateService": {
          "requestType": "CreateServiceRequest",
          "responseType": "Service"
@@ -6658,6 +6708,40 @@ export const schema: object = {
       },
       "RemoveNodeResponse": {
        "fields": {}
+      },
+      "PlanRebootRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "action": {
+         "type": "Action",
+         "id": 2
+        },
+        "time": {
+         "type": "int64",
+         "id": 3
+        }
+       },
+       "nested": {
+        "Action": {
+         "values": {
+          "preview": 0,
+          "begin": 1,
+          "cancel": 2
+         }
+        }
+       }
+      },
+      "PlanRebootResponse": {
+       "fields": {
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
       },
       "CreateServiceRequest": {
        "fields": {

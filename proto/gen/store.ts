@@ -108,6 +108,7 @@ import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _sw
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
+import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from './swarm/v1/Relocation.js';
 import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from './swarm/v1/RemoveAlertChannelResponse.js';
 import type { ReplicatedJobInput as _swarm_v1_ReplicatedJobInput, ReplicatedJob as _swarm_v1_ReplicatedJob } from './swarm/v1/ReplicatedJob.js';
@@ -287,6 +288,7 @@ export interface ProtoGrpcType {
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
       ReadyCheck: MessageTypeDefinition<_swarm_v1_ReadyCheckInput, _swarm_v1_ReadyCheck>
       Rebalance: EnumTypeDefinition
+      Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
       Relocation: MessageTypeDefinition<_swarm_v1_RelocationInput, _swarm_v1_Relocation>
       RemoveAlertChannelResponse: MessageTypeDefinition<_swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_RemoveAlertChannelResponse>
       ReplicatedJob: MessageTypeDefinition<_swarm_v1_ReplicatedJobInput, _swarm_v1_ReplicatedJob>

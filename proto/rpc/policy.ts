@@ -50,6 +50,7 @@ const table: Record<string, Record<string, Row>> = {
     GetNode: reads(READERS),
     UpdateNode: updates(USERS),
     RemoveNode: removes(USERS),
+    PlanReboot: acts(USERS),
     CreateService: creates(USERS),
     ListServices: reads(READERS),
     StreamServices: reads(READERS),

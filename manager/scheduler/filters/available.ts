@@ -1,3 +1,4 @@
+import { isLeaving } from '../../../model/node/reboot.js';
 import type { NodeInfo } from '../node-info.js';
 import { nodes, type Demand, type Filter } from './filter.js';
 
@@ -17,3 +18,14 @@ const demand: Demand = {
 
 /** The node responds, and takes new tasks. */
 export const available: Filter = () => demand;
+
+const stays: Demand = {
+  key: '',
+  isOfNode: true,
+  fits: ({ node }) => !isLeaving(node),
+  refusals: () => ['the node is about to reboot'],
+  explain: (count) => `${nodes(count)} about to reboot`,
+};
+
+/** A task does not move to a node that is about to reboot. Other tasks may need that node, as for their data. */
+export const staying: Filter = ({ replaces }) => (replaces === '' ? undefined : stays);

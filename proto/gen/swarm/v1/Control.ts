@@ -74,6 +74,8 @@ import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVo
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
 import type { NodeInput as _swarm_v1_NodeInput, Node as _swarm_v1_Node } from '../../swarm/v1/Node.js';
 import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from '../../swarm/v1/NoteVolumeCopyResponse.js';
+import type { PlanRebootRequestInput as _swarm_v1_PlanRebootRequestInput, PlanRebootRequest as _swarm_v1_PlanRebootRequest } from '../../swarm/v1/PlanRebootRequest.js';
+import type { PlanRebootResponseInput as _swarm_v1_PlanRebootResponseInput, PlanRebootResponse as _swarm_v1_PlanRebootResponse } from '../../swarm/v1/PlanRebootResponse.js';
 import type { PrepareRunRequestInput as _swarm_v1_PrepareRunRequestInput, PrepareRunRequest as _swarm_v1_PrepareRunRequest } from '../../swarm/v1/PrepareRunRequest.js';
 import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, PrepareRunResponse as _swarm_v1_PrepareRunResponse } from '../../swarm/v1/PrepareRunResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from '../../swarm/v1/PreviewRequest.js';
@@ -591,6 +593,15 @@ export interface ControlClient extends grpc.Client {
   noteVolumeCopy(argument: _swarm_v1_VolumeOnNodeInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_NoteVolumeCopyResponse>): grpc.ClientUnaryCall;
   noteVolumeCopy(argument: _swarm_v1_VolumeOnNodeInput, callback: grpc.requestCallback<_swarm_v1_NoteVolumeCopyResponse>): grpc.ClientUnaryCall;
   
+  PlanReboot(argument: _swarm_v1_PlanRebootRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  PlanReboot(argument: _swarm_v1_PlanRebootRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  PlanReboot(argument: _swarm_v1_PlanRebootRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  PlanReboot(argument: _swarm_v1_PlanRebootRequestInput, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  planReboot(argument: _swarm_v1_PlanRebootRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  planReboot(argument: _swarm_v1_PlanRebootRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  planReboot(argument: _swarm_v1_PlanRebootRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  planReboot(argument: _swarm_v1_PlanRebootRequestInput, callback: grpc.requestCallback<_swarm_v1_PlanRebootResponse>): grpc.ClientUnaryCall;
+  
   PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
   PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
   PrepareRun(argument: _swarm_v1_PrepareRunRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PrepareRunResponse>): grpc.ClientUnaryCall;
@@ -1007,6 +1018,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   NoteVolumeCopy: grpc.handleUnaryCall<_swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponseInput>;
   
+  PlanReboot: grpc.handleUnaryCall<_swarm_v1_PlanRebootRequest, _swarm_v1_PlanRebootResponseInput>;
+  
   PrepareRun: grpc.handleUnaryCall<_swarm_v1_PrepareRunRequest, _swarm_v1_PrepareRunResponseInput>;
   
   Preview: grpc.handleUnaryCall<_swarm_v1_PreviewRequest, _swarm_v1_PreviewResponseInput>;
@@ -1139,6 +1152,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   MeasureVolumes: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_MeasureVolumesResponseInput, _swarm_v1_GetRequest, _swarm_v1_MeasureVolumesResponse>
   MoveVolume: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_Volume>
   NoteVolumeCopy: MethodDefinition<_swarm_v1_VolumeOnNodeInput, _swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponse>
+  PlanReboot: MethodDefinition<_swarm_v1_PlanRebootRequestInput, _swarm_v1_PlanRebootResponseInput, _swarm_v1_PlanRebootRequest, _swarm_v1_PlanRebootResponse>
   PrepareRun: MethodDefinition<_swarm_v1_PrepareRunRequestInput, _swarm_v1_PrepareRunResponseInput, _swarm_v1_PrepareRunRequest, _swarm_v1_PrepareRunResponse>
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
   PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>

@@ -9,6 +9,7 @@ import type { NodeCertificateInput as _swarm_v1_NodeCertificateInput, NodeCertif
 import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, NetworkAttachment as _swarm_v1_NetworkAttachment } from '../../swarm/v1/NetworkAttachment.js';
 import type { AttachedContainerInput as _swarm_v1_AttachedContainerInput, AttachedContainer as _swarm_v1_AttachedContainer } from '../../swarm/v1/AttachedContainer.js';
 import type { NodeImageInput as _swarm_v1_NodeImageInput, NodeImage as _swarm_v1_NodeImage } from '../../swarm/v1/NodeImage.js';
+import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from '../../swarm/v1/Reboot.js';
 
 export interface NodeInput {
   'id'?: (string);
@@ -24,6 +25,7 @@ export interface NodeInput {
   'attached'?: (_swarm_v1_AttachedContainerInput)[];
   'spec_version'?: (_swarm_v1_VersionInput | null);
   'images'?: (_swarm_v1_NodeImageInput)[];
+  'reboot'?: (_swarm_v1_RebootInput | null);
 }
 
 export interface Node {
@@ -40,4 +42,5 @@ export interface Node {
   'attached': (_swarm_v1_AttachedContainer)[];
   'spec_version': (_swarm_v1_Version | null);
   'images': (_swarm_v1_NodeImage)[];
+  'reboot': (_swarm_v1_Reboot | null);
 }

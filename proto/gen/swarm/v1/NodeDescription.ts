@@ -29,6 +29,7 @@ export interface NodeDescriptionInput {
   'page'?: (string);
   'proxy'?: (_swarm_v1_ProxyStatusInput | null);
   'listeners'?: (_swarm_v1_OwnListenerInput)[];
+  'boot_id'?: (string);
 }
 
 export interface NodeDescription {
@@ -52,4 +53,5 @@ export interface NodeDescription {
   'page': (string);
   'proxy': (_swarm_v1_ProxyStatus | null);
   'listeners': (_swarm_v1_OwnListener)[];
+  'boot_id': (string);
 }

@@ -1,0 +1,19 @@
+import { readFileSync } from 'node:fs';
+
+/**
+ * Returns a word that differs after each boot of this Linux host. The kernel's id is not enough: a system container
+ * boots without its kernel. So the start time of the first process is added.
+ */
+export function bootId(): string {
+  const kernel = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+  return `${kernel}/${startOfInit()}`;
+}
+
+function startOfInit(): string {
+  try {
+    const stat = readFileSync('/proc/1/stat', 'utf8');
+    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
+  } catch {
+    return ''; // /proc may hide the processes of other users
+  }
+}

@@ -1,0 +1,32 @@
+/** What a planned reboot (`Node.reboot`) means for others. manager/reboots leads it through its states. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
+import type { Node } from '../../proto/types.js';
+
+interface Nodes {
+  nodes: { values(): Iterable<Node> };
+}
+
+/** Whether the host is about to reboot, or has not returned from that. */
+export const isLeaving = ({ reboot }: Node): boolean => reboot !== null && reboot.state !== 'booted';
+
+/** There is at most one. */
+export function rebootingNode({ nodes }: Nodes): Node | undefined {
+  for (const node of nodes.values()) if (node.reboot) return node;
+  return undefined;
+}
+
+/** Returns until when a planned reboot explains that there is no leader: one or two managers can spare none. */
+export function leaderlessUntil({ nodes }: Nodes): Millis | undefined {
+  const managers = [...nodes.values()].filter(({ manager_status }) => manager_status);
+  const reboot = managers.length <= 2 ? managers.find(isLeaving)?.reboot : undefined;
+  return reboot ? parseTime(reboot.until) : undefined;
+}
+
+/** Returns what the node does, such as "reboots, and is awaited until 12:00:00 UTC". */
+export function rebootText({ state, waits_for, until }: Reboot, isUp: boolean): string {
+  const end = `until ${until.slice(11, 19)} UTC`;
+  if (!isUp) return `reboots, and is awaited ${end}`;
+  if (state === 'prepared') return `is kept free for a reboot ${end}`;
+  return `${state === 'booted' ? 'has rebooted' : 'is being prepared for a reboot'} (${waits_for})`;
+}

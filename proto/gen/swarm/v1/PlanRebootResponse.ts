@@ -1,0 +1,10 @@
+// Original file: proto/control.proto
+
+
+export interface PlanRebootResponseInput {
+  'warnings'?: (string)[];
+}
+
+export interface PlanRebootResponse {
+  'warnings': (string)[];
+}
