@@ -4,6 +4,7 @@ import { imagesFolder, type EngineStorage } from '../engine/images/folder.js';
 import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { setKeyCommand } from '../lib/wireguard.js';
+import { isOurRuntime } from './runtime-file.js';
 
 export interface Finding {
   /** What was checked, such as "engine". */
@@ -90,7 +91,9 @@ export const OLDEST_NODE = [20, 19] as const;
 export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Finding {
   const subject = 'node.js';
   const found = `Node.js ${version}`;
-  const fix = `install Node.js ${ADVISED_NODES} for the whole system, from https://nodejs.org/en/download, then install swarm-ts again`;
+  const fix = isOurRuntime(path)
+    ? `name an archive of Node.js ${ADVISED_NODES} in $SWARM_NODEJS when you upgrade swarm-ts`
+    : `install Node.js ${ADVISED_NODES} for the whole system, then install swarm-ts again`;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const [oldest, least] = OLDEST_NODE;
   if (major < oldest || (major === oldest && minor < least))

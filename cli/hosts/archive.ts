@@ -41,9 +41,12 @@ async function readEntries(archive: Uint8Array): Promise<Files> {
   return files;
 }
 
-export async function archiveOf(files: Files): Promise<Buffer> {
+export const modeOf = (path: string): number => (/(^|\/)(main\.js|bin\/\w+)$/.test(path) ? 0o755 : 0o644);
+
+export async function archiveOf(files: Files, top = 'package'): Promise<Buffer> {
   const entries = pack();
-  for (const [path, data] of files) entries.entry({ name: `package/${path}`, mtime: new Date(0) }, data);
+  for (const [path, data] of files)
+    entries.entry({ name: `${top}/${path}`, mode: modeOf(path), mtime: new Date(0) }, data);
   entries.finalize();
   return gzipSync(await buffer(entries));
 }

@@ -1,4 +1,5 @@
 /** A host on which a command installs swarm-ts. */
+import { RUNTIME_FILE } from '../../host/runtime-file.js';
 import { swarmError } from '../../lib/errors.js';
 import { DEFAULT_HOST, socketPath } from '../connect.js';
 import { DEFAULT_STATE_DIR } from '../daemon.js';
@@ -7,7 +8,6 @@ import type { Answer, Installer, Request } from './installer/requests.js';
 import { FACTS_SCRIPT, lacksOf } from './needs.js';
 import type { Kit } from './packages.js';
 import { PROGRAMS } from './release.js';
-import { RUNTIME_FILE } from './runtime/layout.js';
 import { HostRuntime } from './runtime/on-host.js';
 import { asRoot, type Shell } from './shell.js';
 

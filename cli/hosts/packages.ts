@@ -6,6 +6,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import { archiveOf, filesIn, filesOf, PACKAGE_BYTES_MAX, type Files } from './archive.js';
 import { INSTALLER_FILE, isBuild, RELEASE_FILE, type Release } from './release.js';
+import { PLATFORMS } from './runtime/archives.js';
 import { Supply } from './runtime/supply.js';
 
 export interface Package {
@@ -25,6 +26,8 @@ const RELEASE = v.pipe(
 
 /** Throws FILE_UNREADABLE, PACKAGE_INVALID. */
 export async function readPackage(io: Io, file: string): Promise<Package> {
+  if (PLATFORMS.some((platform) => file.endsWith(`-${platform}.tar.gz`)))
+    throw swarmError('PACKAGE_INVALID', { what: file, why: 'unpack it, and run its bin/swarm without a file' });
   const archive = io.readBytes(file, PACKAGE_BYTES_MAX);
   return described(archive, await filesIn(archive, file));
 }

@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { isOurRuntime } from '../../host/runtime-file.js';
 import { swarmError } from '../../lib/errors.js';
 import type { Env } from '../author.js';
 import type { RunOptions, ScriptResult } from '../remote/ssh.js';
-import { RUNTIME_FILE } from './runtime/layout.js';
 
 /** Runs scripts for sh, as `SshHost` does. */
 export interface Shell {
@@ -16,8 +16,7 @@ export interface Shell {
 /** The shell of this host. Its scripts have a session of their own, so that Ctrl-C ends none halfway. */
 export const ownShell = (env: Env): Shell => ({
   run: async (script, { args = [], input = '' } = {}) => {
-    // The Node.js that came with this command is not the host's own.
-    const node = process.execPath.endsWith(`/${RUNTIME_FILE}`) ? [] : [dirname(process.execPath)];
+    const node = isOurRuntime(process.execPath) ? [] : [dirname(process.execPath)];
     const PATH = [...node, env['PATH'] ?? '/usr/bin:/bin'].join(':');
     const child = spawn('/bin/sh', ['-c', script, 'sh', ...args], { env: { ...env, PATH }, detached: true });
     child.stdin.on('error', () => undefined).end(input); // a script may end without reading; its exit code counts

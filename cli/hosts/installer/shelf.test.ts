@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -15,6 +16,7 @@ import test, { type TestContext } from 'node:test';
 import type { DaemonIo } from '../../system-service.js';
 import { archiveOf, filesIn, filesOf, type Files } from '../archive.js';
 import { PROGRAMS } from '../release.js';
+import { fakeNode } from '../testing/fake-nodejs.js';
 import { prefixOf, Shelf } from './shelf.js';
 
 /** Each program of these packages consists of what it prints. */
@@ -84,4 +86,23 @@ test('an archive is refused if it is cut off, is another package, or leads out o
   );
   await assert.rejects(filesIn(await archiveOf(new Map([...files].slice(0, 1))), ''), /it lacks dist\/bundle\/cli/);
   await assert.rejects(filesIn(await archiveOf(new Map([...files, ['../x', Buffer.alloc(1)]])), ''), /leads out/);
+});
+
+test('each version keeps the Node.js that it came with, and its programs start with that', async (t) => {
+  const { prefix, shelf } = setUp(t);
+  const sent = join(prefix, 'sent');
+  const add = (build: string, node: string): Promise<string> => {
+    rmSync(sent, { force: true });
+    writeFileSync(sent, fakeNode(node), { mode: 0o755 });
+    return shelf.add(packageOf(build), sent);
+  };
+  const nodes = (): string => ['swarm', 'swarmd'].map((name) => execFileSync(join(shelf.bin, name))).join('');
+  await shelf.install(await add('0.1.0', '22.0.0'));
+  await add('0.2.0', '24.0.0');
+  assert.equal(nodes(), 'v22.0.0\nv22.0.0\n');
+  await shelf.install('0.2.0');
+  assert.equal(nodes(), 'v24.0.0\nv24.0.0\n');
+  await shelf.install('0.1.0');
+  assert.equal(nodes(), 'v22.0.0\nv22.0.0\n');
+  assert.deepEqual(filesOf(join(shelf.versions, '0.1.0')), packageOf('0.1.0'), 'other hosts get only the package');
 });

@@ -21,13 +21,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { RUNTIME_FILE } from '../../../host/runtime-file.js';
 import { swarmError } from '../../../lib/errors.js';
 import { ellipsis } from '../../../lib/human.js';
 import { trySystemCall } from '../../../lib/system-errors.js';
 import type { DaemonIo } from '../../system-service.js';
-import type { Files } from '../archive.js';
+import { modeOf, type Files } from '../archive.js';
 import { isBuild, PROGRAMS } from '../release.js';
-import { LAUNCHERS, RUNTIME_FILE } from '../runtime/layout.js';
+import { LAUNCHERS } from '../runtime/layout.js';
 
 /** Returns the prefix below which npm or a `Shelf` has put this main file, or undefined if neither has. */
 export const prefixOf = (program: string): string | undefined =>
@@ -78,11 +79,11 @@ export class Shelf {
     };
     remove(draft);
     try {
-      for (const [path, data] of files)
-        writeFileSync(placeOf(path), data, { mode: path.endsWith('/main.js') ? 0o755 : 0o644 });
+      for (const [path, data] of files) writeFileSync(placeOf(path), data, { mode: modeOf(path) });
       if (runtime !== undefined) {
         share(runtime, placeOf(RUNTIME_FILE));
-        for (const [path, text] of Object.entries(LAUNCHERS)) writeFileSync(placeOf(path), text, { mode: 0o755 });
+        for (const [path, text] of Object.entries(LAUNCHERS))
+          writeFileSync(placeOf(path), text, { mode: modeOf(path) });
       }
       const trial = await this.#try(draft);
       if ('failure' in trial) throw swarmError('PACKAGE_INVALID', { what: 'this', why: trial.failure });

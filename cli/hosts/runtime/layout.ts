@@ -5,10 +5,8 @@
  *     bin/swarm, bin/swarmd      scripts that start the programs with it
  */
 import { DAEMON_FLAGS } from '../../../host/daemon-flags.js';
+import { RUNTIME_FILE } from '../../../host/runtime-file.js';
 import { PROGRAMS } from '../release.js';
-
-/** SELinux lets systemd start the programs of a folder that is named bin. */
-export const RUNTIME_FILE = 'runtime/bin/node';
 
 const launcher = (main: string, flags: readonly string[]): string => `#!/bin/sh
 self=$(readlink -f "$0") || exit

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { SimClock } from '../../../lib/clock.js';
+import { fakeNode, folderFor, listOf, publish, serveMirror } from '../testing/fake-nodejs.js';
+import type { Platform } from './archives.js';
+import { NEWEST_LIST } from './mirror.js';
+import { Supply, type Sources } from './supply.js';
+
+const [X64, ARM] = [await publish('24.1.0', 'linux-x64'), await publish('24.1.0', 'linux-arm64', Buffer.from('arm'))];
+const PINS = { [X64.name]: X64.sum, [ARM.name]: ARM.sum };
+
+async function setUp(t: TestContext) {
+  const home = folderFor(t);
+  const files = new Map<string, Buffer | string | undefined>([X64, ARM].map(({ path, data }) => [path, data]));
+  const mirror = await serveMirror(t, files);
+  const clock = new SimClock();
+  const supply = (sources: Partial<Sources>, SWARM_NODEJS = ''): Supply =>
+    new Supply(
+      { clock, cwd: home, env: { HOME: home, SWARM_NODEJS }, err: () => undefined },
+      { pinned: {}, origin: mirror.url, own: undefined, ...sources },
+    );
+  return { ...mirror, home, files, clock, supply };
+}
+
+async function programOf(supply: Supply, platform: Platform): Promise<string | undefined> {
+  const offer = await supply.offerFor(platform);
+  return offer && gunzipSync((await offer.load()).gzipped).toString();
+}
+
+test('a pinned archive is downloaded once for all hosts and commands, and again if its copy is damaged', async (t) => {
+  const { supply, asked, home } = await setUp(t);
+  const first = supply({ pinned: PINS });
+  const programs = [first, first].map((each) => programOf(each, 'linux-arm64'));
+  assert.deepEqual(await Promise.all(programs), ['arm', 'arm']);
+  assert.equal(await programOf(supply({ pinned: PINS }), 'linux-arm64'), 'arm');
+  assert.deepEqual(asked, [ARM.path]);
+  writeFileSync(join(home, '.cache/swarm/nodejs', ARM.name), X64.data);
+  assert.equal(await programOf(supply({ pinned: PINS }), 'linux-arm64'), 'arm');
+});
+
+test('an archive that differs from its pin is refused from every source, whatever the mirror lists', async (t) => {
+  const { supply, files, url, home } = await setUp(t);
+  const other = await publish('24.1.0', 'linux-x64', Buffer.from('changed'));
+  files.set(X64.path, other.data).set(NEWEST_LIST, listOf([other]));
+  writeFileSync(join(home, X64.name), other.data);
+  for (const named of ['', url, X64.name])
+    await assert.rejects(programOf(supply({ pinned: PINS }, named), 'linux-x64'), new RegExp(`must be ${X64.sum}`));
+  assert.deepEqual(readdirSync(join(home, '.cache/swarm/nodejs')), []);
+});
+
+test('without pins nothing is downloaded, and the own Node.js serves its platform only', async (t) => {
+  const { supply, asked, home } = await setUp(t);
+  const own = { version: '22.2.0', platform: 'linux-x64', path: join(home, 'node') };
+  writeFileSync(own.path, 'own');
+  assert.equal(await programOf(supply({ own }), 'linux-x64'), 'own');
+  assert.equal(await programOf(supply({ own }), 'linux-arm64'), undefined);
+  assert.equal(await programOf(supply({ own: { ...own, version: '24.1.0' }, pinned: PINS }), 'linux-x64'), 'own');
+  assert.deepEqual(asked, []);
+  assert.equal(await programOf(supply({ own, pinned: PINS }), 'linux-x64'), fakeNode('24.1.0').toString());
+});
+
+test('without pins, a mirror that the user names is checked against its own list', async (t) => {
+  const { supply, files, url } = await setUp(t);
+  await assert.rejects(programOf(supply({}, url), 'linux-arm64'), /SHASUMS256.txt: the server answers with status 404/);
+  files.set(NEWEST_LIST, listOf([X64, ARM]).replaceAll('\n', '\r\n')).set(X64.path, X64.data.subarray(0, -9));
+  assert.equal(await programOf(supply({}, ` ${url}/ `), 'linux-arm64'), 'arm');
+  await assert.rejects(programOf(supply({}, url), 'linux-x64'), /its SHA-256 is/);
+});
+
+test('a mirror that is silent, is gone, or has a login in its URL is named as the cause', async (t) => {
+  const { supply, files, url, clock, server } = await setUp(t);
+  files.set(ARM.path, undefined);
+  const silent = assert.rejects(programOf(supply({ pinned: PINS }), 'linux-arm64'), /nothing has arrived for 60 s/);
+  await once(server, 'request');
+  await clock.advance(60_000);
+  await silent;
+  server.close().closeAllConnections();
+  await assert.rejects(programOf(supply({ pinned: PINS }), 'linux-x64'), /linux-x64.tar.gz: .*(ECONN|closed)/);
+  await assert.rejects(programOf(supply({}, url.replace('//', '//ana:secret@')), 'linux-x64'), ({ message }: Error) => {
+    return /has a login/.test(message) && !message.includes('secret');
+  });
+});
+
+test('a folder gives its newest archive for each platform, also one of xz', async (t) => {
+  const { supply, home } = await setUp(t);
+  for (const { name, data } of [X64, await publish('24.10.0', 'linux-x64'), await publish('24.9.0', 'linux-x64')])
+    writeFileSync(join(home, name), data);
+  writeFileSync(join(home, ARM.name.replace(/gz$/, 'xz')), execFileSync('xz', { input: gunzipSync(ARM.data) }));
+  assert.equal((await supply({}, '.').offerFor('linux-x64'))?.version, '24.10.0');
+  assert.equal(await programOf(supply({}, home), 'linux-arm64'), 'arm');
+});
+
+test('a file that is missing, renamed, cut off, too old or for another processor is refused', async (t) => {
+  const { supply, home } = await setUp(t);
+  const old = await publish('18.20.0', 'linux-x64');
+  const refused = async (name: string, data: Buffer, why: RegExp): Promise<void> => {
+    writeFileSync(join(home, name), data);
+    await assert.rejects(programOf(supply({}, name), 'linux-x64'), why);
+  };
+  await assert.rejects(programOf(supply({}, 'nothing'), 'linux-x64'), /nothing.*no such file or folder/);
+  await refused('node.tar.gz', X64.data, /must have the name that nodejs.org gives it/);
+  await refused(X64.name, X64.data.subarray(0, 60), /does not unpack \(\S/);
+  await refused(old.name, old.data, /too old, and 20.19 is needed/);
+  await refused(ARM.name, ARM.data, /has none for linux-x64/);
+});

@@ -1,0 +1,5 @@
+/** The Node.js in the folder of a version. SELinux lets systemd start the programs of a folder that is named bin. */
+export const RUNTIME_FILE = 'runtime/bin/node';
+
+/** Whether this Node.js came with swarm-ts, and is not the host's own. */
+export const isOurRuntime = (path: string): boolean => path.endsWith(`/${RUNTIME_FILE}`);

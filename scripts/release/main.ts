@@ -1,0 +1,33 @@
+/** `npm run release -- [--out FOLDER] [PATH...]`: PATH is an archive of nodejs.org, or a folder with some. */
+import { rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { filesOf } from '../../cli/hosts/archive.js';
+import { archivesAt } from '../../cli/hosts/runtime/archives.js';
+import { Mirror, NODEJS_ORG } from '../../cli/hosts/runtime/mirror.js';
+import { PINNED } from '../../cli/hosts/runtime/pinned.js';
+import { VERSION } from '../../lib/version.js';
+import { ROOT } from '../tidy/project.js';
+import { writeRelease } from './archives.js';
+import { CWD, IO, runScript } from './script.js';
+
+const USUAL_OUT = join(ROOT, 'dist/release');
+
+await runScript(async () => {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { out: { type: 'string' }, mirror: { type: 'string', default: NODEJS_ORG } },
+  });
+  const runtimes =
+    positionals.length > 0
+      ? positionals.flatMap((path) => archivesAt(resolve(CWD, path), PINNED))
+      : new Mirror(values.mirror, IO).archives(PINNED);
+  if (runtimes.length === 0) throw new Error('no Node.js is pinned: run "npm run release:pin", or name its archives');
+  for (const { name } of runtimes)
+    if (!(name in PINNED)) IO.err(`Warning: ${name} is not pinned, and so not checked.\n`);
+
+  if (values.out === undefined) rmSync(USUAL_OUT, { recursive: true, force: true });
+  const out = resolve(CWD, values.out ?? USUAL_OUT);
+  for (const name of await writeRelease(out, { version: VERSION, files: filesOf(ROOT), runtimes }))
+    console.log(join(out, name));
+});
