@@ -48,6 +48,8 @@ const LAST = 1;
 const DISORDER: Millis = SECOND;
 /** The pace of reading is checked after each part of a second. */
 const PACE: Millis = 100;
+/** A follower whose last line is younger than this has caught up. */
+const FRESH: Millis = 50;
 /** Checks between two attempts to read a log that the engine refuses. */
 const REFUSED_CHECKS = 30;
 
@@ -59,6 +61,8 @@ export class Follower {
   readonly #stop = new AbortController();
   #stream = new AbortController();
   #wake: () => void = () => undefined;
+  /** Ends the wait for more lines to gather. */
+  #hurry: () => void = () => undefined;
   #position: Position = {};
   #hasEnded = false;
   /** Whether the removal of the container waits. */
@@ -95,6 +99,7 @@ export class Follower {
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.#hurry();
     this.#wake();
   }
   /** The engine is back, or the container runs. */
@@ -110,7 +115,8 @@ export class Follower {
   /** Reads the last lines of a container that is about to be removed. What takes too long becomes a gap. */
   async finish(): Promise<void> {
     const { clock } = this.#deps;
-    this.#hasEnded = this.#isAwaited = true;
+    this.#isAwaited = true;
+    this.end();
     this.#wake();
     const isDone = await resolvesWithin(clock, limits.log_last_lines_ms, this.done);
     this.stop();
@@ -225,7 +231,10 @@ export class Follower {
     }
   }
 
-  /** Takes its time, so that a flood gets only a share of the processor. */
+  /**
+   * Takes its time. A flood gets only a share of the processor. And an engine sends each fresh line by itself, which
+   * costs several times as much as a line of a batch.
+   */
   async #add(lines: readonly Line[]): Promise<void> {
     const { archive, clock } = this.#deps;
     this.#hasHeard = true;
@@ -234,10 +243,13 @@ export class Follower {
     this.#refusal = undefined;
     this.#position = archive.add(this.#origin, lines, this.#position) ?? {};
     for (const line of lines) this.#pace.weight += weightOf(line);
-    if (this.#pace.weight < (limits.log_read_bytes_per_second * PACE) / SECOND) return;
-    this.#lag = clock.now() - parseTime(last.timestamp);
+    const lag = clock.now() - parseTime(last.timestamp);
+    const isFlood = this.#pace.weight >= (limits.log_read_bytes_per_second * PACE) / SECOND;
+    if (!isFlood && (lag >= FRESH || this.#hasEnded)) return;
+    this.#lag = lag;
     const early = this.#pace.since + PACE - clock.monotonic();
-    if (early > 0) await sleep(clock, early);
+    if (early > 0 && isFlood) await sleep(clock, early);
+    else if (early > 0) await resolvesWithin(clock, early, new Promise<void>((resolve) => (this.#hurry = resolve)));
     this.#pace = { since: clock.monotonic(), weight: 0 };
   }
 

@@ -32,11 +32,11 @@ test('kept logs: crashes between lines of one moment double none and lose none',
   for (let at = 0; at < lines.length; at += 3000) {
     world.print('web', lines.slice(at, at + 1500));
     world.print('web', lines.slice(at + 1500, at + 2900), 'stderr');
-    await world.untilFound(lines[at + 2899] ?? '', 100);
+    await world.untilFound(lines[at + 2899] ?? '');
     world.clock.adjust(Date.UTC(2026, 0, 1) - world.clock.now());
     await world.crash(() => world.print('web', lines.slice(at + 2900, at + 3000)));
   }
-  await world.untilFound(lines.at(-1) ?? '', 100);
+  await world.untilFound(lines.at(-1) ?? '');
   const found = await world.search();
   assert.deepEqual([found.texts, found.gaps], [lines, []]);
 });
@@ -72,8 +72,8 @@ test('kept logs: lines that the engine has dropped while the node was stopped ar
     }
     log.dropped = 2;
   });
-  await world.untilFound('three');
   const gap = { node_id: 'n1', service_name: 'web', cause: 'rotated', since, until: stampAt(world.clock.now()) };
+  await world.untilFound('three');
   const found = await world.search();
   assert.deepEqual([found.texts, found.gaps], [['one', 'three'], [gap]]);
 });
@@ -111,7 +111,7 @@ test('kept logs: a flood loses its own oldest lines, and the folder stays near t
   world.print('quiet', ['older than the flood']);
   await world.remove('quiet');
   world.print('flood', ['first', ...noise(4 * MIB), 'last']);
-  await world.untilFound('last', 100);
+  await world.untilFound('last');
   await world.restart();
   assert.deepEqual(await world.search({ service: 'quiet' }).then(({ texts, gaps }) => [texts, gaps]), [
     ['older than the flood'],
@@ -127,7 +127,7 @@ test('kept logs: a flood loses its own oldest lines, and the folder stays near t
 test('kept logs: lines leave the disk after 14 days', async (t) => {
   const world = await LogWorld.create(t);
   world.print('old', [...noise(MIB), 'old']);
-  await world.untilFound('old', 100);
+  await world.untilFound('old');
   await world.remove('old');
   await world.restart(() => world.clock.adjust(13 * DAY));
   world.print('new', ['new']);
@@ -166,14 +166,14 @@ test('kept logs: a purge leaves nothing on the disk, and is never taken back', a
 test('kept logs: a service that is turned off leaves the disk, and is searched in the engine', async (t) => {
   const world = await LogWorld.create(t);
   world.print('web', [...noise(MIB), 'one']);
-  await world.untilFound('one', 100);
+  await world.untilFound('one');
   world.obey({ unkept_service_ids: ['web'] });
   world.print('web', ['two']);
   assert.deepEqual((await world.search({ pattern: '^(one|two)$' })).texts, ['one', 'two']);
   await world.written();
   assert.ok((await sizeOf(world.dir)) < MIB / 10);
   world.obey({});
-  await world.untilFound('two', 100);
+  await world.untilFound('two');
   await world.remove('web');
   assert.deepEqual((await world.search({ pattern: '^(one|two)$' })).texts, ['one', 'two']);
 });
@@ -184,7 +184,7 @@ test('kept logs: a full disk is a gap, until there is room again', async (t) => 
   world.freeBytes = 0;
   const lines = numbered(0, 5000, 100);
   world.print('web', lines);
-  while ((await world.search()).gaps.length === 0);
+  while ((await world.search()).gaps.length === 0) await world.clock.advance(100);
   assert.deepEqual(causes(await world.search()), ['web disk_full']);
   world.freeBytes = Infinity;
   await world.untilFound(lines.at(-1) ?? '', SECOND);

@@ -74,8 +74,12 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
       throw failed.signal.reason;
     }
   };
+  // To copy a block to the thread costs more than to see here that it has none of the words.
+  const words = wordsOf(text.pattern);
+  const candidates = anyCaseFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {
-    match: (block) => turns.take(() => inTime(clock, limit, (over) => ask(block, over))),
+    match: async (block) =>
+      candidates(block).length === 0 ? [] : turns.take(() => inTime(clock, limit, (over) => ask(block, over))),
     close: () => {
       failed.abort(swarmError('CANCELLED', { why: 'the search has ended' }));
       void thread.terminate();

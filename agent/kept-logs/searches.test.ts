@@ -46,7 +46,7 @@ test('search: a slow pattern is stopped in the middle of a line, and other searc
   const world = await LogWorld.create(t);
   const line = Array.from({ length: 2 ** 20 }, (_, i) => (Math.sin(i * i) > 0 ? 'a' : 'b')).join('');
   world.print('web', [line, 'plain']);
-  await world.untilFound('plain', 100);
+  await world.untilFound('plain');
   const slow = { isOver: false };
   const refused = assert.rejects(world.search({ pattern: '\\b[ab]*a[ab]{999}[ab]{999}[ab]{999}\\d' }), {
     code: 'LOG_PATTERN_SLOW',

@@ -130,7 +130,7 @@ export class LogWorld {
     return { signal: new AbortController().signal, progress: () => undefined, upload: Readable.from([]), download };
   }
   /** Lets `step` pass again and again, until a search finds this whole line. */
-  async untilFound(text: string, step = 0): Promise<void> {
+  async untilFound(text: string, step = 100): Promise<void> {
     while (!(await this.search({ pattern: text.slice(0, 20) })).texts.includes(text)) await this.clock.advance(step);
   }
   /** Resolves when all that the node has read is on its disk. */
