@@ -7,6 +7,7 @@ import { trafficDuring } from '../e2e/lab/traffic.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import { Laptop, SERVICES } from '../e2e/scenarios/remote/laptop.js';
 import { must } from '../lib/assert.js';
+import { TICKS_PER_SECOND, useOf } from './use.js';
 
 /*
  * Measures `swarm stack deploy --build` beside a registry: `npm run bench:deploy -- --size 300 --mbit 30`.
@@ -91,7 +92,19 @@ async function eventsOf(lab: Lab, hosts: string[], event: string, { began, ended
   return lists.flatMap((list) => list.match(/\d+/g) ?? []).map((nanos) => Number(nanos) / 1e9);
 }
 
-async function measure(lab: Lab): Promise<[what: string, value: number, unit: string, aim?: number][]> {
+type Row = [what: string, value: number, unit: string, aim?: number];
+
+function processorTimes(lab: Lab): [of: string, seconds: number][] {
+  const seconds = (hosts: string[], program: 'engine' | 'swarmd'): number =>
+    hosts.reduce((sum, host) => sum + useOf(lab, host, program).ticks, 0) / TICKS_PER_SECOND;
+  return [
+    ["the laptop's engine", seconds([LAPTOP], 'engine')],
+    ['all swarmd', seconds(NODES, 'swarmd')],
+    ["the nodes' engines", seconds(NODES, 'engine')],
+  ];
+}
+
+async function measure(lab: Lab): Promise<Row[]> {
   const laptop = await Laptop.at(lab, LAPTOP);
   await Promise.all([formCluster(lab), laptop.makeBase(fillings())]);
   // Packets as on a real link, so that the bytes include their headers.
@@ -102,8 +115,12 @@ async function measure(lab: Lab): Promise<[what: string, value: number, unit: st
   const builtAt = async (one: Deploy): Promise<number> => Math.min(...(await eventsOf(lab, [LAPTOP], 'tag', one)));
 
   const registry = await byRegistry(lab, laptop);
+  const unused = processorTimes(lab);
   const first = await deploy(lab, laptop);
-  const everywhere = first.timeOf(/ Copied /) - (await builtAt(first));
+  const used = processorTimes(lab).map(([of, seconds], i): Row => {
+    return [`first deploy: processor time of ${of}`, seconds - (unused[i]?.[1] ?? 0), 's'];
+  });
+  const firstBuilt = await builtAt(first);
   await laptop.edit('2');
   const changed = await deploy(lab, laptop);
   const built = await builtAt(changed);
@@ -113,7 +130,9 @@ async function measure(lab: Lab): Promise<[what: string, value: number, unit: st
     ['docker push: sent', registry.bytes / 1e6, 'MB'],
     ['docker push and pulls: until all nodes have it', registry.seconds, 's'],
     ['first deploy: sent', first.bytes / 1e6, 'MB', (1.2 * registry.bytes) / 1e6],
-    ['first deploy: until all nodes have it', everywhere, 's', registry.seconds],
+    ['first deploy: until the manager has it', first.timeOf(/ Sent /) - firstBuilt, 's'],
+    ['first deploy: until all nodes have it', first.timeOf(/ Copied /) - firstBuilt, 's', registry.seconds],
+    ...used,
     ['one changed line: sent', changed.bytes / 1e6, 'MB', 1],
     ['one changed line: until the manager has it', changed.timeOf(/ Sent /) - built, 's'],
     ['one changed line: until all nodes have it', changed.timeOf(/ Copied /) - built, 's'],
@@ -129,7 +148,7 @@ console.log(`${SERVICES.length} services of one image of ${size / 1e6} MB, ${NOD
 for (const [what, value, unit, aim] of rows) {
   const isMissed = aim !== undefined && !(value <= aim);
   const verdict = aim === undefined ? '' : `at most ${aim.toFixed(2)}${isMissed ? ': MISSED' : ''}`;
-  console.log(`${what.padEnd(48)}${value.toFixed(2).padStart(8)} ${unit.padEnd(4)}${verdict}`.trimEnd());
+  console.log(`${what.padEnd(54)}${value.toFixed(2).padStart(8)} ${unit.padEnd(4)}${verdict}`.trimEnd());
   if (isMissed) process.exitCode = 1;
 }
 console.log(`engine: ${usualSoftware().engine}, ${availableParallelism()} cores, load ${loadavg()[1]?.toFixed(1)}`);
