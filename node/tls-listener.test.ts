@@ -76,7 +76,7 @@ async function started(t: test.TestContext, managers: Managers, names = () => ['
   t.after(() => listener.close());
   const ask = (tls: object, asked = {}): Promise<string> =>
     new Promise((resolve, reject) => {
-      const { port } = server?.address() as AddressInfo;
+      const { port } = server!.address() as AddressInfo;
       const call = request({ host: '127.0.0.1', port, agent: false, ...asked, ...tls }, (answer) => {
         text(answer).then((said) => (answer.statusCode === 200 ? resolve(said) : reject(new Error(said))), reject);
       });

@@ -178,7 +178,8 @@ export class Follower {
     if (this.#file?.hasHole()) return this.#take({ follow, tail: LAST, since: '' });
     const latest = latestOf(this.#position);
     // An engine counts a tail from where it believes that the file ends.
-    for (const tail of latest === undefined || this.#mayBeTruncated ? [] : TAILS) {
+    const tails = latest === undefined || this.#mayBeTruncated ? [] : TAILS;
+    for (const tail of tails) {
       const outcome = await this.#take({ follow, tail, since: '' }).catch((error: unknown) => {
         if (hasCode(error, 'ENGINE_REFUSED')) return 'short' as const;
         throw error;

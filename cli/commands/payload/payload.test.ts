@@ -20,7 +20,7 @@ test('secrets from stdin and configs from a file are sent byte for byte; the id 
   assert.equal((await swarm('config create site ./site.conf', file)).out, `${id('site')}\n`);
   const [secret] = fake.sent('CreateSecret') as { spec: { data: Buffer; labels: object; templating: object } }[];
   assert.deepEqual([String(secret?.spec.data), { ...secret?.spec.labels }], ['hunter2\n', { env: 'dev', x: '' }]);
-  assert.equal((secret?.spec.templating as { name: string }).name, 'golang');
+  assert.equal((secret?.spec.templating as { name: string } | undefined)?.name, 'golang');
   const [config] = fake.sent('CreateConfig') as { spec: { data: Buffer; templating: null } }[];
   assert.deepEqual([config?.spec.data, config?.spec.templating], [bytes, null]);
 });

@@ -325,7 +325,7 @@ test('networks: what inspect shows of a service and of its tasks', async () => {
     Spec: { TaskTemplate: object };
     Endpoint: object;
   }[];
-  assert.deepEqual((inspected[0]?.Spec.TaskTemplate as { Networks: object }).Networks, [{ Target: id }]);
+  assert.deepEqual((inspected[0]?.Spec.TaskTemplate as { Networks: object } | undefined)?.Networks, [{ Target: id }]);
   const { PublishMode, PublishedPort } = { PublishMode: 'ingress', PublishedPort: 30001 };
   const shownPort = { Protocol: 'tcp', TargetPort: 80, PublishedPort, PublishMode };
   assert.deepEqual(inspected[0]?.Endpoint, {
