@@ -4,7 +4,8 @@ import { loadImage } from '../e2e/images/load.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { messageOf } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
-import { createBackend } from './routes/site.js';
+import { measureLosses } from './routes/losses.js';
+import { addGuardedRoute, createBackend } from './routes/site.js';
 import { Throughput } from './routes/throughput.js';
 
 /*
@@ -12,11 +13,15 @@ import { Throughput } from './routes/throughput.js';
  *
  * Uses three lab hosts, and certificates of the cluster's own authority. routes/throughput.ts and routes/changes.ts
  * say how they measure. Both run with a few routes, and again with many. Aims are only printed. The machine must be
- * idle.
+ * idle. With `--rules`, it measures instead what rules cost, and how long visitors wait for a lost task or proxy.
  */
 
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '5' }, routes: { type: 'string', default: '1000' } },
+  options: {
+    rounds: { type: 'string', default: '5' },
+    routes: { type: 'string', default: '1000' },
+    rules: { type: 'boolean' },
+  },
 });
 const rounds = Number(values.rounds);
 const ends: (() => unknown)[] = [];
@@ -25,13 +30,21 @@ try {
   await loadImage(cluster.lab, await haproxyImage());
   await createBackend(cluster);
   const throughput = await Throughput.beside(cluster);
-  console.log('With one site');
-  await throughput.measure(rounds);
-  await measureChanges(cluster, 'few', rounds);
+  if (values.rules) {
+    await addGuardedRoute(cluster);
+    console.log('Requests a second');
+    await throughput.measureRules(rounds);
+    console.log('Losses');
+    await measureLosses(cluster);
+  } else {
+    console.log('With one site');
+    await throughput.measure(rounds);
+    await measureChanges(cluster, 'few', rounds);
 
-  await addManyRoutes(cluster, Number(values.routes));
-  await throughput.measure(rounds);
-  await measureChanges(cluster, 'many', rounds);
+    await addManyRoutes(cluster, Number(values.routes));
+    await throughput.measure(rounds);
+    await measureChanges(cluster, 'many', rounds);
+  }
 } catch (error) {
   console.error(messageOf(error));
   process.exitCode = 1;

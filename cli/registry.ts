@@ -260,6 +260,11 @@ const alertVerbs: readonly Verb[] = [
 const routeVerbs: readonly Verb[] = [
   verb('ca', 'Print the root that signs the certificates of private names', () => import('./commands/route/ca.js')),
   verb('ls', 'List routes with their tasks and certificates', () => import('./commands/route/ls.js'), 'list'),
+  verb(
+    'maintenance',
+    'Put sites behind a maintenance page, or take them out again',
+    () => import('./commands/route/maintenance.js'),
+  ),
 ];
 
 const accessVerbs: readonly Verb[] = [
@@ -362,7 +367,7 @@ export const nouns: readonly Noun[] = [
   { name: 'node', says: 'Add, list, drain and remove nodes', verbs: nodeVerbs },
   { name: 'service', says: 'Inspect, scale and change single services', verbs: serviceVerbs },
   { name: 'stack', says: 'Deploy stack files, list their releases, and roll back', verbs: stackVerbs },
-  { name: 'route', says: 'Show the websites that the swarm serves', verbs: routeVerbs },
+  { name: 'route', says: 'Manage the websites that the swarm serves', verbs: routeVerbs },
   { name: 'network', says: 'Manage networks', verbs: networkVerbs },
   { name: 'secret', says: 'Manage secrets', verbs: payloadVerbs('secret') },
   { name: 'config', says: 'Manage configs', verbs: payloadVerbs('config') },

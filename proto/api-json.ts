@@ -69,6 +69,8 @@ const OMITTED_AT_ZERO = new Set([
   'from_label',
   'idle_timeout',
   'log_requests',
+  'strip_path',
+  'retry',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
@@ -85,6 +87,7 @@ const NEVER_SHOWN = new Set([
   'unsurveyed_nodes',
   'last_outage',
   'log_purges',
+  'maintenance',
 ]);
 
 /**

@@ -20,6 +20,8 @@ export const noNetworkChanges = (): NetworkChanges => ({
   remove_targets: [],
   update_certificates: [],
   remove_certificates: [],
+  update_lost: [],
+  remove_lost: [],
 });
 
 /** Joins the parts of a full set. Each record is in only one of them. */
@@ -43,5 +45,7 @@ export function joinedNetworkChanges(parts: readonly NetworkChanges[]): NetworkC
     remove_targets: parts.flatMap((part) => part.remove_targets),
     update_certificates: parts.flatMap((part) => part.update_certificates),
     remove_certificates: parts.flatMap((part) => part.remove_certificates),
+    update_lost: parts.flatMap((part) => part.update_lost),
+    remove_lost: parts.flatMap((part) => part.remove_lost),
   };
 }

@@ -16,7 +16,7 @@ import { plan } from './plan.js';
 import type { ProxyRecords } from './records.js';
 import { settingsFile, type SettingsFile } from './settings-file.js';
 import { setupFiles, type Certificates } from './setup-files.js';
-import type { Setup } from './setup.js';
+import type { Plan, Setup } from './setup.js';
 import type { Worker } from './worker.js';
 import type { Workers } from './workers.js';
 
@@ -27,7 +27,7 @@ interface Wanted {
   /** Of the records. */
   version: number;
   certificates: Certificates;
-  setup: Setup;
+  setup: Plan;
   settings: SettingsFile;
 }
 
@@ -69,7 +69,7 @@ export class Configuration {
     try {
       await serving.follow(setup);
     } finally {
-      await this.#write(serving.setup, certificates);
+      await this.#write(serving.setup, setup, certificates);
     }
     if (!this.#needsReload(serving)) this.#refusal = undefined;
     return changed > 0;
@@ -101,14 +101,14 @@ export class Configuration {
     const { setup, settings } = this.#plan(certificates);
     const before = await this.#folder.read(SETTINGS_FILE);
     this.#written = undefined;
-    await this.#write(setup, certificates);
+    await this.#write(setup, setup, certificates);
     await this.#folder.write([[SETTINGS_FILE, settings.text]]);
     try {
       await start();
       this.#mayTryCertificates = true;
     } catch (error) {
       if (before !== undefined) await this.#folder.write([[SETTINGS_FILE, before]]);
-      if (serving) await this.#write(serving.setup, certificates);
+      if (serving) await this.#write(serving.setup, setup, certificates);
       else this.#mayTryCertificates = false;
       throw error;
     }
@@ -137,9 +137,9 @@ export class Configuration {
     return [this.#wanted?.settings.digest, ...(this.#wanted?.setup.backends.keys() ?? [])].join();
   }
 
-  async #write(setup: Setup, certificates: Certificates): Promise<void> {
+  async #write(setup: Setup, { rules }: Plan, certificates: Certificates): Promise<void> {
     if (this.#written === setup) return;
-    await this.#folder.write(setupFiles(setup, certificates));
+    await this.#folder.write(setupFiles({ ...setup, rules }, certificates));
     await this.#folder.keepCertificates(certificates.values());
     this.#written = setup;
   }

@@ -2,7 +2,7 @@
  * Keeps one container of the proxy serving, with the wanted image.
  *
  * Owns: the containers with OWNER_LABEL. Never: stops one that serves before its successor does, unless no proxy is
- * wanted.
+ * wanted, or it hangs.
  */
 import { sleep, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -83,6 +83,12 @@ export class Containers {
     for (const container of all) await this.#retire(container, limits.route_drain_ms);
     this.#image = '';
     return all.length === 0;
+  }
+
+  /** A successor could not take over the ports of a container that hangs, so that must go first. */
+  async kill(number: number): Promise<void> {
+    const container = (await proxyContainers(this.#host)).find((one) => one.number === number);
+    if (container) await this.#remove(container);
   }
 
   /** Returns the newest container that serves. Removes newer ones, and retires older ones. */

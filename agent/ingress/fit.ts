@@ -1,5 +1,14 @@
 /** What a running worker can serve of a setup, although it cannot get new backends. Pure. */
-import { backendIn, isAnswer, type Scheme, type Servers, type Setup } from './setup.js';
+import {
+  answer,
+  backendIn,
+  backendOf,
+  isAnswer,
+  isPrivateBackend,
+  type Scheme,
+  type Servers,
+  type Setup,
+} from './setup.js';
 
 export const needsBackends = (present: Setup, wanted: Setup): boolean =>
   [...wanted.backends.keys()].some((name) => !present.backends.has(name));
@@ -7,7 +16,7 @@ export const needsBackends = (present: Setup, wanted: Setup): boolean =>
 /**
  * A route that needs a new backend stays as it is. If its backend is no longer wanted, that one gets the servers of the
  * new one. So a route that has moved to another port or service is served until the reload. Routes that have moved
- * apart have no servers until then.
+ * apart have no servers until then, and one that becomes private is closed.
  */
 export function fit(wanted: Setup, present: Setup): Setup {
   const successors = new Map<string, string>();
@@ -15,7 +24,7 @@ export function fit(wanted: Setup, present: Setup): Setup {
     const routes = new Map<string, string>();
     for (const [key, destination] of wanted.routes[scheme]) {
       const isPossible = present.backends.has(backendIn(destination)) || isAnswer(destination);
-      const chosen = isPossible ? destination : present.routes[scheme].get(key);
+      const chosen = isPossible ? destination : meanwhile(present.routes[scheme].get(key), destination);
       if (chosen === undefined) continue;
       routes.set(key, chosen);
       if (isPossible) continue;
@@ -28,6 +37,13 @@ export function fit(wanted: Setup, present: Setup): Setup {
   const serversOf = (name: string) =>
     wanted.backends.get(name) ?? wanted.backends.get(successors.get(name) ?? '') ?? new Map<string, number>();
   return { backends: new Map([...present.backends.keys()].map((name) => [name, serversOf(name)])), routes };
+}
+
+/** The reload may be refused. A private service may keep its former rules that long, but must not be without any. */
+function meanwhile(present: string | undefined, wanted: string): string | undefined {
+  const [had, next] = [backendIn(present ?? ''), backendIn(wanted)];
+  const staysPrivate = isPrivateBackend(had) && backendOf(had).serviceId === backendOf(next).serviceId;
+  return isPrivateBackend(next) && !staysPrivate ? answer('closed') : present;
 }
 
 /** Returns `present` without the servers that are no longer wanted. */

@@ -1,6 +1,6 @@
 /**
  * The node's proxy: creates its parts and runs them in two loops. One talks to HAProxy, and is quick. The other talks to
- * the engine, and may wait for an image for minutes.
+ * the engine, and may wait for an image for minutes. A watchdog has a proxy that hangs replaced.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Backoff } from '../../lib/backoff.js';
@@ -21,12 +21,14 @@ import type { LoadedProxy, ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
 import { Rounds } from './rounds.js';
 import { Steering } from './steering.js';
+import { Watchdog } from './watchdog.js';
 
 const RETRY = { first: 1_000, most: 30_000 };
 /** Firewalls change without an event. */
 const LOOK_EVERY: Millis = 60_000;
 /** The longest delay of a confirmation or a sample by a proxy that is busy or hangs. */
 const PATIENCE: Millis = 3_000;
+const HANGS = `it has not answered for ${limits.proxy_hang_ms / 1000} s, and is being replaced`;
 
 export class Haproxy implements LoadedProxy {
   readonly #host: ProxyHost;
@@ -38,6 +40,9 @@ export class Haproxy implements LoadedProxy {
   readonly #containers: Containers;
   readonly #containerRounds: Rounds;
   readonly #backoff: Backoff;
+  readonly #watchdog: Watchdog;
+  /** The numbers of the containers that hang, while they are being removed. */
+  readonly #hanging = new Set<number>();
   /** Aborted when the containers need another look, which must not wait for an image. */
   #pulling = new AbortController();
   /** What the containers were last asked for. Null: nothing yet. Undefined: no proxy. */
@@ -67,6 +72,13 @@ export class Haproxy implements LoadedProxy {
     this.#containers = new Containers(host, this.#folder, this.#steering, () => this.#lookAtContainers());
     this.#containerRounds = new Rounds(() => this.#keepContainers(), host.clock, signal);
     this.#backoff = new Backoff({ ...RETRY, random: host.random });
+    this.#watchdog = new Watchdog({
+      folder: this.#folder,
+      isExcused: () => this.#steering.isLoading,
+      onHang: (number) => void this.#replace(number),
+      clock: host.clock,
+      signal,
+    });
   }
 
   async follow(): Promise<void> {
@@ -118,9 +130,11 @@ export class Haproxy implements LoadedProxy {
   async #keepContainers(): Promise<Millis | undefined> {
     const { signal: pulling } = (this.#pulling = new AbortController());
     const { proxy } = this.#records;
+    this.#watchdog.watch();
     try {
       if (!proxy) return await this.#removeAll();
       await this.#containers.serve(proxy.image, { pulling, stop: this.#stop.signal });
+      this.#watchdog.watch();
       this.#failure = '';
       this.#backoff.reset();
       this.#tellStatus();
@@ -131,6 +145,23 @@ export class Haproxy implements LoadedProxy {
       return this.#backoff.next();
     } finally {
       this.#tellStatus();
+    }
+  }
+
+  /** It does not wait for the loop of the containers, which may be waiting for this very one. */
+  async #replace(number: number): Promise<void> {
+    const { log } = this.#host;
+    if (this.#hanging.has(number) || this.#stop.signal.aborted) return;
+    this.#hanging.add(number);
+    this.#tellStatus();
+    try {
+      await this.#containers.kill(number);
+      await this.#steering.follow();
+    } catch (error) {
+      log.error({ err: messageOf(error) }, 'cannot remove the proxy that hangs');
+    } finally {
+      this.#hanging.delete(number);
+      this.#lookAtContainers();
     }
   }
 
@@ -167,6 +198,7 @@ export class Haproxy implements LoadedProxy {
   #presentStatus(): ProxyStatus | undefined {
     const { proxy } = this.#records;
     if (!proxy) return undefined;
+    if (this.#hanging.size > 0) return { state: 'failed', problem: HANGS, image: proxy.image };
     const { isServing, problems } = this.#steering;
     const all = [this.#failure, this.#firewall, ...problems, ...this.#records.problems].filter((each) => each !== '');
     return {

@@ -5,10 +5,10 @@ import { changesBetween } from './changes.js';
 import { fit, needsBackends } from './fit.js';
 import { plan } from './plan.js';
 import { setupFiles } from './setup-files.js';
-import type { Setup } from './setup.js';
+import type { Plan, Setup } from './setup.js';
 import { recordsOf, service, target } from './testing/records.js';
 
-const setupOf = (input: NetworkChangesInput, ...certified: string[]): Setup =>
+const setupOf = (input: NetworkChangesInput, ...certified: string[]): Plan =>
   plan(recordsOf(input), new Set(certified));
 const commands = (present: Setup, wanted: Setup): string[] =>
   changesBetween(present, fit(wanted, present), () => false).commands;
@@ -109,4 +109,20 @@ test('proxy plan: a route begins to log by commands, and keeps its backend', () 
     'set map /run/proxy/http.map a.test/ web:80:http:turns||web',
     'set map /run/proxy/http.map b.test/ redirect|https://a.test|web',
   ]);
+});
+
+test('proxy plan: until the reload, a private route keeps its rules or is closed, but is never open', () => {
+  const at = (key: string, rules: string): Plan =>
+    setupOf({ update_routes: [service(key, `a.test:80,tls=none${rules}`)] });
+  const meanwhile = (present: Setup, wanted: Setup) => fit(wanted, present).routes.http.get('a.test/');
+  const [open, limited, office] = [at('web', ''), at('web', ',rate=1/s'), at('web', ',allow=10.0.0.1')];
+  for (const present of [open, limited, setupOf({}), at('other', ',allow=10.0.0.1')])
+    assert.equal(meanwhile(present, office), 'closed');
+  assert.equal(meanwhile(office, at('web', ',allow=10.0.0.2')), office.routes.http.get('a.test/'));
+  assert.equal(meanwhile(open, limited), open.routes.http.get('a.test/'));
+  assert.equal(
+    setupFiles({ ...office, rules: open.rules }, new Map()).get('backends.cfg'),
+    '',
+    'its rules are unknown',
+  );
 });

@@ -1,21 +1,31 @@
 /** From records to the setup that serves them. Pure. */
 import { groupBy } from '../../lib/group-by.js';
+import { maintenancePage } from '../../model/route/maintenance.js';
 import { leadsToTasks } from '../../model/route/ports.js';
+import { isGuarded } from '../../model/route/rules.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { Route } from '../../proto/types.js';
 import type { ProxyRecords } from './records.js';
-import { answer, backendName, logged, serverName, type Servers, type Setup } from './setup.js';
+import { rulesOf } from './rules.js';
+import {
+  answer,
+  backendName,
+  CHALLENGE_PATH,
+  logged,
+  serverName,
+  type Plan,
+  type Rules,
+  type Servers,
+} from './setup.js';
 import { weigh } from './weights.js';
-
-/** RFC 8555, section 8.3. */
-export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 
 type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets'>;
 
 /** `certified`: the hosts for which the proxy has a certificate. */
-export function plan({ proxy, services, targets }: Records, certified: Pick<ReadonlySet<string>, 'has'>): Setup {
+export function plan({ proxy, services, targets }: Records, certified: Pick<ReadonlySet<string>, 'has'>): Plan {
   const backends = new Map<string, Servers>();
+  const rules = new Map<string, Rules>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsOf = groupBy(byKey(targets), (target) => target.service_id);
   const challenge = proxy?.acme_thumbprint ? answer('challenge', proxy.acme_thumbprint) : answer('unknown');
@@ -23,7 +33,16 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
   const backendFor = (service: RoutedService, route: Route): string => {
     const { key, sticky } = service;
     const { port, protocol, idle_timeout: timeout } = route;
-    const name = backendName({ serviceId: key, port, protocol, isSticky: sticky, timeout: timeout / 1e6 });
+    const own = rulesByRoute(service).get(route);
+    if (own) rules.set(own.name, own);
+    const name = backendName({
+      serviceId: key,
+      port,
+      protocol,
+      isSticky: sticky,
+      timeout: timeout / 1e6,
+      rules: own?.name ?? '',
+    });
     if (!backends.has(name)) backends.set(name, serversOf(targetsOf.get(key) ?? [], service, route));
     return name;
   };
@@ -31,12 +50,16 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
   // The routes of a host disagree while users change its `tls`, one service after the other.
   const all = [...services.values()].flatMap(({ routes }) => routes);
   const secured = new Set(all.flatMap(({ host, tls }) => (tls === 'none' ? [] : host)));
+  const pages = new Map(proxy?.maintenance.map(({ host, page }) => [host, maintenanceAnswer(page)]));
 
   for (const service of byKey(services)) {
     for (const route of service.routes) {
-      const { host, path } = route;
+      const { host } = route;
       const isPlain = !secured.has(host);
-      const destination = leadsToTasks(route) ? backendFor(service, route) : answer('redirect', route.redirect);
+      // The backend stays during maintenance, so that neither its beginning nor its end needs a reload.
+      const usual = leadsToTasks(route) ? backendFor(service, route) : answer('redirect', route.redirect);
+      const page = pages.get(host);
+      const [path, destination] = page === undefined ? [route.path, usual] : ['', page];
       const overHttp = isPlain ? destination : answer(certified.has(host) ? 'to_https' : 'uncertified');
       // Other paths of the host must not reach a wildcard's service.
       const root = `${host}/`;
@@ -49,7 +72,24 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
       http.set(`${host}${CHALLENGE_PATH}`, challenge);
     }
   }
-  return { backends, routes: { http, https } };
+  return { backends, routes: { http, https }, rules };
+}
+
+const maintenanceAnswer = (page: string): string =>
+  answer('maintenance', Buffer.from(page || maintenancePage()).toString('base64'));
+
+/** Tasks change far more often than the records of their services. */
+const knownRules = new WeakMap<RoutedService, ReadonlyMap<Route, Rules | undefined>>();
+
+function rulesByRoute(service: RoutedService): ReadonlyMap<Route, Rules | undefined> {
+  const known = knownRules.get(service);
+  if (known) return known;
+  const guarded = groupBy(service.routes.filter(isGuarded), ({ host }) => host);
+  const rules = new Map(
+    service.routes.map((route) => [route, rulesOf(route, guarded.get(route.host) ?? [], service.user_lists)]),
+  );
+  knownRules.set(service, rules);
+  return rules;
 }
 
 function serversOf(targets: readonly RouteTarget[], service: RoutedService, route: Route): Servers {

@@ -4,9 +4,23 @@
  */
 import { limits } from '../../lib/limits.js';
 import { hostProblem, routeProblem } from '../../model/route/check.js';
-import { anything, fields, id, ipv4, optional, rule, shown, whole, type Check } from '../../proto/check.js';
+import { userProblem } from '../../model/route/users.js';
+import {
+  anything,
+  bytes,
+  fields,
+  id,
+  ipv4,
+  optional,
+  orEmpty,
+  rule,
+  shown,
+  whole,
+  type Check,
+} from '../../proto/check.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
+import type { UserList } from '../../proto/gen/swarm/v1/UserList.js';
 import type { Route } from '../../proto/types.js';
 
 export const hostCheck = rule('a host name', (host: string) => hostProblem(host) === undefined);
@@ -16,15 +30,24 @@ export const routeCheck: Check<Route> = (route, field) => {
     ? undefined
     : { field, value: shown(route.host + route.path), expected: `valid: ${problem}` };
 };
+export const pageCheck = bytes(limits.maintenance_page_bytes_max);
 export const thumbprintCheck = rule('a thumbprint in base64url', (text: string) => /^[\w-]{0,128}$/.test(text));
 
-/** Its routes are checked one by one. */
+/** Its fault shows no hash. */
+export const usersCheck: Check<UserList> = ({ secret_id, users }, field) =>
+  users.every((user) => userProblem(user) === undefined)
+    ? undefined
+    : { field, value: shown(secret_id), expected: 'a list of names with hashes' };
+
+/** Its routes and users are checked one by one. */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   key: id,
   name: anything,
   stack: anything,
   routes: anything,
   sticky: anything,
+  guarded_id: orEmpty(id),
+  user_lists: anything,
   canary_percent: optional(whole(0, 100)),
 });
 

@@ -1,13 +1,24 @@
 /** The records of this node's proxy, in memory only. What cannot be used is left out, without an effect on the rest. */
 import { createHash } from 'node:crypto';
 import { addressPart } from '../../lib/ip.js';
+import { isGuarded } from '../../model/route/rules.js';
 import { ipv4, shown, subnet, type Fault } from '../../proto/check.js';
+import type { LostTarget } from '../../proto/gen/swarm/v1/LostTarget.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { ProxyRecord } from '../../proto/gen/swarm/v1/ProxyRecord.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { ServedCertificate } from '../../proto/gen/swarm/v1/ServedCertificate.js';
-import { hostCheck, plainPem, routeCheck, serviceCheck, targetCheck, thumbprintCheck } from './record-check.js';
+import {
+  hostCheck,
+  pageCheck,
+  plainPem,
+  routeCheck,
+  serviceCheck,
+  targetCheck,
+  thumbprintCheck,
+  usersCheck,
+} from './record-check.js';
 
 export interface Certificate {
   /** Changes with the host and the content. */
@@ -52,6 +63,8 @@ export class ProxyRecords {
   readonly #services = new Table(admitService);
   readonly #targets = new Table(admitTarget);
   readonly #certificates = new Table(admitCertificate);
+  readonly #lost = new Table((record: LostTarget) => record);
+  #servicesById = new Map<string, RoutedService>();
   #source = '';
   #version = 0;
 
@@ -59,10 +72,13 @@ export class ProxyRecords {
     const source = addressPart(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
     const hasMoved = source !== this.#source && !ipv4(source, '');
     if (hasMoved) this.#source = source;
+    const hasNewServices = this.#services.apply(changes.update_routes, changes.remove_routes, kind);
+    if (hasNewServices) this.#servicesById = new Map([...this.#services.values()].map((one) => [one.key, one]));
     const changed = [
       hasMoved,
+      hasNewServices,
       this.#proxies.apply(changes.update_proxies, changes.remove_proxies, kind),
-      this.#services.apply(changes.update_routes, changes.remove_routes, kind),
+      this.#lost.apply(changes.update_lost, changes.remove_lost, kind),
       this.#targets.apply(changes.update_targets, changes.remove_targets, kind),
       this.#certificates.apply(changes.update_certificates, changes.remove_certificates, kind),
     ];
@@ -77,11 +93,16 @@ export class ProxyRecords {
   get proxy(): ProxyRecord | undefined {
     return this.#proxies.get('proxy');
   }
+  /** The key of each is the id of its service. */
   get services(): ReadonlyMap<string, RoutedService> {
-    return this.#services;
+    return this.#servicesById;
   }
   get targets(): ReadonlyMap<string, RouteTarget> {
     return this.#targets;
+  }
+  /** The ids of the tasks whose nodes are down. */
+  get lost(): Pick<ReadonlySet<string>, 'has'> {
+    return this.#lost;
   }
   /** Whether any route does. */
   get logsRequests(): boolean {
@@ -112,12 +133,22 @@ function admitProxy(record: ProxyRecord, passes: Passes): ProxyRecord {
     ...record,
     trusted_networks: networks.filter((network) => passes(subnet(network, 'trusted network'))),
     acme_thumbprint: passes(thumbprintCheck(thumbprint, 'account')) ? thumbprint : '',
+    // The host stays closed, with the usual page.
+    maintenance: record.maintenance.map((one) => (passes(pageCheck(one.page, 'page')) ? one : { ...one, page: '' })),
   };
 }
 
 function admitService(record: RoutedService, passes: Passes): RoutedService | undefined {
   if (!passes(serviceCheck(record, ''))) return undefined;
-  return { ...record, routes: record.routes.filter((route) => passes(routeCheck(route, 'route'))) };
+  const refused = new Set(record.routes.filter((route) => !passes(routeCheck(route, 'route'))));
+  // Its other routes would get the requests of a guarded one.
+  if ([...refused].some(isGuarded)) return undefined;
+  return {
+    ...record,
+    key: record.guarded_id || record.key,
+    routes: record.routes.filter((route) => !refused.has(route)),
+    user_lists: record.user_lists.filter((list) => passes(usersCheck(list, 'users'))),
+  };
 }
 
 function admitTarget(record: RouteTarget, passes: Passes): RouteTarget | undefined {

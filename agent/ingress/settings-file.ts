@@ -3,9 +3,8 @@ import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
 import { CERTIFICATES_FILE, inside, relayFile, REQUESTS_SOCKET, routesFile, WORKER_SOCKET } from './paths.js';
-import { CHALLENGE_PATH } from './plan.js';
 import { REPORT_BYTES_MAX, REPORT_FORMAT } from './request-line.js';
-import { ANSWERS, SCHEMES, type Answer, type Scheme, type Settings } from './setup.js';
+import { ANSWERS, CHALLENGE_PATH, SCHEMES, type Answer, type Scheme, type Settings } from './setup.js';
 
 export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
@@ -59,7 +58,7 @@ const GLOBAL = [
 
 const DEFAULTS = [
   'mode http',
-  // Only a request that was not sent is tried again, each time with another task.
+  // Unless a route says otherwise, only a request that was not sent is tried again, each time with another task.
   'timeout connect 500ms',
   'retries 5',
   'retry-on conn-failure',
@@ -97,12 +96,14 @@ const logging = (condition = ''): string[] => [
   'http-request set-var(txn.method) method if logged',
 ];
 
+const UNAVAILABLE = 'This site is not available at present.';
+
 /** The backends of services follow in the next file. */
 const forServices = ({ source }: Settings): string[] => [
   // Every node has the same gateway address, so a task's answer to that would stay on the task's node.
   ...(source === '' ? [] : [`source ${source}`]),
-  'http-error status 503 content-type text/plain string "This site is not available at present.\\n"',
-  // Ends the wait for a task whose node has died.
+  `http-error status 503 content-type text/plain string "${UNAVAILABLE}\\n"`,
+  // Ends the wait for a task whose node has died, even if no manager says so.
   'option srvtcpka',
   'srvtcpka-idle 10s',
   'srvtcpka-intvl 3s',
@@ -209,7 +210,7 @@ const AFTER_BALANCERS_TLS = [
   ...lookUp('https', UNLESS_FOUND),
 ];
 
-function text(status: number, line: string): string {
+export function text(status: number, line: string): string {
   return `return status ${status} content-type text/plain string "${line}\\n"`;
 }
 
@@ -218,6 +219,10 @@ const ARGUMENT = '%[var(txn.to),field(2,|)]';
 const ANSWER_RULES: Record<Answer, string[]> = {
   unknown: [`http-request ${text(404, 'No site is served at this address.')}`],
   uncertified: [`http-request ${text(503, 'This site has no certificate yet. Try again in a minute.')}`],
+  closed: [`http-request ${text(503, UNAVAILABLE)}`],
+  maintenance: [
+    `http-request return status 503 content-type "text/html; charset=utf-8" lf-string %[var(txn.to),field(2,|),b64dec] hdr cache-control no-store hdr retry-after 60`,
+  ],
   to_https: [`http-request redirect prefix https://%[${HOST}] code 308`],
   redirect: [`http-request redirect prefix ${ARGUMENT} code 308`],
   challenge: [

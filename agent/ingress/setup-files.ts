@@ -3,17 +3,17 @@ import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import { BACKENDS_FILE, CERTIFICATES_FILE, certificateFile, FALLBACK, inside, routesFile } from './paths.js';
 import { section } from './settings-file.js';
-import { backendOf, SCHEMES, serverOf, type Servers, type Setup } from './setup.js';
+import { backendOf, SCHEMES, serverOf, type Plan, type Servers } from './setup.js';
 
 /** The names of certificates, by host. */
 export type Certificates = ReadonlyMap<string, string>;
 
 /** Returns the texts by the names of their files. */
-export function setupFiles({ backends, routes }: Setup, certificates: Certificates): Map<string, string> {
+export function setupFiles({ backends, routes, rules }: Plan, certificates: Certificates): Map<string, string> {
   const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
   const listed = [...certificates].map(([host, name]) => certificateLine(host, name));
   return new Map([
-    [BACKENDS_FILE, [...backends].map(([name, servers]) => backendSection(name, servers)).join('')],
+    [BACKENDS_FILE, backendsFile({ backends, rules })],
     ...SCHEMES.map((scheme) => [routesFile(scheme), lines([...routes[scheme]].map((pair) => pair.join(' ')))] as const),
     // The first one is the default.
     [CERTIFICATES_FILE, lines([inside(certificateFile(FALLBACK)), ...listed])],
@@ -23,7 +23,17 @@ export function setupFiles({ backends, routes }: Setup, certificates: Certificat
 /** The certificate serves only this host, whatever other names it has. */
 export const certificateLine = (host: string, name: string): string => `${inside(certificateFile(name))} ${host}`;
 
-function backendSection(name: string, servers: Servers): string {
+/** A backend whose rules are no longer known is left out. Requests for it get 404. */
+function backendsFile({ backends, rules }: Pick<Plan, 'backends' | 'rules'>): string {
+  const sections = [...backends].flatMap(([name, servers]) => {
+    const rulesName = backendOf(name).rules;
+    const own = rulesName === '' ? { lines: [], sections: [] } : rules.get(rulesName);
+    return own ? [...own.sections, backendSection(name, own.lines, servers)] : [];
+  });
+  return [...new Set(sections)].join('');
+}
+
+function backendSection(name: string, rules: readonly string[], servers: Servers): string {
   const { isSticky, protocol, timeout } = backendOf(name);
   const idle = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
   return section(`backend ${name}`, [
@@ -31,6 +41,7 @@ function backendSection(name: string, servers: Servers): string {
     // With HTTP/2, a task announces that it closes a connection, so a shared one loses no request.
     ...(protocol === 'h2c' ? ['http-reuse always'] : []),
     ...(idle > 0 ? [`timeout server ${idle}ms`, `timeout tunnel ${idle}ms`] : []),
+    ...rules,
     ...[...servers].map(([server, weight]) => `server ${server} ${serverOptions(name, server, weight)}`),
   ]);
 }

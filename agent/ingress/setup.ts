@@ -1,6 +1,6 @@
 /**
- * What a worker of HAProxy serves. Names say all about a backend and a server but its weight, so a worker's setup can be
- * read back from the worker, and nothing else has to be remembered.
+ * What a worker of HAProxy serves. Names say all about a backend and a server but its weight, and a digest stands for
+ * rules. So a worker's setup can be read back from the worker, and nothing else has to be remembered.
  */
 import type { Millis } from '../../lib/clock.js';
 import type { Route } from '../../proto/types.js';
@@ -21,6 +21,23 @@ export interface Setup {
   routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
 }
 
+/** A setup with all that is needed to start a worker. */
+export interface Plan extends Setup {
+  /** By their names. */
+  rules: ReadonlyMap<string, Rules>;
+}
+
+/** What a backend does to requests before a task gets them. */
+export interface Rules {
+  name: string;
+  lines: readonly string[];
+  /** Those that the lines refer to. Several backends may share one. */
+  sections: readonly string[];
+}
+export const rulesName = (isPrivate: boolean, digest: string): string =>
+  `${isPrivate ? 'private' : 'public'}-${digest}`;
+export const isPrivateBackend = (name: string): boolean => backendOf(name).rules.startsWith('private');
+
 /** What only a reload changes, besides the backends. */
 export interface Settings {
   /** The address from which tasks are asked. "": the kernel chooses. */
@@ -31,8 +48,19 @@ export interface Settings {
   logsRequests: boolean;
 }
 
-/** The proxy's own answers. In a route, `redirect` and `challenge` are followed by "|" and an argument. */
-export const ANSWERS = ['unknown', 'uncertified', 'to_https', 'redirect', 'challenge'] as const;
+/** RFC 8555, section 8.3. */
+export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
+
+/** The proxy's own answers. In a route, `redirect`, `challenge` and `maintenance` are followed by "|" and an argument. */
+export const ANSWERS = [
+  'unknown',
+  'uncertified',
+  'to_https',
+  'redirect',
+  'challenge',
+  'closed',
+  'maintenance',
+] as const;
 export type Answer = (typeof ANSWERS)[number];
 
 export const answer = (kind: Answer, argument?: string): string => (argument ? `${kind}|${argument}` : kind);
@@ -55,18 +83,23 @@ export interface Backend {
   isSticky: boolean;
   /** That of the route. 0: the defaults. */
   timeout: Millis;
+  /** Their name. "": it has none. */
+  rules: string;
 }
-export const backendName = ({ serviceId, port, protocol, isSticky, timeout }: Backend): string =>
-  [serviceId, port, protocol, isSticky ? 'sticky' : 'turns', ...(timeout > 0 ? [timeout] : [])].join(':');
+export function backendName({ serviceId, port, protocol, isSticky, timeout, rules }: Backend): string {
+  const rare = rules === '' ? (timeout > 0 ? [timeout] : []) : [timeout, rules];
+  return [serviceId, port, protocol, isSticky ? 'sticky' : 'turns', ...rare].join(':');
+}
 export const isOfService = (backend: string): boolean => backend.includes(':');
 export function backendOf(name: string): Backend {
-  const [serviceId = '', port, protocol, choice, timeout = 0] = name.split(':');
+  const [serviceId = '', port, protocol, choice, timeout = 0, rules = ''] = name.split(':');
   return {
     serviceId,
     port: Number(port),
     protocol: protocol as Protocol,
     isSticky: choice === 'sticky',
     timeout: Number(timeout),
+    rules,
   };
 }
 

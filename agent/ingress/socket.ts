@@ -1,13 +1,13 @@
 /** Sends commands to HAProxy. */
 import { connect } from 'node:net';
-import type { Clock } from '../../lib/clock.js';
+import type { Clock, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 
 /** Returns the answer to a line. Throws PROXY_GONE if nobody listens, and PROXY_SILENT. */
 export type Ask = (line: string) => Promise<string>;
 
-export function askAt(path: string, clock: Clock): Ask {
+export function askAt(path: string, clock: Clock, timeout: Millis = limits.proxy_answer_ms): Ask {
   return (line) =>
     new Promise((resolve, reject) => {
       let answer = '';
@@ -15,7 +15,6 @@ export function askAt(path: string, clock: Clock): Ask {
       socket.write(`${line}\n`);
       // A master closes its side after ours. It misses an end that comes with a command for a worker that has just ended.
       socket.once('data', () => socket.end());
-      const timeout = limits.proxy_answer_ms;
       const cancel = clock.after(timeout, () => socket.destroy(new Error(`no answer for ${timeout / 1000} s`)));
       socket.on('data', (text: string) => (answer += text));
       socket.on('error', (cause: NodeJS.ErrnoException) => {

@@ -9,6 +9,8 @@ import { SingleFlight } from '../../lib/single-flight.js';
 import { Turns } from '../../lib/turns.js';
 import type { Counted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import type { Commands } from '../network/commands.js';
+import { abortConnections } from './abort.js';
 import { Configuration } from './configuration.js';
 import type { Processes } from './containers.js';
 import { fallbackPem } from './fallback-certificate.js';
@@ -33,6 +35,7 @@ export interface SteeringOptions {
   /** Called when anything that the getters return may have changed. */
   onRound: () => void;
   signal: AbortSignal;
+  commands: Commands;
   clock: Clock;
   log: Log;
 }
@@ -63,6 +66,10 @@ export class Steering implements Processes {
 
   get isServing(): boolean {
     return this.#workers.serving !== undefined;
+  }
+  /** Whether a worker is being started. Its master may answer nobody meanwhile. */
+  get isLoading(): boolean {
+    return this.#isLoading;
   }
   /** Whether no worker runs, and rounds wait until the engine has started one. */
   get awaitsEngine(): boolean {
@@ -149,6 +156,7 @@ export class Steering implements Processes {
       // A proxy that has just ended is no news to report.
       this.#failure = hasCode(error, 'PROXY_GONE') ? '' : messageOf(error);
     }
+    await this.#abortLost();
     await this.#workers.each((worker) => worker.drain());
     onRound();
     if (pause === undefined) return undefined;
@@ -159,9 +167,18 @@ export class Steering implements Processes {
     return 0;
   }
 
+  async #abortLost(): Promise<void> {
+    const { records, commands, log } = this.#options;
+    const servers = this.#workers.all.flatMap((worker) => worker.giveUp(records.lost));
+    await abortConnections(commands, servers).catch((error: unknown) =>
+      log.warn({ err: messageOf(error) }, 'cannot reset the connections to lost tasks'),
+    );
+  }
+
   async #reload(): Promise<void> {
     const { folder, signal, log } = this.#options;
     if (signal.aborted) return;
+    this.#isLoading = true;
     try {
       await whileConnected(folder.pathOf(WORKER_SOCKET), async () => {
         await this.#configuration.reload(signal);
@@ -170,6 +187,8 @@ export class Steering implements Processes {
       });
     } catch (error) {
       log.warn({ err: messageOf(error) }, 'cannot reload the proxy');
+    } finally {
+      this.#isLoading = false;
     }
   }
 }

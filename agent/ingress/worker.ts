@@ -11,7 +11,7 @@ import { changesBetween, serverPath, type Changes } from './changes.js';
 import { fit, withServersOf } from './fit.js';
 import { inside, routesFile } from './paths.js';
 import { HANDED_OVER } from './settings-file.js';
-import { serverOf, type Setup } from './setup.js';
+import { serverOf, type Server, type Setup } from './setup.js';
 import type { Ask } from './socket.js';
 import { WorkerCertificates } from './worker-certificates.js';
 
@@ -19,12 +19,18 @@ import { WorkerCertificates } from './worker-certificates.js';
 const LINE_MOST = 8_000;
 /** `show stat` takes a sum of these. */
 const [BACKENDS, SERVERS] = [2, 4];
+/** The time that HAProxy has to move requests to other tasks, after their connections were reset. */
+const AFTER_LOSS: Millis = 1_000;
 
 /** A server that gets no new requests. */
 interface Closed {
-  since: Millis;
+  /** When its requests are ended. */
+  until: Millis;
   hasRequests: boolean;
+  isLost?: true;
 }
+
+const serverAt = (path: string): Server => serverOf(path.slice(path.indexOf('/') + 1));
 
 export class Worker {
   readonly certificates: WorkerCertificates;
@@ -65,7 +71,7 @@ export class Worker {
   *tasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield serverOf(server).taskId;
-    for (const path of this.#draining()) yield serverOf(path.slice(path.indexOf('/') + 1)).taskId;
+    for (const path of this.#draining()) yield serverAt(path).taskId;
   }
 
   /** Gives it as much of `wanted` as it can take. Throws PROXY_REFUSED after it has taken the rest. */
@@ -103,6 +109,16 @@ export class Worker {
     );
   }
 
+  /** Stops waiting for the requests of lost tasks. Returns their servers, each only once. */
+  giveUp(lost: Pick<ReadonlySet<string>, 'has'>): Server[] {
+    return [...this.#closed].flatMap(([path, closed]) => {
+      if (closed.isLost || !lost.has(serverAt(path).taskId)) return [];
+      closed.isLost = true;
+      closed.until = Math.min(closed.until, this.#clock.monotonic() + AFTER_LOSS);
+      return serverAt(path);
+    });
+  }
+
   /** Finds out which closed servers have ended their requests. When their time is over, ends the rest, and deletes them. */
   async drain(): Promise<void> {
     for (const backend of new Set(this.#draining().map((path) => path.slice(0, path.indexOf('/'))))) {
@@ -113,7 +129,6 @@ export class Worker {
     }
     for (const [path, closed] of this.#closed) {
       if (!this.#isOverdue(closed)) continue;
-      // A task whose node has died would never end them.
       if (closed.hasRequests) await this.#run([`shutdown sessions server ${path}`]);
       closed.hasRequests = false;
       // HAProxy refuses while the server has connections.
@@ -128,7 +143,7 @@ export class Worker {
 
   #note({ opened, closed }: Changes, setup: Setup, wanted: Setup): void {
     for (const path of opened) this.#closed.delete(path);
-    for (const path of closed) this.#closed.set(path, { since: this.#clock.monotonic(), hasRequests: true });
+    for (const path of closed) this.#closed.set(path, this.#closing(true));
     this.#setup = setup;
     this.#followed = wanted;
   }
@@ -136,8 +151,11 @@ export class Worker {
   #draining(): string[] {
     return [...this.#closed].flatMap(([path, closed]) => (closed.hasRequests && !this.#isOverdue(closed) ? path : []));
   }
-  #isOverdue({ since }: Closed): boolean {
-    return this.#clock.monotonic() - since >= limits.route_drain_ms;
+  #closing(hasRequests: boolean): Closed {
+    return { until: this.#clock.monotonic() + limits.route_drain_ms, hasRequests };
+  }
+  #isOverdue({ until }: Closed): boolean {
+    return this.#clock.monotonic() >= until;
   }
 
   async #read(): Promise<void> {
@@ -152,7 +170,7 @@ export class Worker {
     for (const { backend, server, weight, isClosed, open } of rows) {
       if (server === undefined) continue;
       if (!isClosed) backends.get(backend)?.set(server, weight);
-      else this.#closed.set(serverPath(backend, server), { since: this.#clock.monotonic(), hasRequests: open > 0 });
+      else this.#closed.set(serverPath(backend, server), this.#closing(open > 0));
     }
     this.#digest = digest;
     this.#setup = { backends, routes: { http, https } };

@@ -13,10 +13,16 @@ import { SystemRandom } from '../../lib/random.js';
 import { createRoot } from '../../manager/ca/issue.js';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { median } from '../network-tables.js';
-import { PORT, SITE } from './site.js';
+import { GUARDED, LOGIN, PORT, SITE } from './site.js';
 
 const BY_HAND = 8443;
 const SECONDS = 5;
+
+/** The last arguments of wrk. */
+type Target = readonly string[];
+type Side = [name: string, target: Target];
+const OURS: Target = [`https://${SITE}/`];
+const THEIRS: Target = [`https://${SITE}:${BY_HAND}/`];
 
 const configFor = (task: string): string => `
 global
@@ -58,25 +64,39 @@ export class Throughput {
     const root = await unpacked(['wrk']);
     const libraries = `LD_LIBRARY_PATH=${join(root, 'usr/lib', `${process.arch === 'x64' ? 'x86_64' : 'aarch64'}-linux-gnu`)}`;
     const made = new Throughput(cluster, ['env', libraries, join(root, 'usr/bin/wrk')]);
-    for (const port of [443, BY_HAND])
-      await until(`port ${port} serves`, () => made.#rate(port, 1).then(Boolean, () => false));
+    for (const target of [OURS, THEIRS]) await made.#awaitServing(target);
     return made;
   }
 
-  async measure(rounds: number): Promise<void> {
-    const [ours, byHand]: [number[], number[]] = [[], []];
-    for (let round = 0; round < rounds; round++) {
-      ours.push(await this.#rate(443, SECONDS));
-      byHand.push(await this.#rate(BY_HAND, SECONDS));
-    }
-    const range = (rates: number[]): string => `${median(rates)} (${Math.min(...rates)} to ${Math.max(...rates)})`;
-    const percent = Math.round((100 * median(ours)) / median(byHand));
-    console.log(`  requests a second: ${range(ours)}, by hand ${range(byHand)}: ${percent}% (aim 90%)`);
+  measure(rounds: number): Promise<void> {
+    return this.#compare(rounds, ['requests a second', OURS], ['by hand', THEIRS]);
   }
 
-  async #rate(port: number, seconds: number): Promise<number> {
+  /** Compares a route that has every rule with one that has none. Both lead to the same task. */
+  async measureRules(rounds: number): Promise<void> {
+    const guarded = ['-H', `Host: ${GUARDED}`, '-H', `Authorization: ${LOGIN}`, `https://${SITE}/app/`];
+    await this.#awaitServing(guarded);
+    await this.#compare(rounds, ['with all rules', guarded], ['without', OURS]);
+  }
+
+  async #compare(rounds: number, [name, target]: Side, [otherName, otherTarget]: Side): Promise<void> {
+    const [own, other]: [number[], number[]] = [[], []];
+    for (let round = 0; round < rounds; round++) {
+      own.push(await this.#rate(target, SECONDS));
+      other.push(await this.#rate(otherTarget, SECONDS));
+    }
+    const range = (rates: number[]): string => `${median(rates)} (${Math.min(...rates)} to ${Math.max(...rates)})`;
+    const percent = Math.round((100 * median(own)) / median(other));
+    console.log(`  ${name}: ${range(own)}, ${otherName} ${range(other)}: ${percent}% (aim 90%)`);
+  }
+
+  #awaitServing(target: Target): Promise<void> {
+    return until(`${target.join(' ')} is served`, () => this.#rate(target, 1).then(Boolean, () => false));
+  }
+
+  async #rate(target: Target, seconds: number): Promise<number> {
     const flags = ['--threads', '1', '--connections', '64', '--duration', `${seconds}s`];
-    const report = await this.#cluster.lab.must('h2', [...this.#wrk, ...flags, `https://${SITE}:${port}/`]);
+    const report = await this.#cluster.lab.must('h2', [...this.#wrk, ...flags, ...target]);
     if (/Socket errors|Non-2xx/.test(report)) throw new Error(`some requests have failed:\n${report}`);
     return Math.round(Number(must(/Requests\/sec:\s+([\d.]+)/.exec(report)?.[1], 'the rate')));
   }

@@ -10,9 +10,9 @@ import { replaceBy, without, type Edit, type Missed } from './edit.js';
 export const routeEdit: Edit = {
   name: 'route',
   takes: 'host[:port][/path]',
-  says: 'Serve the tasks by HTTPS on every node. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=',
+  says: 'Serve the tasks by HTTPS on every node. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
   addSays:
-    'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=',
+    'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
   rmTakes: 'host[/path]',
   rmSays: 'Remove a route',
   add: ({ spec }, values) => {

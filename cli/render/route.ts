@@ -3,10 +3,11 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { humanDuration } from '../../lib/human.js';
 import { someOf } from '../../lib/some-of.js';
-import type { RouteState } from '../../model/cluster-api.js';
+import type { RouteList, RouteState } from '../../model/cluster-api.js';
 import { routeKey, routeUrl } from '../../model/route/hosts.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import { reportedTrouble } from '../../model/route/proxy-trouble.js';
+import { rulesInWords } from '../../model/route/rules.js';
 import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
 import type { Column } from './list.js';
 
@@ -23,21 +24,48 @@ function certificateOf({ certificate }: RouteState, now: Millis): string {
   return `${state}, ${humanDuration(parseTime(not_after) - now).toLowerCase()} left`;
 }
 
-export const routeColumns = (now: Millis): Column<RouteState>[] => [
+/** A long list of networks would push the errors out of sight. */
+const rulesOf = ({ route }: RouteState): string =>
+  rulesInWords({
+    ...route,
+    allow: route.allow.length > 2 ? [route.allow[0] ?? '', `+${route.allow.length - 1}`] : route.allow,
+  }).join(' ');
+
+const isInMaintenance = ({ maintenance }: RouteList, { route }: RouteState): boolean =>
+  maintenance.some(({ host }) => host === route.host);
+
+export const routeColumns = (list: RouteList, now: Millis): Column<RouteState>[] => [
   { key: 'ID', header: 'ID', value: ({ route }) => routeKey(route), extra: true },
   { key: 'Host', header: 'HOST', value: ({ route }) => route.host },
   { key: 'Path', header: 'PATH', value: ({ route }) => route.path || '/' },
   { key: 'Service', header: 'SERVICE', value: ({ service_name }) => service_name },
   { key: 'Port', header: 'PORT', value: ({ route }) => String(route.port || '') },
   { key: 'Redirect', header: 'REDIRECT', value: ({ route }) => route.redirect, extra: true },
-  { key: 'Tasks', header: 'TASKS', value: tasksOf, cell: (one) => tasksOf(one) || targetOf(one) },
+  {
+    key: 'Tasks',
+    header: 'TASKS',
+    value: tasksOf,
+    cell: (one) => (isInMaintenance(list, one) ? 'maintenance' : tasksOf(one) || targetOf(one)),
+  },
   {
     key: 'Certificate',
     header: 'CERTIFICATE',
     value: ({ certificate }) => certificate?.state ?? 'none',
     cell: (one) => certificateOf(one, now),
   },
-  { key: 'Error', header: 'ERROR', value: ({ certificate }) => certificate?.problem ?? '' },
+  {
+    key: 'Rules',
+    header: 'RULES',
+    value: ({ route }) => rulesInWords(route).join(' '),
+    cell: rulesOf,
+    extra: list.routes.every((one) => rulesOf(one) === ''),
+  },
+  {
+    key: 'Error',
+    header: 'ERROR',
+    value: ({ closed, certificate }) => (closed ? `closed: ${closed}` : (certificate?.problem ?? '')),
+  },
+  { key: 'Maintenance', header: 'MAINTENANCE', value: (one) => isInMaintenance(list, one), extra: true },
   { key: 'URL', header: 'URL', value: ({ route }) => routeUrl(route), extra: true },
   { key: 'Stack', header: 'STACK', value: ({ stack }) => stack, extra: true },
   { key: 'TLS', header: 'TLS', value: ({ route }) => route.tls, extra: true },
@@ -45,6 +73,20 @@ export const routeColumns = (now: Millis): Column<RouteState>[] => [
   { key: 'Expires', header: 'EXPIRES', value: ({ certificate }) => certificate?.not_after ?? '', extra: true },
   { key: 'NextTry', header: 'NEXT TRY', value: ({ certificate }) => certificate?.next_attempt ?? '', extra: true },
 ];
+
+export const maintenanceNotes = (maintenance: RouteList['maintenance'], now: Millis): string[] =>
+  maintenance.map(({ host, since }) => {
+    const time = humanDuration(now - parseTime(since)).toLowerCase();
+    return `${host} has been in maintenance for ${time}. To end it: swarm route maintenance off ${host.replace(/^\*.*/, "'$&'")}`;
+  });
+
+/** Names the services that older nodes do not serve. */
+export function closedNotes(routes: readonly RouteState[]): string[] {
+  const closed = routes.filter(({ closed_on }) => closed_on.length > 0);
+  const [nodes, services] = [closed[0]?.closed_on, new Set(closed.map(({ service_name }) => service_name))];
+  const why = 'swarm-ts is too old there for rules and maintenance pages. Use "swarm upgrade"';
+  return nodes ? [`On ${someOf(nodes)}, all routes of ${someOf([...services])} answer 503: ${why}`] : [];
+}
 
 /** Returns one line for each kind of trouble, with the nodes that have it. */
 export function proxyNotes(proxies: readonly ProxyReport[]): string[] {
@@ -65,11 +107,24 @@ function troubleOf({ status, absence }: ProxyReport): string {
 const ROUTES_TOLD_MAX = 10;
 
 /** Returns the last lines of a deploy: where its routes are served, and what they still wait for. */
-export function servedNotes(routes: readonly RouteState[], proxies: readonly ProxyReport[]): string[] {
+export function servedNotes({ routes, proxies, maintenance }: RouteList, now: Millis): string[] {
   const told = routes.slice(0, ROUTES_TOLD_MAX);
   const more = routes.length - told.length;
-  const waits = [...new Set(told.flatMap(certificateNote)), ...proxyNotes(proxies)];
-  const serving = proxies.filter(({ status }) => status?.state === 'serving');
+  const hosts = new Set(routes.map(({ route }) => route.host));
+  const waits = [
+    ...new Set(told.flatMap(certificateNote)),
+    ...told.flatMap(({ route, closed }) => (closed ? `${routeKey(route)} is closed: ${closed}` : [])),
+    ...maintenanceNotes(
+      maintenance.filter(({ host }) => hosts.has(host)),
+      now,
+    ),
+    ...closedNotes(routes),
+    ...proxyNotes(proxies),
+  ];
+  const serving = proxies.filter(
+    ({ status, node_name }) =>
+      status?.state === 'serving' && !routes.some(({ closed_on }) => closed_on.includes(node_name)),
+  );
   return [
     ...told.map((one) => `Route ${routeUrl(one.route)} -> ${targetOf(one)}`),
     ...(more > 0 ? [`… and ${more} more`] : []),

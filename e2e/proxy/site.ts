@@ -7,7 +7,8 @@ import { HEADER_ROOM, manyHeaders } from './headers.js';
 /*
  * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "pending"
  * for each request that it keeps open. The line "release" ends these, and "count" prints how many came to /crash.
- * /quiet never answers, /headers answers with large headers, and /echo of h2c sends back what it gets.
+ * /quiet never answers, nor does the task that x-hang names.
+ * /headers answers with large headers, and /echo of h2c sends back what it gets.
  */
 
 export interface Seen {
@@ -38,7 +39,8 @@ const servers = [8080, 8082].map((port) =>
         response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: first\n\n');
         pending.push(response);
         console.log('pending');
-      } else if (url.startsWith('/headers')) response.writeHead(200, manyHeaders(url)).end(JSON.stringify(headers));
+      } else if (headers['x-hang'] === task) console.log('pending');
+      else if (url.startsWith('/headers')) response.writeHead(200, manyHeaders(url)).end(JSON.stringify(headers));
       else if (url !== '/quiet') {
         if (headers['x-fail'] === task) response.statusCode = 500;
         if (headers['x-slow'] === task) setTimeout(answer, 200);

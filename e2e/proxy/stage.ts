@@ -38,6 +38,8 @@ export class ProxyStage {
   proxy: ProxyRecordInput | undefined = { key: 'proxy', image: PROXY_IMAGE };
   readonly services = new Map<string, RoutedServiceInput>();
   readonly certificates = new Map<string, string>();
+  /** Ids of tasks. */
+  readonly lost = new Set<string>();
   readonly #targets = new Map<string, RouteTargetInput[]>();
   readonly #sites = new Map<Site, Talk>();
   readonly #sockets = mkdtempSync(join(tmpdir(), 'proxy-'));
@@ -104,6 +106,7 @@ export class ProxyStage {
         update_proxies: [this.proxy],
         update_routes: [...this.services.values()],
         update_targets: [...this.#targets.values()].flat(),
+        update_lost: [...this.lost].map((key) => ({ key })),
         update_certificates: [...this.certificates].map(([key, pem]) => ({ key, pem })),
       }),
     };

@@ -9,7 +9,7 @@ import type { Seen } from './site.js';
 
 export interface Visit {
   method?: string;
-  headers?: Record<string, string>;
+  headers?: Record<string, string | string[]>;
   body?: Buffer;
   /** Keeps the connections, for plain HTTP. Default: one for each request. */
   agent?: Agent;
@@ -80,8 +80,10 @@ export class Visitor {
   /** Opens a connection that leaves HTTP as a WebSocket does. Returns a function that has a word sent back. */
   async webSocket(
     host: string,
+    more: Visit['headers'] = {},
   ): Promise<{ echo: (word: string) => Promise<string>; close: () => void; closed: Promise<void> }> {
     const headers = {
+      ...more,
       host,
       connection: 'Upgrade',
       upgrade: 'websocket',

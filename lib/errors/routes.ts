@@ -15,6 +15,7 @@ export const routes = {
     'port {port} cannot be published, since the proxies need it for routes, such as {route} of service {name}. Give this service a route too, or publish another port',
     'INVALID_ARGUMENT',
   ),
+  HOST_NOT_ROUTED: row('no route has the host {host}', 'NOT_FOUND'),
   NO_INTERNAL_ROOT: row(
     'the swarm has signed no certificate of a site yet. It creates its root with the first private name, or route with tls=internal',
     'FAILED_PRECONDITION',

@@ -4,6 +4,24 @@ export const routes = {
   routes_max: 5_000,
   /** Networks whose X-Forwarded-For the proxies pass on. Large providers publish a few hundred. */
   trusted_networks_max: 1_000,
+  /** Networks that one route allows. */
+  route_networks_max: 1_000,
+  /** Users in one secret. HAProxy tries each hash at every reload. */
+  route_users_max: 100,
+  /** The cost of bcrypt. HAProxy serves nobody else on a thread while it hashes: about 15 ms at this cost. */
+  route_bcrypt_cost_max: 8,
+  /** The rounds of SHA-256 and SHA-512 crypt that take about as long. */
+  route_crypt_rounds_max: 20_000,
+  /** Wrong passwords that one visitor may try in a minute, on each node. Each costs the proxy a hash. */
+  route_wrong_passwords_max: 20,
+  /** Requests in the rate limit of a route. */
+  route_rate_max: 1_000_000,
+  /** Visitors that one limit keeps track of, with about 100 bytes for each. Then it forgets the oldest. */
+  route_visitors_max: 100_000,
+  /** Bytes of a maintenance page. In base64, it must fit into the 16 KB of one command to HAProxy's master. */
+  maintenance_page_bytes_max: 10 * 1024,
+  /** Bytes of all maintenance pages with their hosts. They are a part of the cluster's object. */
+  maintenance_bytes_max: 256 * 1024,
   /** Milliseconds that a task may work on its open requests, WebSockets included, before it is told to stop. */
   route_drain_ms: 30_000,
   /** Milliseconds for which a WebSocket or a stream of gRPC may be quiet, unless its route has a timeout. */
@@ -40,4 +58,6 @@ export const routes = {
   proxy_start_ms: 60_000,
   /** Milliseconds in which a proxy must answer a command. */
   proxy_answer_ms: 20_000,
+  /** Milliseconds after which a proxy that answers nothing is replaced. That ends its connections. */
+  proxy_hang_ms: 10_000,
 } as const;

@@ -22,7 +22,7 @@ const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisi
   serviceLogs searchLogs timeline getUsage listRoutes`.split(/\s+/);
 const FOR_DEPLOY = `createService updateService removeService promote setStopped deployStack preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
-  findListeners prepareRun followRun endRun`.split(/\s+/);
+  findListeners setMaintenance prepareRun followRun endRun`.split(/\s+/);
 
 const METHODS = Object.keys(methodsOf('Control'))
   .filter((name) => !name.startsWith('Stream'))

@@ -7,10 +7,11 @@ import type { CallsOf } from '../../model/access/table.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { rollbackTarget } from '../../model/revision/stack-history.js';
+import { changedHosts } from '../../model/route/maintenance.js';
 import { withAllRoutes } from '../../model/route/service-routes.js';
-import { makeNetwork, makeServiceSpec } from '../../proto/objects.js';
+import { makeNetwork, makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import type { Holder } from '../../proto/rpc/caller.js';
-import type { StackRevision } from '../../proto/types.js';
+import type { Cluster, StackRevision } from '../../proto/types.js';
 import { readSpec } from '../control/service-writes.js';
 import { withStoredIds } from '../control/validate/against-stored.js';
 import { ofService } from '../control/validate/problem.js';
@@ -40,6 +41,8 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { nam
   if (kind === 'service_revision') return; // it is only written together with its service
   if (kind === 'stack_revision') return checkRevision(own, view, object, action);
   if (kind === 'task' && object.run) return own.checkTask(object);
+  if (kind === 'cluster' && changesOnlyMaintenance(view.cluster(), object))
+    return changedHosts(view.cluster(), object).forEach((host) => own.checkSite(host));
   if (kind !== 'service' && kind !== 'secret' && kind !== 'config' && kind !== 'network')
     throw swarmError('ACCESS_REFUSED', { what: `a change of a ${kind}`, needed: 'admin', name, role });
   const before: Named | undefined = view[`${kind}s`].get(object.id)?.spec;
@@ -55,6 +58,9 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { nam
   }
   own.checkUntouchedByAdmin(before ?? object.spec);
 }
+
+const changesOnlyMaintenance = (before: Cluster | undefined, after: Cluster): boolean =>
+  sameMessage(before, { ...after, maintenance: before?.maintenance });
 
 function checkRevision(own: OwnStacks, view: StoreView, revision: StackRevision, action: StoreChange['action']): void {
   const { stack, services, rollback_on_failure } = revision;
@@ -123,5 +129,6 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name>
 
   createNetwork: byItsWrites,
   removeNetwork: byItsWrites,
+  setMaintenance: byItsWrites,
   findListeners: () => undefined, // it only names the programs that a published port would displace
 };

@@ -70,6 +70,15 @@ export class OwnStacks {
     if (!this.owns(object)) throw this.#foreign(`the ${kind} ${object.name}`);
   }
 
+  /** All routes of the host must be the holder's. */
+  checkSite(host: string): void {
+    const users = [...this.#view.services.byRouteHost(host)].filter(({ spec }) =>
+      spec.routes.some((route) => route.host === host),
+    );
+    if (users.length === 0) throw this.#foreign(`the host ${host}`);
+    for (const { spec } of users) this.checkOwn('service', spec);
+  }
+
   /** A new object must not take a name that another stack may need. */
   checkNew(kind: string, object: Named): void {
     this.checkOwn(kind, object);

@@ -33,6 +33,7 @@ test('role deploy: no way of writing a route takes the host or the certificate o
     'login.pay.lan:80': /another stack serves \*\.pay\.lan/,
     '*.bank.lan:80': /another stack serves www\.bank\.lan/,
     'shop.example:80,certificate=bank_site': /uses the secret bank_site/,
+    'shop.example:80,users=bank_site': /uses the secret bank_site/,
   };
   for (const [route, message] of Object.entries(cases)) {
     const spec = site('shop', route);
@@ -106,4 +107,17 @@ test('role deploy: no automatic rollback brings back a host that another stack s
     });
   own.checkWayBack(service('pause'));
   assert.throws(() => own.checkWayBack(service('rollback')), { code: 'UNCONFINED', message: /would return to/ });
+});
+
+test('role deploy: maintenance is only for hosts whose routes are all its own', async () => {
+  const { ask, asAdmin } = await setUp();
+  await asAdmin('createService', { spec: site('shop', 'shop.lan:80 www.bank.lan:80/shop') });
+  await asAdmin('setMaintenance', { hosts: ['*.pay.lan'], on: true });
+  for (const on of [true, false]) await ask(CI, 'setMaintenance', { hosts: ['shop.lan'], on });
+  for (const request of [
+    { hosts: ['shop.lan', 'www.bank.lan'], on: true },
+    { hosts: ['*.pay.lan'], on: true, page: 'mine' },
+    { hosts: ['*.pay.lan'], on: false },
+  ])
+    await assert.rejects(ask(CI, 'setMaintenance', request), { code: 'STACK_REFUSED' });
 });

@@ -85,6 +85,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   findListeners: asItIs,
 
   listRoutes: asItIs, // every role sees all services, and a route has no value that could be a password
+  setMaintenance: asItIs,
 
   listAlertChannels: asItIs,
   getAlertChannel: asItIs,

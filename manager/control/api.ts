@@ -43,6 +43,7 @@ import { GrantApi } from './grants.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { resolveImage } from './images.js';
 import { purgeLogs } from './log-purges.js';
+import { setMaintenance } from './maintenance.js';
 import { NetworkApi } from './networks.js';
 import { NodeApi } from './nodes.js';
 import { configApi, secretApi } from './payload-api.js';
@@ -223,6 +224,7 @@ function handlers(options: Options): Handlers {
     findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
 
     listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),
+    setMaintenance: (request) => setMaintenance(options, request),
 
     addAlertChannel: (request, call) => channels.add(request, call),
     listAlertChannels: () => channels.list(),

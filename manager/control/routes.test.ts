@@ -3,6 +3,7 @@ import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { SeededRandom } from '../../lib/random.js';
+import { atOnce } from '../../lib/slices.js';
 import type { RouteList } from '../../model/cluster-api.js';
 import { knownFeatures } from '../../model/features/features.js';
 import { readServiceSpec, withOwnFields } from '../../model/json/service-spec.js';
@@ -18,6 +19,7 @@ import { apiWith } from '../testing/api.js';
 import { DeployWorld, shop } from '../testing/deploys.js';
 import { callAs, whole } from '../testing/roles.js';
 import { SITE_LIFETIME, siteFiles } from '../testing/site-pem.js';
+import { listRoutes } from './routes.js';
 
 const ADMIN = callAs('admin');
 
@@ -190,7 +192,7 @@ test('routes: the plan knows how many addresses the ingress network lacks', asyn
 test('routes: the list has their tasks, and why a node has no proxy', async () => {
   const { world, api, deploy } = await start();
   const list = (): Promise<RouteList> => api.listRoutes({}, callAs('view'));
-  assert.deepEqual(await list(), { routes: [], proxies: [], internal_root: '' });
+  assert.deepEqual(await list(), { routes: [], proxies: [], internal_root: '', maintenance: [] });
   await deploy([routed('b', 'a.example:80/x'), routed('a', 'b.example:80 a.example:80')]);
   const description = { feature_level: 7, proxy: { state: 'failed', problem: 'no image' } } as const;
   await world.addNode('n2', { description });
@@ -210,4 +212,45 @@ test('routes: the list has their tasks, and why a node has no proxy', async () =
       n4: 'it has the label swarm-ts.proxy=false',
     },
   );
+});
+
+test('routes: a secret without usable users is refused, and closes a route that has it anyway', async () => {
+  const { world, api, create, update, routesOf } = await start();
+  const secret = (name: string, text: string) =>
+    api.createSecret(whole('createSecret', { spec: { name, data: Buffer.from(text) } }), ADMIN);
+  await secret('bad', 'alice');
+  const { id } = await secret('team', 'alice:wonderland');
+  await assert.rejects(create(routed('web', 'a.lan:80,users=none')), /secret not found: none/);
+  await assert.rejects(create(routed('web', 'a.lan:80,users=bad')), /secret bad cannot be used: line 1 is not/);
+  await create(routed('web', 'a.lan:80,users=team'));
+  await assert.rejects(api.removeSecret(whole('removeSecret', { ref: id }), ADMIN), /in use/);
+  const json = { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'web:2' } } };
+  await update(withOwnFields(readServiceSpec(json), world.named('web').spec));
+  assert.deepEqual(routesOf('web'), ['a.lan:80,users=team']);
+
+  const { view } = world.store;
+  const secrets = { ...view.secrets, get: () => undefined };
+  const [report] = atOnce(listRoutes(Object.create(view, { secrets: { value: secrets } }) as typeof view, 0)).routes;
+  assert.equal(report?.closed, 'the secret team cannot be used: it does not exist');
+});
+
+test('maintenance: it belongs to a host, and lasts through deploys and the removal of its service', async () => {
+  const { api, deploy } = await start();
+  const set = (on: boolean, hosts: string[], page = '') => api.setMaintenance({ hosts, on, page }, ADMIN);
+  const hosts = async () => (await api.listRoutes({}, ADMIN)).maintenance.map(({ host }) => host);
+  await deploy([routed('web', 'shop.lan:80 blog.lan:80')]);
+  await assert.rejects(
+    set(true, ['blog.lan', 'shpo.lan']),
+    /no route has the host shpo\.lan: did you mean "shop\.lan"/,
+  );
+  await assert.rejects(set(true, ['shop.lan'], 'ü'.repeat(limits.maintenance_page_bytes_max)), {
+    code: 'LIMIT_REACHED',
+  });
+  assert.deepEqual(await hosts(), []);
+  await set(true, ['shop.lan']);
+  await deploy([routed('next', 'shop.lan:80')], ['web']);
+  await deploy([routed('next', 'other.lan:80')]);
+  assert.deepEqual(await hosts(), ['shop.lan']);
+  await set(false, ['shop.lan', 'other.lan']);
+  assert.deepEqual(await hosts(), []);
 });

@@ -24,6 +24,8 @@ interface Replacing {
   ref?: string;
   spec?: object | null;
   rollback?: boolean;
+  stack?: string;
+  restores?: number;
   specs?: readonly { name: string }[];
   services?: readonly { spec?: { name: string } | null }[];
 }
@@ -43,11 +45,16 @@ export const REPLACED: Readonly<Record<string, (view: StoreView, request: Replac
     rollback ? [] : [named('service', 'ServiceSpec', resolveService(view, ref))],
   // A deploy begins with a preview, so it is refused before its first step.
   Preview: (view, { specs = [] }) => storedSpecs(view, specs),
-  DeployStack: (view, { services = [] }) =>
-    storedSpecs(
+  DeployStack: (view, { services = [], stack = '', restores }) => [
+    ...storedSpecs(
       view,
       services.flatMap(({ spec }) => spec ?? []),
     ),
+    // A rollback sends the caller's copy of that revision.
+    ...(view.stackRevisions.byStack(stack).find(({ number }) => number === restores)?.services ?? []).map((spec) =>
+      named('the earlier version of service', 'ServiceSpec', { spec }),
+    ),
+  ],
   UpdateSecret: (view, { ref = '' }) => [named('secret', 'SecretSpec', resolveSecret(view, ref))],
   UpdateConfig: (view, { ref = '' }) => [named('config', 'ConfigSpec', resolveConfig(view, ref))],
   UpdateBackupTarget: (view, { ref = '' }) => [

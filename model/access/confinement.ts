@@ -13,7 +13,7 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 import { isEngineNetwork } from '../network/needs.js';
-import { hasOwnCertificate, type SecretName } from '../route/secrets.js';
+import { secretsOfRoute, type SecretName } from '../route/secrets.js';
 
 export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host', 'target'] as const;
 
@@ -147,7 +147,7 @@ const SERVICE: Rules<ServiceSpec> = {
 
   task_template: (template, spec) => findings(TASK, template, spec),
   // Only new routes must keep off the hosts of others, so the store decides on these.
-  routes: (all) => all.filter(hasOwnCertificate).map(ofSecret),
+  routes: (all) => all.flatMap(secretsOfRoute).map(ofSecret),
   endpoint_spec: (endpoint) => endpoint?.ports.flatMap(ofPort) ?? [],
   volumes: (all, { name }) => all.flatMap((policy) => ofPolicy(policy, name)),
 };

@@ -68,6 +68,7 @@ export const CLUSTER_CALLS = {
   findListeners: 'deploy',
 
   listRoutes: 'view',
+  setMaintenance: 'deploy',
 
   addAlertChannel: 'admin',
   listAlertChannels: 'view',

@@ -70,6 +70,9 @@ export const FEATURES: readonly Feature[] = [
     marks: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
   },
   { name: 'swarm node reboot', level: 10, marks: ['Node.reboot', 'PlanRebootRequest.time'] },
+  { name: 'the rules of a route', level: 10, marks: ['Route.allow', 'Route.users', 'Route.rate', 'Route.strip_path'] },
+  { name: 'the retries of a route', level: 10, marks: ['Route.retry'] },
+  { name: 'maintenance pages', level: 10, marks: ['Cluster.maintenance'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -84,6 +87,8 @@ export const EXTENSIONS_LEVEL = 5;
 export const ROLES_LEVEL = 6;
 /** From this level on, a node runs a proxy for the routes of services. */
 export const ROUTES_LEVEL = 7;
+/** From this level on, a proxy applies the rules of routes, and shows maintenance pages. */
+export const ROUTE_RULES_LEVEL = 10;
 /** From this level on, a node keeps the marks of volumes, and stores suspect backups apart from the good ones. */
 export const MARKS_LEVEL = 8;
 /** From this level on, the leader records each time that the swarm had no leader. */

@@ -1,21 +1,23 @@
 import { swarmError } from '../../lib/errors.js';
 import type { Cluster, Route } from '../../proto/types.js';
 import { knownFeatures } from '../features/features.js';
-import { ROUTES_LEVEL } from '../features/table.js';
+import { ROUTES_LEVEL, type Feature } from '../features/table.js';
 
 /**
  * For clients. A manager of an older version would not refuse routes or their newer options, but drop them. Throws
  * FEATURE_UNAVAILABLE.
  */
-export function checkRoutesAvailable(
+export function checkRoutesAvailable(cluster: Pick<Cluster, 'feature_level'>, routes: readonly Route[] = []): void {
+  checkLevel(cluster, { name: 'routes', level: ROUTES_LEVEL });
+  for (const route of routes)
+    for (const feature of knownFeatures.above(cluster.feature_level, 'Route', route)) checkLevel(cluster, feature);
+}
+
+export function checkLevel(
   { feature_level: level }: Pick<Cluster, 'feature_level'>,
-  routes: readonly Route[] = [],
+  feature: Omit<Feature, 'marks'>,
 ): void {
-  const [missing] =
-    level < ROUTES_LEVEL
-      ? [{ name: 'routes', level: ROUTES_LEVEL }]
-      : routes.flatMap((route) => knownFeatures.above(level, 'Route', route));
-  if (!missing) return;
+  if (level >= feature.level) return;
   const remedy = 'Upgrade swarm-ts on all managers, with "swarm upgrade"';
-  throw swarmError('FEATURE_UNAVAILABLE', { features: missing.name, needed: missing.level, level, remedy });
+  throw swarmError('FEATURE_UNAVAILABLE', { features: feature.name, needed: feature.level, level, remedy });
 }

@@ -2,10 +2,11 @@
  * What a route may contain. Its texts go into the configuration of proxies, so each has a small alphabet: no space,
  * quote, backslash, `%`, `$`, `#` or `;`. Managers check every route that is written, and agents each one they get.
  */
-import { parseAddress } from '../../lib/ip.js';
+import { formatBlock, parseAddress, parseBlock } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
 import type { Route } from '../../proto/types.js';
 import { isWildcard } from './hosts.js';
+import { hasRules, RATE_UNITS } from './rules.js';
 
 const PORT_MAX = 65_535;
 /** RFC 1035, section 2.3.4. */
@@ -70,7 +71,8 @@ export const portProblem = (port: number): string | undefined =>
 
 /** Checks a route by itself. Its port must be known by now. */
 export function routeProblem(route: Route): string | undefined {
-  return hostProblem(route.host) ?? pathProblem(route.path) ?? targetProblem(route) ?? tlsProblem(route);
+  const { host, path } = route;
+  return hostProblem(host) ?? pathProblem(path) ?? targetProblem(route) ?? tlsProblem(route) ?? rulesProblem(route);
 }
 
 const SECOND = 1e9;
@@ -98,4 +100,23 @@ function tlsProblem({ host, tls, secret_id, secret_name }: Route): string | unde
   if (tls === 'acme' && isWildcard(host))
     return 'certificates for wildcards cannot be ordered. Name a secret with your own as "certificate", or set "tls" to internal';
   return undefined;
+}
+
+export const RATE_FORM = `"rate" is a number of requests from 1 to ${limits.route_rate_max} in a second, a minute or an hour, such as 10/s or 600/m`;
+
+function rulesProblem(route: Route): string | undefined {
+  const { redirect, path, allow, users, rate, strip_path, retry } = route;
+  if (redirect !== '' && (hasRules(route) || retry))
+    return 'a redirect reaches no task: give the rules to the route that it leads to';
+  if (strip_path && path === '') return '"strip" removes the path of the route, but it has none';
+  if (users && !/^[\w.-]+$/.test(users.secret_name)) return '"users" is the name of a secret with the users';
+  const isInRange = rate && rate.requests >= 1 && rate.requests <= limits.route_rate_max;
+  if (rate && !(isInRange && Object.values<number>(RATE_UNITS).includes(rate.seconds))) return RATE_FORM;
+  if (allow.length > limits.route_networks_max) return `"allow" has at most ${limits.route_networks_max} networks`;
+  return allow.every(isNormalNetwork) ? undefined : '"allow" has networks such as 10.1.0.0/16';
+}
+
+function isNormalNetwork(text: string): boolean {
+  const block = parseBlock(text);
+  return block !== undefined && formatBlock(block) === text;
 }

@@ -6,6 +6,7 @@ import { isVersionOf } from '../stack/payload-versions.js';
 import { routeProblem } from './check.js';
 import { routeKey } from './hosts.js';
 import { leadsToTasks, tcpTargets } from './ports.js';
+import { mapRouteSecrets, secretsOfRoute, type SecretName } from './secrets.js';
 import { formatRoute, parseRoutes } from './syntax.js';
 
 /**
@@ -24,10 +25,12 @@ export function withAllRoutes(spec: ServiceSpec): ServiceSpec {
  */
 export function allRoutes(routes: readonly Route[], label: string | undefined, targets: readonly number[]): Route[] {
   const former = routes.filter(({ from_label }) => from_label);
-  const ofLabel = parseRoutes(label ?? '').map((route) => ({ ...withSecretOf(former, route), from_label: true }));
+  const ofLabel = parseRoutes(label ?? '').map((route) => ({ ...withSecretsOf(former, route), from_label: true }));
   const all = withOnlyPort([...routes.filter(({ from_label }) => !from_label), ...ofLabel], targets);
   // A file for both Docker and us may have a route twice.
-  const alike = groupBy(all, (route) => formatRoute({ ...route, secret_name: secretBase(route) }));
+  const alike = groupBy(all, (route) =>
+    formatRoute(mapRouteSecrets(route, (secret) => ({ secret_name: secretBase(secret) }))),
+  );
   return [...alike.values()].flatMap((same) => same.slice(0, 1)).sort(byHostAndPath);
 }
 
@@ -35,12 +38,12 @@ export const byHostAndPath = (a: Route, b: Route): number =>
   a.host === b.host ? Number(a.path > b.path) - Number(a.path < b.path) : a.host < b.host ? -1 : 1;
 
 /** A label has only the name of a secret. A deploy has chosen its version, and the managers have looked up its id. */
-function withSecretOf(former: readonly Route[], route: Route): Route {
-  if (route.tls !== 'secret') return route;
-  const same = former.find(
-    ({ host, secret_name }) => host === route.host && isVersionOf(secret_name, route.secret_name),
-  );
-  return same ? { ...route, secret_id: same.secret_id, secret_name: same.secret_name } : route;
+function withSecretsOf(former: readonly Route[], route: Route): Route {
+  const known = former.filter(({ host }) => host === route.host).flatMap(secretsOfRoute);
+  return mapRouteSecrets(route, ({ secret_name: name }) => {
+    const same = known.find(({ secret_name }) => isVersionOf(secret_name, name));
+    return same ? { secret_id: same.secret_id, secret_name: same.secret_name } : {};
+  });
 }
 
 /** Gives routes without a port the only one that they or `others` name. If there are several, it stays 0. */
@@ -54,7 +57,7 @@ const lacksPort = (route: Route): boolean => leadsToTasks(route) && route.port =
 /** Whether both want the same certificate. The versions of a secret count as one, since they follow each other. */
 export const isSameTls = (a: Route, b: Route): boolean => a.tls === b.tls && secretBase(a) === secretBase(b);
 
-export const secretBase = ({ secret_name }: Route): string => secret_name.replace(/\.v\d+$/, '');
+export const secretBase = ({ secret_name }: SecretName): string => secret_name.replace(/\.v\d+$/, '');
 
 export const tlsInWords = ({ tls, secret_name }: Route): string =>
   tls === 'secret' ? `certificate=${secret_name}` : `tls=${tls}`;

@@ -5,12 +5,14 @@
 import { domainToASCII } from 'node:url';
 import { cut } from '../../lib/cut.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { bitsOf, blockOf, formatBlock, parseAddress, parseCidr } from '../../lib/ip.js';
 import { suggestion } from '../../lib/suggestion.js';
 import { formatDuration, parseDuration } from '../../lib/units.js';
 import { makeRoute } from '../../proto/objects.js';
 import type { Route } from '../../proto/types.js';
-import { portProblem, PROTOCOLS, redirectTarget, routeProblem, timeoutProblem, TLS_WORDS } from './check.js';
+import { portProblem, PROTOCOLS, RATE_FORM, redirectTarget, routeProblem, timeoutProblem, TLS_WORDS } from './check.js';
 import { isPrivateHost } from './hosts.js';
+import { parseRate, rulesInWords } from './rules.js';
 
 /** The long form. `host` may also have the port and the path in it. */
 export interface WrittenRoute {
@@ -23,9 +25,30 @@ export interface WrittenRoute {
   tls?: string;
   timeout?: string;
   log?: string | boolean;
+  /** Each may have several networks, with commas or spaces between them. */
+  allow?: string[];
+  users?: string;
+  rate?: string;
+  strip?: string | boolean;
+  retry?: string | boolean;
 }
 
-const KEYS = ['host', 'path', 'port', 'protocol', 'redirect', 'certificate', 'tls', 'timeout', 'log'];
+/** An empty one is refused. It may come from a variable that is not set, and would leave the route open. */
+export const GUARD_KEYS = ['allow', 'users', 'rate'];
+const FLAG_KEYS = ['log', 'strip', 'retry'] as const;
+const KEYS = [
+  'host',
+  'path',
+  'port',
+  'protocol',
+  'redirect',
+  'certificate',
+  'tls',
+  'timeout',
+  ...GUARD_KEYS,
+  ...FLAG_KEYS,
+];
+export const emptyGuard = (key: string): string => `"${key}" is empty: give it a value, or leave it out`;
 /** As in stack files. */
 const [YES, NO] = [/^(true|y|yes|on)$/i, /^(false|n|no|off)$/i];
 const SHOWN_BYTES_MAX = 300;
@@ -49,24 +72,30 @@ export const parseRoutes = (text: string): Route[] =>
 /** Converts the short form to the long one. Throws INVALID_ROUTE. */
 export function splitRoute(text: string): WrittenRoute {
   const fields = new Map<string, string>();
+  const allow: string[] = [];
+  let key = 'host';
   for (const [at, part] of text.split(',').entries()) {
-    const [, key = 'host', value = ''] = /^(?:([a-z]+)\s*=)?(.*)$/s.exec(part.trim()) ?? [];
-    if (at > 0 && !part.includes('=')) throw invalidRoute(text, whyNoOption(part.trim()));
+    const [, named, value = ''] = /^(?:([a-z]+)\s*=)?(.*)$/s.exec(part.trim()) ?? [];
+    const isNextNetwork = key === 'allow' && named === undefined && /[\d:]/.test(part);
+    if (at > 0 && !part.includes('=') && !isNextNetwork) throw invalidRoute(text, whyNoOption(part.trim()));
+    if (!isNextNetwork) key = named ?? 'host';
     if (!KEYS.includes(key))
       throw invalidRoute(text, `unknown option "${key}"${suggestion(key, KEYS) || `: use one of ${KEYS.join(', ')}`}`);
     if (fields.has(key)) throw invalidRoute(text, `"${key}" is given twice`);
-    if (value.trim() !== '') fields.set(key, value.trim());
+    if (value.trim() === '' && GUARD_KEYS.includes(key)) throw invalidRoute(text, emptyGuard(key));
+    if (key === 'allow') allow.push(value);
+    else if (value.trim() !== '') fields.set(key, value.trim());
   }
   const { host = '', port, ...rest } = Object.fromEntries(fields);
-  if (host === '' && fields.size > 0)
+  if (host === '' && fields.size + allow.length > 0)
     throw invalidRoute(text, 'the host name is missing. In a list with brackets, put a route with options in quotes');
   if (port !== undefined && !/^\d+$/.test(port)) throw invalidRoute(text, `"${port}" is not a port`);
-  return { host, ...(port !== undefined && { port: Number(port) }), ...rest };
+  return { host, ...(port !== undefined && { port: Number(port) }), ...(allow.length > 0 && { allow }), ...rest };
 }
 
 const whyNoOption = (part: string): string =>
-  part === 'log'
-    ? 'write "log=true"'
+  FLAG_KEYS.some((key) => key === part)
+    ? `write "${part}=true"`
     : 'a comma begins an option, such as tls=internal. Write each host as a route of its own';
 
 /** The port may also follow the path. */
@@ -85,14 +114,16 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
     written[key] === undefined
       ? undefined
       : (words.find((one) => one === written[key]?.toLowerCase()) ?? refuse(`"${key}" is one of ${words.join(', ')}`));
+  const flag = (key: (typeof FLAG_KEYS)[number]): boolean => {
+    const value = String(written[key] ?? false);
+    return YES.test(value) || (NO.test(value) ? false : refuse(`"${key}" is true or false`));
+  };
 
   const address = ADDRESS.exec(written.host.trim())?.groups ?? refuse(whyNoAddress(written.host));
   const host = normalHost(address.host ?? '');
   const inAddress = only('port', address.port, address.late);
   const port = only('port', inAddress === undefined ? undefined : Number(inAddress), written.port);
-  const { certificate = '', redirect, timeout } = written;
-  const log = String(written.log ?? false);
-  if (!YES.test(log) && !NO.test(log)) refuse('"log" is true or false');
+  const { certificate = '', redirect, timeout, allow, users, rate } = written;
   const tls = word('tls', TLS_WORDS) ?? usualTls(host, certificate);
   if (address.scheme && (address.scheme.toLowerCase() === 'http') !== (tls === 'none'))
     refuse(`leave out "${address.scheme}://". A route is served by HTTPS, unless "tls" is none`);
@@ -102,7 +133,12 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
     port: port ?? 0,
     redirect: redirect === undefined ? '' : normalRedirect(redirect),
     idle_timeout: parseDuration(timeout ?? '') ?? 0,
-    log_requests: YES.test(log),
+    log_requests: flag('log'),
+    allow: allow === undefined ? [] : normalNetworks(allow, refuse),
+    users: users === undefined ? null : { secret_id: '', secret_name: users },
+    rate: rate === undefined ? null : (parseRate(rate) ?? refuse(RATE_FORM)),
+    strip_path: flag('strip'),
+    retry: flag('retry'),
   };
   const isOpen = port === undefined && redirect === undefined;
   const why =
@@ -122,8 +158,26 @@ function usualTls(host: string, certificate: string): Route['tls'] {
   return isPrivateHost(host) ? 'internal' : 'acme';
 }
 
+/** An address stands for a network with only that one. */
+function normalNetworks(written: readonly string[], refuse: (why: string) => never): string[] {
+  const words = written.flatMap((text) => text.split(/[\s,]+/)).filter(Boolean);
+  const networks = words.map((word) => {
+    const address = parseAddress(word);
+    const cidr =
+      parseCidr(address ? `${word}/${bitsOf(address.family)}` : word) ??
+      refuse(`"${word}" is no address, and no network such as 10.1.0.0/16`);
+    const block = blockOf(cidr);
+    return block.base === cidr.address.value
+      ? formatBlock(block)
+      : refuse(
+          `"${word}" may mean one address or its network: leave out "/${cidr.prefix}", or write ${formatBlock(block)}`,
+        );
+  });
+  return networks.length > 0 ? [...new Set(networks)] : refuse(emptyGuard('allow'));
+}
+
 /** Converts only international names, since the conversion also decodes `%` and drops invisible characters. */
-function normalHost(text: string): string {
+export function normalHost(text: string): string {
   const isInternational = /[^ -~]/.test(text) && /^[\p{L}\p{M}\p{N}*.。-]+$/u.test(text);
   return ((isInternational && domainToASCII(text)) || text.toLowerCase()).replace(/\.$/, '');
 }
@@ -150,5 +204,6 @@ export function formatRoute(route: Route): string {
     ...(tls === usualTls(host, secret_name) ? [] : [`tls=${tls}`]),
     ...(idle_timeout === 0 ? [] : [`timeout=${formatDuration(idle_timeout).replace(/(?<=[hm])(0[ms])+$/, '')}`]),
     ...(log_requests ? ['log=true'] : []),
+    ...rulesInWords(route),
   ].join(',');
 }

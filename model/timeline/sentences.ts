@@ -123,6 +123,8 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'managers_backup.failed': (e) => `the backup of the managers' state to ${name(e)} failed${why(e)}`,
 
   'logs.purged': (e) => did(e, 'purged', `the log of ${e.service}`),
+  'maintenance.started': (e) => did(e, 'started', `the maintenance of ${fact(e, 'host')}`),
+  'maintenance.ended': (e) => did(e, 'ended', `the maintenance of ${fact(e, 'host')}`),
   'cluster.created': (e) => did(e, 'created', 'the swarm'),
   'cluster.updated': (e) => did(e, 'updated', 'the swarm'),
   'cluster.rotated': (e) => did(e, 'replaced', ROTATED[fact(e, 'what')] ?? fact(e, 'what')),

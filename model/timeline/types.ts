@@ -17,6 +17,8 @@ type Change =
   | 'service.started'
   | 'service.removed'
   | 'logs.purged' // the subject is the service, which may have been removed
+  | 'maintenance.started' // the subject is the swarm. host
+  | 'maintenance.ended' // host
   | 'update.completed' // the subject of an update and of canaries is the service
   | 'update.paused' // message, reason
   | 'update.rollback_started' // message, reason

@@ -13,6 +13,7 @@ import { monitorWarning } from './monitor.js';
 import { placementWarnings, stayingWarnings } from './placement.js';
 import { publishWarnings } from './port-listeners.js';
 import type { Proposal, RuleAccess } from './proposal.js';
+import { bypassWarnings, droppedRuleWarnings, oldProxyWarnings } from './route-rules.js';
 import {
   ingressRoomWarnings,
   proxyPortWarnings,
@@ -40,6 +41,9 @@ const RULES = {
   ports: publishWarnings,
   proxies: proxyPortWarnings,
   routes: routedNetworkWarnings,
+  bypasses: eachService([bypassWarnings]),
+  rules: droppedRuleWarnings,
+  versions: oldProxyWarnings,
   labels: eachService([routeLabelWarnings]),
   gaps: updateGapWarnings,
   hosts: sharedHostWarnings,

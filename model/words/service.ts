@@ -13,6 +13,7 @@ import type { UpdateConfig } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { VolumePolicy } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import type { Canary, Route, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { routeKey } from '../route/hosts.js';
+import { secretsOfRoute } from '../route/secrets.js';
 import { formatRoute } from '../route/syntax.js';
 import { container, driver } from './container.js';
 import {
@@ -149,7 +150,15 @@ const canary = message<Canary>({
 
 const route: Row<Route> = (one) => {
   const text = `${formatRoute(one)}${one.from_label ? ' (by the label)' : ''}`;
-  return [{ path: [], text, exact: `${text} (id of the secret ${one.secret_id})` }];
+  return [
+    {
+      path: [],
+      text,
+      exact: `${text} (id of the secret ${secretsOfRoute(one)
+        .map(({ secret_id }) => secret_id)
+        .join(' and ')})`,
+    },
+  ];
 };
 
 /** All but the name and the template of the tasks. */

@@ -24,12 +24,15 @@ import type { ListRoutesRequestInput as _swarm_v1_ListRoutesRequestInput, ListRo
 import type { ListRoutesResponseInput as _swarm_v1_ListRoutesResponseInput, ListRoutesResponse as _swarm_v1_ListRoutesResponse } from './swarm/v1/ListRoutesResponse.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
 import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from './swarm/v1/LogRetention.js';
+import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from './swarm/v1/LostTarget.js';
+import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from './swarm/v1/Maintenance.js';
 import type { NodeAddressInput as _swarm_v1_NodeAddressInput, NodeAddress as _swarm_v1_NodeAddress } from './swarm/v1/NodeAddress.js';
 import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _swarm_v1_ProxyRecord } from './swarm/v1/ProxyRecord.js';
 import type { ProxyReportInput as _swarm_v1_ProxyReportInput, ProxyReport as _swarm_v1_ProxyReport } from './swarm/v1/ProxyReport.js';
 import type { ProxySettingsInput as _swarm_v1_ProxySettingsInput, ProxySettings as _swarm_v1_ProxySettings } from './swarm/v1/ProxySettings.js';
 import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _swarm_v1_ProxyStatus } from './swarm/v1/ProxyStatus.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
+import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
 import type { RootCaInput as _swarm_v1_RootCaInput, RootCa as _swarm_v1_RootCa } from './swarm/v1/RootCa.js';
 import type { RootRotationInput as _swarm_v1_RootRotationInput, RootRotation as _swarm_v1_RootRotation } from './swarm/v1/RootRotation.js';
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from './swarm/v1/Route.js';
@@ -37,9 +40,14 @@ import type { RouteReportInput as _swarm_v1_RouteReportInput, RouteReport as _sw
 import type { RouteTargetInput as _swarm_v1_RouteTargetInput, RouteTarget as _swarm_v1_RouteTarget } from './swarm/v1/RouteTarget.js';
 import type { RoutedServiceInput as _swarm_v1_RoutedServiceInput, RoutedService as _swarm_v1_RoutedService } from './swarm/v1/RoutedService.js';
 import type { ServedCertificateInput as _swarm_v1_ServedCertificateInput, ServedCertificate as _swarm_v1_ServedCertificate } from './swarm/v1/ServedCertificate.js';
+import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from './swarm/v1/SetMaintenanceRequest.js';
+import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from './swarm/v1/SetMaintenanceResponse.js';
 import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from './swarm/v1/Setback.js';
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from './swarm/v1/SiteCertificate.js';
+import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_SiteUser } from './swarm/v1/SiteUser.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
+import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
+import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from './swarm/v1/Volume.js';
 import type { VolumeCopyInput as _swarm_v1_VolumeCopyInput, VolumeCopy as _swarm_v1_VolumeCopy } from './swarm/v1/VolumeCopy.js';
@@ -78,12 +86,15 @@ export interface ProtoGrpcType {
       ListRoutesResponse: MessageTypeDefinition<_swarm_v1_ListRoutesResponseInput, _swarm_v1_ListRoutesResponse>
       LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
       LogRetention: MessageTypeDefinition<_swarm_v1_LogRetentionInput, _swarm_v1_LogRetention>
+      LostTarget: MessageTypeDefinition<_swarm_v1_LostTargetInput, _swarm_v1_LostTarget>
+      Maintenance: MessageTypeDefinition<_swarm_v1_MaintenanceInput, _swarm_v1_Maintenance>
       NodeAddress: MessageTypeDefinition<_swarm_v1_NodeAddressInput, _swarm_v1_NodeAddress>
       ProxyRecord: MessageTypeDefinition<_swarm_v1_ProxyRecordInput, _swarm_v1_ProxyRecord>
       ProxyReport: MessageTypeDefinition<_swarm_v1_ProxyReportInput, _swarm_v1_ProxyReport>
       ProxySettings: MessageTypeDefinition<_swarm_v1_ProxySettingsInput, _swarm_v1_ProxySettings>
       ProxyStatus: MessageTypeDefinition<_swarm_v1_ProxyStatusInput, _swarm_v1_ProxyStatus>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
+      RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>
       RootCa: MessageTypeDefinition<_swarm_v1_RootCaInput, _swarm_v1_RootCa>
       RootRotation: MessageTypeDefinition<_swarm_v1_RootRotationInput, _swarm_v1_RootRotation>
       Route: MessageTypeDefinition<_swarm_v1_RouteInput, _swarm_v1_Route>
@@ -91,9 +102,14 @@ export interface ProtoGrpcType {
       RouteTarget: MessageTypeDefinition<_swarm_v1_RouteTargetInput, _swarm_v1_RouteTarget>
       RoutedService: MessageTypeDefinition<_swarm_v1_RoutedServiceInput, _swarm_v1_RoutedService>
       ServedCertificate: MessageTypeDefinition<_swarm_v1_ServedCertificateInput, _swarm_v1_ServedCertificate>
+      SetMaintenanceRequest: MessageTypeDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceRequest>
+      SetMaintenanceResponse: MessageTypeDefinition<_swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceResponse>
       Setback: MessageTypeDefinition<_swarm_v1_SetbackInput, _swarm_v1_Setback>
       SiteCertificate: MessageTypeDefinition<_swarm_v1_SiteCertificateInput, _swarm_v1_SiteCertificate>
+      SiteUser: MessageTypeDefinition<_swarm_v1_SiteUserInput, _swarm_v1_SiteUser>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
+      UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
+      UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
       Volume: MessageTypeDefinition<_swarm_v1_VolumeInput, _swarm_v1_Volume>
       VolumeCopy: MessageTypeDefinition<_swarm_v1_VolumeCopyInput, _swarm_v1_VolumeCopy>

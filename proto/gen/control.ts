@@ -153,6 +153,8 @@ import type { LogRequestInput as _swarm_v1_LogRequestInput, LogRequest as _swarm
 import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from './swarm/v1/LogRetention.js';
 import type { LogRulesInput as _swarm_v1_LogRulesInput, LogRules as _swarm_v1_LogRules } from './swarm/v1/LogRules.js';
 import type { LogScopeInput as _swarm_v1_LogScopeInput, LogScope as _swarm_v1_LogScope } from './swarm/v1/LogScope.js';
+import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from './swarm/v1/LostTarget.js';
+import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from './swarm/v1/Maintenance.js';
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from './swarm/v1/ManagerList.js';
 import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessage as _swarm_v1_ManagerMessage } from './swarm/v1/ManagerMessage.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
@@ -225,6 +227,7 @@ import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _sw
 import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLogsRequest as _swarm_v1_PurgeLogsRequest } from './swarm/v1/PurgeLogsRequest.js';
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from './swarm/v1/PurgeLogsResponse.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
+import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from './swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from './swarm/v1/RebalanceResponse.js';
@@ -285,12 +288,15 @@ import type { ServicePreviewInput as _swarm_v1_ServicePreviewInput, ServicePrevi
 import type { ServiceRevisionInput as _swarm_v1_ServiceRevisionInput, ServiceRevision as _swarm_v1_ServiceRevision } from './swarm/v1/ServiceRevision.js';
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from './swarm/v1/ServiceSpec.js';
 import type { ServiceStatusInput as _swarm_v1_ServiceStatusInput, ServiceStatus as _swarm_v1_ServiceStatus } from './swarm/v1/ServiceStatus.js';
+import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from './swarm/v1/SetMaintenanceRequest.js';
+import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from './swarm/v1/SetMaintenanceResponse.js';
 import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSilenceRequest as _swarm_v1_SetSilenceRequest } from './swarm/v1/SetSilenceRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from './swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from './swarm/v1/SetStoppedResponse.js';
 import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from './swarm/v1/Setback.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from './swarm/v1/Silence.js';
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from './swarm/v1/SiteCertificate.js';
+import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_SiteUser } from './swarm/v1/SiteUser.js';
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StackSelectorInput as _swarm_v1_StackSelectorInput, StackSelector as _swarm_v1_StackSelector } from './swarm/v1/StackSelector.js';
@@ -338,6 +344,8 @@ import type { UsagePlaceInput as _swarm_v1_UsagePlaceInput, UsagePlace as _swarm
 import type { UsageSeriesInput as _swarm_v1_UsageSeriesInput, UsageSeries as _swarm_v1_UsageSeries } from './swarm/v1/UsageSeries.js';
 import type { UseInput as _swarm_v1_UseInput, Use as _swarm_v1_Use } from './swarm/v1/Use.js';
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from './swarm/v1/UseVolumeRequest.js';
+import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
+import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
 import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from './swarm/v1/VerifyNetworksRequest.js';
 import type { VerifyNetworksResponseInput as _swarm_v1_VerifyNetworksResponseInput, VerifyNetworksResponse as _swarm_v1_VerifyNetworksResponse } from './swarm/v1/VerifyNetworksResponse.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
@@ -516,6 +524,8 @@ export interface ProtoGrpcType {
       LogRetention: MessageTypeDefinition<_swarm_v1_LogRetentionInput, _swarm_v1_LogRetention>
       LogRules: MessageTypeDefinition<_swarm_v1_LogRulesInput, _swarm_v1_LogRules>
       LogScope: MessageTypeDefinition<_swarm_v1_LogScopeInput, _swarm_v1_LogScope>
+      LostTarget: MessageTypeDefinition<_swarm_v1_LostTargetInput, _swarm_v1_LostTarget>
+      Maintenance: MessageTypeDefinition<_swarm_v1_MaintenanceInput, _swarm_v1_Maintenance>
       ManagerList: MessageTypeDefinition<_swarm_v1_ManagerListInput, _swarm_v1_ManagerList>
       ManagerMessage: MessageTypeDefinition<_swarm_v1_ManagerMessageInput, _swarm_v1_ManagerMessage>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
@@ -588,6 +598,7 @@ export interface ProtoGrpcType {
       PurgeLogsRequest: MessageTypeDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsRequest>
       PurgeLogsResponse: MessageTypeDefinition<_swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsResponse>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
+      RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>
       ReadyCheck: MessageTypeDefinition<_swarm_v1_ReadyCheckInput, _swarm_v1_ReadyCheck>
       Rebalance: EnumTypeDefinition
       RebalanceRequest: MessageTypeDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceRequest>
@@ -649,6 +660,8 @@ export interface ProtoGrpcType {
       ServiceRevision: MessageTypeDefinition<_swarm_v1_ServiceRevisionInput, _swarm_v1_ServiceRevision>
       ServiceSpec: MessageTypeDefinition<_swarm_v1_ServiceSpecInput, _swarm_v1_ServiceSpec>
       ServiceStatus: MessageTypeDefinition<_swarm_v1_ServiceStatusInput, _swarm_v1_ServiceStatus>
+      SetMaintenanceRequest: MessageTypeDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceRequest>
+      SetMaintenanceResponse: MessageTypeDefinition<_swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceResponse>
       SetSilenceRequest: MessageTypeDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SetSilenceRequest>
       SetStoppedRequest: MessageTypeDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedRequest>
       SetStoppedResponse: MessageTypeDefinition<_swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedResponse>
@@ -656,6 +669,7 @@ export interface ProtoGrpcType {
       Severity: EnumTypeDefinition
       Silence: MessageTypeDefinition<_swarm_v1_SilenceInput, _swarm_v1_Silence>
       SiteCertificate: MessageTypeDefinition<_swarm_v1_SiteCertificateInput, _swarm_v1_SiteCertificate>
+      SiteUser: MessageTypeDefinition<_swarm_v1_SiteUserInput, _swarm_v1_SiteUser>
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StackSelector: MessageTypeDefinition<_swarm_v1_StackSelectorInput, _swarm_v1_StackSelector>
@@ -703,6 +717,8 @@ export interface ProtoGrpcType {
       UsageSeries: MessageTypeDefinition<_swarm_v1_UsageSeriesInput, _swarm_v1_UsageSeries>
       Use: MessageTypeDefinition<_swarm_v1_UseInput, _swarm_v1_Use>
       UseVolumeRequest: MessageTypeDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_UseVolumeRequest>
+      UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
+      UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
       VerifyNetworksRequest: MessageTypeDefinition<_swarm_v1_VerifyNetworksRequestInput, _swarm_v1_VerifyNetworksRequest>
       VerifyNetworksResponse: MessageTypeDefinition<_swarm_v1_VerifyNetworksResponseInput, _swarm_v1_VerifyNetworksResponse>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>

@@ -76,6 +76,8 @@ import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_Lo
 import type { LogRequestInput as _swarm_v1_LogRequestInput, LogRequest as _swarm_v1_LogRequest } from './swarm/v1/LogRequest.js';
 import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from './swarm/v1/LogRetention.js';
 import type { LogRulesInput as _swarm_v1_LogRulesInput, LogRules as _swarm_v1_LogRules } from './swarm/v1/LogRules.js';
+import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from './swarm/v1/LostTarget.js';
+import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from './swarm/v1/Maintenance.js';
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from './swarm/v1/ManagerList.js';
 import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessage as _swarm_v1_ManagerMessage } from './swarm/v1/ManagerMessage.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
@@ -120,6 +122,7 @@ import type { PublishLogsResponseInput as _swarm_v1_PublishLogsResponseInput, Pu
 import type { PublishedPortInput as _swarm_v1_PublishedPortInput, PublishedPort as _swarm_v1_PublishedPort } from './swarm/v1/PublishedPort.js';
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
+import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
 import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
 import type { RelayClient as _swarm_v1_RelayClient, RelayDefinition as _swarm_v1_RelayDefinition } from './swarm/v1/Relay.js';
@@ -158,8 +161,11 @@ import type { SessionArrivalInput as _swarm_v1_SessionArrivalInput, SessionArriv
 import type { SessionBusyInput as _swarm_v1_SessionBusyInput, SessionBusy as _swarm_v1_SessionBusy } from './swarm/v1/SessionBusy.js';
 import type { SessionDepartureInput as _swarm_v1_SessionDepartureInput, SessionDeparture as _swarm_v1_SessionDeparture } from './swarm/v1/SessionDeparture.js';
 import type { SessionEndInput as _swarm_v1_SessionEndInput, SessionEnd as _swarm_v1_SessionEnd } from './swarm/v1/SessionEnd.js';
+import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from './swarm/v1/SetMaintenanceRequest.js';
+import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from './swarm/v1/SetMaintenanceResponse.js';
 import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from './swarm/v1/Setback.js';
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from './swarm/v1/SiteCertificate.js';
+import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_SiteUser } from './swarm/v1/SiteUser.js';
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
@@ -180,6 +186,8 @@ import type { UlimitInput as _swarm_v1_UlimitInput, Ulimit as _swarm_v1_Ulimit }
 import type { UpdateConfigInput as _swarm_v1_UpdateConfigInput, UpdateConfig as _swarm_v1_UpdateConfig } from './swarm/v1/UpdateConfig.js';
 import type { UpdateStatusInput as _swarm_v1_UpdateStatusInput, UpdateStatus as _swarm_v1_UpdateStatus } from './swarm/v1/UpdateStatus.js';
 import type { UseInput as _swarm_v1_UseInput, Use as _swarm_v1_Use } from './swarm/v1/Use.js';
+import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
+import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
 import type { VisitInput as _swarm_v1_VisitInput, Visit as _swarm_v1_Visit } from './swarm/v1/Visit.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from './swarm/v1/Volume.js';
@@ -275,6 +283,8 @@ export interface ProtoGrpcType {
       LogRequest: MessageTypeDefinition<_swarm_v1_LogRequestInput, _swarm_v1_LogRequest>
       LogRetention: MessageTypeDefinition<_swarm_v1_LogRetentionInput, _swarm_v1_LogRetention>
       LogRules: MessageTypeDefinition<_swarm_v1_LogRulesInput, _swarm_v1_LogRules>
+      LostTarget: MessageTypeDefinition<_swarm_v1_LostTargetInput, _swarm_v1_LostTarget>
+      Maintenance: MessageTypeDefinition<_swarm_v1_MaintenanceInput, _swarm_v1_Maintenance>
       ManagerList: MessageTypeDefinition<_swarm_v1_ManagerListInput, _swarm_v1_ManagerList>
       ManagerMessage: MessageTypeDefinition<_swarm_v1_ManagerMessageInput, _swarm_v1_ManagerMessage>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
@@ -319,6 +329,7 @@ export interface ProtoGrpcType {
       PublishedPort: MessageTypeDefinition<_swarm_v1_PublishedPortInput, _swarm_v1_PublishedPort>
       PullOptions: MessageTypeDefinition<_swarm_v1_PullOptionsInput, _swarm_v1_PullOptions>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
+      RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>
       ReadyCheck: MessageTypeDefinition<_swarm_v1_ReadyCheckInput, _swarm_v1_ReadyCheck>
       Rebalance: EnumTypeDefinition
       Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
@@ -358,8 +369,11 @@ export interface ProtoGrpcType {
       SessionBusy: MessageTypeDefinition<_swarm_v1_SessionBusyInput, _swarm_v1_SessionBusy>
       SessionDeparture: MessageTypeDefinition<_swarm_v1_SessionDepartureInput, _swarm_v1_SessionDeparture>
       SessionEnd: MessageTypeDefinition<_swarm_v1_SessionEndInput, _swarm_v1_SessionEnd>
+      SetMaintenanceRequest: MessageTypeDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceRequest>
+      SetMaintenanceResponse: MessageTypeDefinition<_swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceResponse>
       Setback: MessageTypeDefinition<_swarm_v1_SetbackInput, _swarm_v1_Setback>
       SiteCertificate: MessageTypeDefinition<_swarm_v1_SiteCertificateInput, _swarm_v1_SiteCertificate>
+      SiteUser: MessageTypeDefinition<_swarm_v1_SiteUserInput, _swarm_v1_SiteUser>
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
@@ -380,6 +394,8 @@ export interface ProtoGrpcType {
       UpdateConfig: MessageTypeDefinition<_swarm_v1_UpdateConfigInput, _swarm_v1_UpdateConfig>
       UpdateStatus: MessageTypeDefinition<_swarm_v1_UpdateStatusInput, _swarm_v1_UpdateStatus>
       Use: MessageTypeDefinition<_swarm_v1_UseInput, _swarm_v1_Use>
+      UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
+      UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
       Visit: MessageTypeDefinition<_swarm_v1_VisitInput, _swarm_v1_Visit>
       Volume: MessageTypeDefinition<_swarm_v1_VolumeInput, _swarm_v1_Volume>

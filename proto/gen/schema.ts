@@ -1533,6 +1533,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "LogPurge",
          "id": 30
+        },
+        "maintenance": {
+         "rule": "repeated",
+         "type": "Maintenance",
+         "id": 45
         }
        }
       },
@@ -1609,6 +1614,27 @@ export const schema: object = {
         "log_requests": {
          "type": "bool",
          "id": 11
+        },
+        "allow": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 12
+        },
+        "users": {
+         "type": "UsersSecret",
+         "id": 13
+        },
+        "rate": {
+         "type": "RateLimit",
+         "id": 14
+        },
+        "strip_path": {
+         "type": "bool",
+         "id": 15
+        },
+        "retry": {
+         "type": "bool",
+         "id": 16
         }
        },
        "nested": {
@@ -1625,6 +1651,30 @@ export const schema: object = {
           "secret": 2,
           "none": 3
          }
+        }
+       }
+      },
+      "UsersSecret": {
+       "fields": {
+        "secret_id": {
+         "type": "string",
+         "id": 1
+        },
+        "secret_name": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "RateLimit": {
+       "fields": {
+        "requests": {
+         "type": "uint32",
+         "id": 1
+        },
+        "seconds": {
+         "type": "uint32",
+         "id": 2
         }
        }
       },
@@ -1666,6 +1716,22 @@ export const schema: object = {
         "eab_key": {
          "type": "string",
          "id": 6
+        }
+       }
+      },
+      "Maintenance": {
+       "fields": {
+        "host": {
+         "type": "string",
+         "id": 1
+        },
+        "page": {
+         "type": "string",
+         "id": 2
+        },
+        "since": {
+         "type": "string",
+         "id": 3
         }
        }
       },
@@ -1948,6 +2014,11 @@ export const schema: object = {
         "acme_thumbprint": {
          "type": "string",
          "id": 4
+        },
+        "maintenance": {
+         "rule": "repeated",
+         "type": "Maintenance",
+         "id": 5
         }
        }
       },
@@ -1987,6 +2058,40 @@ export const schema: object = {
         "stack": {
          "type": "string",
          "id": 6
+        },
+        "guarded_id": {
+         "type": "string",
+         "id": 7
+        },
+        "user_lists": {
+         "rule": "repeated",
+         "type": "UserList",
+         "id": 8
+        }
+       }
+      },
+      "UserList": {
+       "fields": {
+        "secret_id": {
+         "type": "string",
+         "id": 1
+        },
+        "users": {
+         "rule": "repeated",
+         "type": "SiteUser",
+         "id": 2
+        }
+       }
+      },
+      "SiteUser": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "hash": {
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -2011,6 +2116,14 @@ export const schema: object = {
         "canary": {
          "type": "bool",
          "id": 5
+        }
+       }
+      },
+      "LostTarget": {
+       "fields": {
+        "key": {
+         "type": "string",
+         "id": 1
         }
        }
       },
@@ -2069,6 +2182,11 @@ export const schema: object = {
         "internal_root": {
          "type": "string",
          "id": 3
+        },
+        "maintenance": {
+         "rule": "repeated",
+         "type": "Maintenance",
+         "id": 4
         }
        }
       },
@@ -2101,6 +2219,15 @@ export const schema: object = {
         "certificate": {
          "type": "CertificateReport",
          "id": 7
+        },
+        "closed": {
+         "type": "string",
+         "id": 8
+        },
+        "closed_on": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 9
         }
        }
       },
@@ -2161,6 +2288,26 @@ export const schema: object = {
          "id": 5
         }
        }
+      },
+      "SetMaintenanceRequest": {
+       "fields": {
+        "hosts": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "on": {
+         "type": "bool",
+         "id": 2
+        },
+        "page": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "SetMaintenanceResponse": {
+       "fields": {}
       },
       "Version": {
        "fields": {
@@ -6340,6 +6487,10 @@ export const schema: object = {
          "requestType": "ListRoutesRequest",
          "responseType": "ListRoutesResponse"
         },
+        "SetMaintenance": {
+         "requestType": "SetMaintenanceRequest",
+         "responseType": "SetMaintenanceResponse"
+        },
         "AddAlertChannel": {
          "requestType": "AddAlertChannelRequest",
          "responseType": "AddAlertChannelResponse"
@@ -8139,6 +8290,16 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 18
+        },
+        "update_lost": {
+         "rule": "repeated",
+         "type": "LostTarget",
+         "id": 19
+        },
+        "remove_lost": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 20
         }
        }
       },

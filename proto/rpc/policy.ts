@@ -96,6 +96,7 @@ const table: Record<string, Record<string, Row>> = {
     VerifyNetworks: reads(USERS),
     FindListeners: reads(USERS),
     ListRoutes: reads(USERS),
+    SetMaintenance: acts(USERS),
     AddAlertChannel: acts(USERS),
     ListAlertChannels: reads(USERS),
     GetAlertChannel: reads(USERS),

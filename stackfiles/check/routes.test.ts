@@ -102,3 +102,31 @@ test('x-route: a plan sees no difference in what the managers have stored, and a
   ]);
   assert.deepEqual(deployWith(key + chain), ['remove st_site']);
 });
+
+test('x-route: rules are read back from "stack config", and an empty one or a bad file of users is refused', () => {
+  const withRules = (rules: string): string =>
+    web(`x-route: {host: a.example, port: 80, path: /x, ${rules}}`, 'secrets: {team: {file: users.txt}}');
+  const files = { 'users.txt': 'alice:wonderland' };
+  const loaded = load(withRules('users: team, allow: ["::1", "10.0.0.0/8, 192.0.2.7"], rate: 5/s, strip: true'), files);
+  const expected = ['a.example:80/x,allow=::1/128,10.0.0.0/8,192.0.2.7/32,users=st_team,rate=5/s,strip=true'];
+  assert.deepEqual(serviceSpec(loaded).routes.map(formatRoute), expected);
+  assert.deepEqual(serviceSpec(load(renderConfig(loaded.project), files)).routes.map(formatRoute), expected);
+  for (const rule of ['users: "${EMPTY}"', 'users: ', 'allow: []', 'allow: ["${EMPTY}"]', 'allow: " "', 'rate: ""'])
+    assert.match(
+      refusal(() => load(withRules(rule), files)),
+      /is empty: give it a value/,
+      rule,
+    );
+  assert.match(
+    refusal(() => load(withRules('rate: 0'), files)),
+    /such as 10\/s/,
+  );
+  assert.match(
+    refusal(() => load(withRules('users: tema'), files)),
+    /undefined secret "tema"/,
+  );
+  assert.match(
+    refusal(() => load(withRules('users: team'), { 'users.txt': 'alice:' })),
+    /line 1 has no password/,
+  );
+});

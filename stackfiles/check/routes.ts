@@ -8,6 +8,7 @@ import { PROXY_PORTS, routePortsOf } from '../../model/route/ports.js';
 import { hasOwnCertificate } from '../../model/route/secrets.js';
 import { routeFault, tlsDisagreement } from '../../model/route/service-routes.js';
 import { routeOf } from '../../model/route/syntax.js';
+import { readUsers } from '../../model/route/users.js';
 import type { Route } from '../../proto/types.js';
 import { meshlessNetwork } from '../convert/networks.js';
 import { objectName, secretData } from '../convert/objects.js';
@@ -32,9 +33,19 @@ interface Placed {
   route: Route;
   /** The key of its service. */
   service: string;
-  /** The secret as the file names it. */
+  /** Its secrets as the file names them. */
   certificate: string;
+  users: string;
   refuse: (code: ProblemCode, why: string) => void;
+}
+
+/** A secret that a route needs. */
+interface SecretUse {
+  placed: Placed;
+  name: string;
+  /** As the file names it. */
+  written: string;
+  problemOf: (data: Buffer) => string | undefined;
 }
 
 /** Returns the routed ports of each service, by its key. */
@@ -52,13 +63,15 @@ export function checkRoutes(project: Project, stack: string, context: Context): 
     return [];
   });
   for (const atHost of groupBy(all, ({ route }) => route.host).values()) checkHost(atHost);
-  const withSecrets = all.filter(({ route }) => hasOwnCertificate(route));
-  for (const [name, users] of groupBy(withSecrets, ({ route }) => route.secret_name)) {
+  const uses = all.flatMap(secretUses);
+  for (const [name, same] of groupBy(uses, (use) => use.name)) {
     const key = Object.keys(project.secrets).find((one) => objectName(project.secrets[one], one, stack) === name);
     const data = key === undefined ? undefined : secretData(project, key);
-    for (const user of users) {
-      if (data) checkPem(data, user);
-      else refuseUndefined(project, stack, user, context);
+    for (const use of same) {
+      // The managers check an external secret.
+      const why = data?.length ? use.problemOf(data) : undefined;
+      if (why !== undefined) use.placed.refuse('VALUE', `the secret ${use.written} cannot be used: ${why}`);
+      if (!data) refuseUndefined(project, stack, use, context);
     }
   }
   if (all.length > 0) checkProxyPorts(project, context);
@@ -76,7 +89,8 @@ function placedRoutes(project: Project, stack: string, key: string, { at, proble
         const path = route.from_label ? ofLabel : ownKeyPath(project.source.places, key, 'x-route');
         problem(code, at(path, item), `${path}: ${why}`);
       };
-      return { route, service: key, certificate: item?.certificate ?? route.secret_name, refuse };
+      const [certificate, users] = [item?.certificate ?? route.secret_name, item?.users ?? route.users?.secret_name];
+      return { route, service: key, certificate, users: users ?? '', refuse };
     });
   } catch (error) {
     problem('VALUE', at(ofLabel), `${ofLabel}: ${messageOf(error)}`);
@@ -102,24 +116,42 @@ function checkHost(routes: readonly Placed[]): void {
   }
 }
 
-function refuseUndefined(project: Project, stack: string, placed: Placed, { isRefused }: Context): void {
-  const { route, certificate, refuse } = placed;
+function refuseUndefined(
+  project: Project,
+  stack: string,
+  { placed, written }: SecretUse,
+  { isRefused }: Context,
+): void {
+  const { route, refuse } = placed;
   const { secrets } = project;
-  if (['secrets', `secrets.${certificate}`].some(isRefused)) return;
+  if (['secrets', `secrets.${written}`].some(isRefused)) return;
   const remedy = !route.from_label
-    ? defineIt(project, 'secrets', certificate)
-    : Object.hasOwn(secrets, certificate)
-      ? `: a label needs its full name, "${objectName(secrets[certificate], certificate, stack)}"`
+    ? defineIt(project, 'secrets', written)
+    : Object.hasOwn(secrets, written)
+      ? `: a label needs its full name, "${objectName(secrets[written], written, stack)}"`
       : ': define it under the top-level key "secrets"';
-  refuse('REFERENCE', `undefined secret "${certificate}"${remedy}`);
+  refuse('REFERENCE', `undefined secret "${written}"${remedy}`);
+}
+
+function secretUses(placed: Placed): SecretUse[] {
+  const { route, certificate, users } = placed;
+  const problemOf = (data: Buffer): string | undefined => pemProblem(data, route.host);
+  return [
+    ...(hasOwnCertificate(route) ? [{ placed, name: route.secret_name, written: certificate, problemOf }] : []),
+    ...(route.users ? [{ placed, name: route.users.secret_name, written: users, problemOf: usersProblem }] : []),
+  ];
 }
 
 /** Its dates are left to the managers, since an expired certificate must not keep other changes from being deployed. */
-function checkPem(data: Buffer, { route, certificate, refuse }: Placed): void {
-  if (data.length === 0) return;
+function pemProblem(data: Buffer, host: string): string | undefined {
   const read = readSitePem(data);
-  const site = 'fault' in read ? read : checkSitePem(data, route.host, read.notBefore);
-  if ('fault' in site) refuse('VALUE', `the secret ${certificate} cannot be used: ${site.why}`);
+  const site = 'fault' in read ? read : checkSitePem(data, host, read.notBefore);
+  return 'fault' in site ? site.why : undefined;
+}
+
+function usersProblem(data: Buffer): string | undefined {
+  const read = readUsers(data);
+  return 'why' in read ? read.why : undefined;
 }
 
 function checkProxyPorts({ services }: Project, { at, problem }: Context): void {

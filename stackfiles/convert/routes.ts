@@ -12,9 +12,14 @@ import { objectName } from './objects.js';
  * the label.
  */
 export function convertRoutes({ deploy = {}, ports = [] }: ServiceConfig, project: Project, stack: string): Route[] {
+  const nameOf = (key: string): string => objectName(project.secrets[key], key, stack);
   const own = (deploy['x-route'] ?? []).map((written) => {
-    const { certificate: key } = written;
-    return routeOf({ ...written, ...(key && { certificate: objectName(project.secrets[key], key, stack) }) });
+    const { certificate, users } = written;
+    return routeOf({
+      ...written,
+      ...(certificate && { certificate: nameOf(certificate) }),
+      ...(users && { users: nameOf(users) }),
+    });
   });
   const targets = ports.flatMap(({ protocol = 'tcp', target = 0 }) => (protocol === 'tcp' ? [target] : []));
   return allRoutes(own, deploy.labels?.[ROUTE_LABEL], targets);

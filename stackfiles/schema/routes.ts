@@ -1,14 +1,14 @@
 /** The key `x-route`. Whether the routes fit their service and each other is checked later (check/routes.ts). */
 import { messageOf } from '../../lib/errors.js';
 import { PROTOCOLS, TLS_WORDS } from '../../model/route/check.js';
-import { routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
+import { emptyGuard, GUARD_KEYS, routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
 import { either, listOf, scalar } from './form.js';
 import { accepting, field, flag, invalid, list, missing, oneOf, placed, record, required } from './read.js';
-import { text, whole, withZero, wrong, type Reader } from './read.js';
+import { entry, saysNothing, text, textOrNumber, textOrTexts, whole, withZero, wrong, type Reader } from './read.js';
 
 const keys = record({
   host: required(text, 'The name that visitors use, or a wildcard such as `*.example.com`.'),
-  path: field(text, 'Only requests for this path and those below it. It is not removed from them. Default: all.'),
+  path: field(text, 'Only requests for this path and those below it. Default: all.'),
   port: field(withZero(whole), 'The port at which the tasks listen. Default: the only one that the service names.'),
   protocol: field(oneOf(...PROTOCOLS), 'What the tasks speak. gRPC needs `h2c`. Default: `http`.'),
   redirect: field(text, 'Sends visitors to this URL, with the path and the query that they asked for.'),
@@ -22,6 +22,14 @@ const keys = record({
     'How long a request or a WebSocket may be quiet, such as `15m`. Default: 5 minutes for an answer, and an hour for WebSockets and `h2c`.',
   ),
   log: field(flag, 'Keeps a line for each request, without its query, with the logs of the service. Default: false.'),
+  allow: field(textOrTexts, 'Only visitors from these networks or addresses, such as `10.1.0.0/16`. Default: all.'),
+  users: field(
+    text,
+    'The secret with a line `NAME:PASSWORD` or `NAME:HASH` for each user. Default: no password is needed.',
+  ),
+  rate: field(textOrNumber, 'The most requests of one visitor on each node, such as `10/s`, `600/m` or `1000/h`.'),
+  strip: field(flag, 'Removes `path` from requests before the tasks get them. Default: false.'),
+  retry: field(flag, 'Sends a GET or HEAD to another task, if its task dies before it answers. Default: false.'),
 });
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');
@@ -42,6 +50,11 @@ const route = placed<WrittenRoute>(either(shortForm, keys.form), (node, context)
     return checked(() => splitRoute(short), short);
   }
   if (node.kind !== 'map') return wrong(node, context, 'a route such as shop.example.com:8080, or a mapping');
+  for (const key of context.skipInterpolation ? [] : GUARD_KEYS) {
+    const value = entry(node, key);
+    const isEmpty = value && (saysNothing(value) || (value.kind === 'list' && value.items.length === 0));
+    if (isEmpty) return invalid(value, context, emptyGuard(key));
+  }
   const { host, ...rest } = keys(node, context) ?? {};
   if (host === undefined) return missing(node, context, ['host'], '"host" must be given');
   return context.skipInterpolation ? { host, ...rest } : checked(() => ({ host, ...rest }));

@@ -12,6 +12,13 @@ export interface RouteSummary {
   target: Tasks | Redirect;
   /** Null: it is served by plain HTTP only. */
   certificate: Certificate | null;
+  /** As options of the short form: "rate=10/s". */
+  rules: string[];
+  isInMaintenance: boolean;
+  /** Why it answers nobody. "": it is open. */
+  closed: string;
+  /** The names of the nodes that answer 503, since they are too old for rules or maintenance. */
+  closedOn: string[];
 }
 
 export interface Tasks {

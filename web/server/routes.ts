@@ -2,8 +2,10 @@
 import * as v from 'valibot';
 import type { RouteState } from '../../model/cluster-api.js';
 import { routeKey, routeUrl } from '../../model/route/hosts.js';
+import { hostsInMaintenance } from '../../model/route/maintenance.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import { reportedTrouble } from '../../model/route/proxy-trouble.js';
+import { rulesInWords } from '../../model/route/rules.js';
 import type { ProxyReport } from '../../proto/gen/swarm/v1/ProxyReport.js';
 import type { ProxySummary, RouteCalls, Routes, RouteSummary } from '../protocol/routes.js';
 import type { Context } from './context.js';
@@ -21,14 +23,18 @@ async function routesOf({ service }: { service: string }, { cluster, call, mirro
   // Without routes there is nothing to ask, which also holds for managers that are too old to know the call.
   if (![...mirror.state.services.values()].some(({ spec }) => spec.routes.length > 0))
     return { routes: [], proxies: [] };
-  const { routes, proxies } = await cluster.listRoutes({}, call);
+  const list = await cluster.listRoutes({}, call);
+  const { routes, proxies } = list;
+  const inMaintenance = hostsInMaintenance(list);
   return {
-    routes: routes.filter(({ service_name }) => service === '' || service_name === service).map(routeSummary),
+    routes: routes
+      .filter(({ service_name }) => service === '' || service_name === service)
+      .map((one) => routeSummary(one, inMaintenance)),
     proxies: proxies.map(proxySummary),
   };
 }
 
-function routeSummary(report: RouteState): RouteSummary {
+function routeSummary(report: RouteState, inMaintenance: ReadonlySet<string>): RouteSummary {
   const { route, service_name: service, tasks_serving: serving, tasks_wanted: wanted, certificate } = report;
   const { host, port, redirect } = route;
   return {
@@ -36,6 +42,10 @@ function routeSummary(report: RouteState): RouteSummary {
     url: host.startsWith('*') ? '' : routeUrl(route),
     service,
     target: leadsToTasks(route) ? { port, serving, wanted } : { redirect },
+    rules: rulesInWords(route),
+    isInMaintenance: inMaintenance.has(host),
+    closed: report.closed,
+    closedOn: report.closed_on,
     certificate: certificate && {
       state: certificate.state,
       issuer: certificate.issuer,

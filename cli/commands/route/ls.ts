@@ -1,6 +1,6 @@
 import { contextOf } from '../../cluster-client.js';
 import { renderList } from '../../render/list.js';
-import { proxyNotes, routeColumns } from '../../render/route.js';
+import { closedNotes, maintenanceNotes, proxyNotes, routeColumns } from '../../render/route.js';
 import { exact } from '../../render/visible.js';
 import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';
 
@@ -12,11 +12,14 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<ListOptions>(async (_, options) => {
         const { io } = app;
         const { cluster, call } = contextOf(app);
-        const { routes, proxies } = await cluster.listRoutes({}, call);
-        io.out(exact(renderList(routes, routeColumns(io.clock.now()), listFormat(options))));
+        const list = await cluster.listRoutes({}, call);
+        const { routes, proxies, maintenance } = list;
+        const now = io.clock.now();
+        io.out(exact(renderList(routes, routeColumns(list, now), listFormat(options))));
         if (!isForPeople(options)) return;
         if (routes.length === 0) io.err('No service has a route. Add one with "x-route" or --route.\n');
-        for (const note of proxyNotes(proxies)) io.err(`${note}\n`);
+        for (const note of [...maintenanceNotes(maintenance, now), ...closedNotes(routes), ...proxyNotes(proxies)])
+          io.err(`${note}\n`);
       }),
     );
 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { rfc3339 } from '../../../lib/clock.js';
-import { ROUTES_LEVEL } from '../../../model/features/table.js';
+import { ROUTE_RULES_LEVEL, ROUTES_LEVEL } from '../../../model/features/table.js';
 import { formatRoute, parseRoute } from '../../../model/route/syntax.js';
 import type { ListRoutesResponseInput } from '../../../proto/gen/swarm/v1/ListRoutesResponse.js';
 import type { UpdateClusterRequest } from '../../../proto/gen/swarm/v1/UpdateClusterRequest.js';
@@ -129,4 +129,39 @@ test('swarm update: the settings of routes, with the key from stdin', async (t) 
   assert.deepEqual(proxy?.trusted_networks, ['10.1.0.0/16', '::1/128']);
   assert.deepEqual([acme?.ca_certificate, acme?.eab_id, acme?.eab_key], ['a\nb', 'me', 'a2V5']);
   assert.match((await update('\n')).err, /it is empty/);
+});
+
+test('route ls: shows rules, maintenance, a closed route and the nodes that are too old', async (t) => {
+  const rules = 'allow=10.0.0.1,10.0.0.2,10.0.0.3,users=team';
+  const { swarm } = await start(t, {
+    routes: [
+      { route: parseRoute(`a.example:80,${rules}`), ...owner, closed: 'no users', closed_on: ['n2'] },
+      { route: parseRoute('b.example:80'), ...owner },
+    ],
+    maintenance: [{ host: 'b.example', since: rfc3339(NOW - 3 * 3_600_000) }],
+  });
+  const { out, err } = await swarm('route ls');
+  assert.deepEqual(
+    out.split('\n').map((line) => line.trimEnd().split(/ {2,}/).slice(4).join('|')),
+    [
+      'TASKS|CERTIFICATE|RULES|ERROR',
+      '2/3|none|allow=10.0.0.1/32,+2 users=team|closed: no users',
+      'maintenance|none',
+      '',
+    ],
+  );
+  assert.match(err, /^b\.example has been in maintenance for 3 hours\..*\nOn n2, all routes of shop_web answer 503/);
+});
+
+test('route maintenance: takes hosts as people write them, and needs managers that know it', async (t) => {
+  const sent: object[] = [];
+  const fake = await FakeSwarm.start({ ListRoutes: () => ({}), SetMaintenance: (request) => (sent.push(request), {}) });
+  t.after(() => fake.stop());
+  const run = (...args: string[]) => fake.swarm(['route', 'maintenance', ...args]);
+  fake.cluster.feature_level = ROUTE_RULES_LEVEL - 1;
+  assert.match((await run('on', 'a.example')).err, /maintenance pages.*swarm upgrade/s);
+  fake.cluster.feature_level = ROUTE_RULES_LEVEL;
+  assert.match((await run('on', 'a.example/api')).err, /without a port or a path/);
+  assert.equal((await run('on', 'https://A.example/', 'a.example.')).out, 'a.example is in maintenance\n');
+  assert.deepEqual(sent, [{ hosts: ['a.example'], on: true, page: '' }]);
 });

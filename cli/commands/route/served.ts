@@ -10,9 +10,9 @@ export async function tellWhereServed(app: App, specs: readonly ServiceSpec[]): 
   if (names.size === 0) return;
   const { cluster, call } = contextOf(app);
   try {
-    const { routes, proxies } = await cluster.listRoutes({}, call);
-    const own = routes.filter(({ service_name }) => names.has(service_name));
-    for (const note of servedNotes(own, proxies)) app.io.err(`${note}\n`);
+    const all = await cluster.listRoutes({}, call);
+    const routes = all.routes.filter(({ service_name }) => names.has(service_name));
+    for (const note of servedNotes({ ...all, routes }, app.io.clock.now())) app.io.err(`${note}\n`);
   } catch (error) {
     // The change itself has succeeded.
     if (!(error instanceof SwarmError)) throw error;

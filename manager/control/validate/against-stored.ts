@@ -5,12 +5,12 @@ import { checkNetworksExist, withNetworkIds } from './attachments.js';
 import { checkDependencyCycle } from './dependencies.js';
 import { checkPorts } from './ports.js';
 import { checkReferencesExist } from './references.js';
-import { withCertificateIds } from './routes.js';
+import { withRouteSecretIds } from './routes.js';
 import { checkTargets } from './volumes.js';
 
 /** Adds the ids of the stored objects that users may name without one. */
 export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =>
-  withCertificateIds(view, withNetworkIds(view, spec));
+  withRouteSecretIds(view, withNetworkIds(view, spec));
 
 /** Throws unless the service's specification is compatible with the stored objects. */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {

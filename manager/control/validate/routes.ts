@@ -4,9 +4,10 @@ import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { checkSitePem } from '../../../model/route/certificate-pem.js';
 import { loopProblem } from '../../../model/route/loops.js';
-import { hasOwnCertificate } from '../../../model/route/secrets.js';
+import { mapRouteSecrets, secretsOfRoute, type SecretName } from '../../../model/route/secrets.js';
 import { isSameTls, routeFault, tlsDisagreement } from '../../../model/route/service-routes.js';
 import { formatRoute, invalidRoute } from '../../../model/route/syntax.js';
+import { usersProblem } from '../../../model/route/users.js';
 import { isJob } from '../../../model/service/mode.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Route, ServiceSpec } from '../../../proto/types.js';
@@ -22,14 +23,12 @@ export function checkRoutes(spec: ServiceSpec): void {
 }
 
 /** Looks up the secrets that routes know only by name, as those of the label do. Unknown names stay without an id. */
-export function withCertificateIds(view: StoreView, spec: ServiceSpec): ServiceSpec {
-  const isOpen = (route: Route): boolean => hasOwnCertificate(route) && route.secret_id === '';
-  if (!spec.routes.some(isOpen)) return spec;
-  const idOf = ({ secret_name }: Route): string => view.secrets.byName(secret_name)?.id ?? '';
-  return {
-    ...spec,
-    routes: spec.routes.map((route) => (isOpen(route) ? { ...route, secret_id: idOf(route) } : route)),
-  };
+export function withRouteSecretIds(view: StoreView, spec: ServiceSpec): ServiceSpec {
+  if (spec.routes.flatMap(secretsOfRoute).every(({ secret_id }) => secret_id !== '')) return spec;
+  const withId = ({ secret_id, secret_name }: SecretName) => ({
+    secret_id: secret_id || (view.secrets.byName(secret_name)?.id ?? ''),
+  });
+  return { ...spec, routes: spec.routes.map((route) => mapRouteSecrets(route, withId)) };
 }
 
 /** All that one request does to services. */
@@ -61,6 +60,9 @@ export function checkSites(view: StoreView, { specs, removed = [] }: Request, no
   const routesOf = (host: string): Route[] => byHost.get(host)?.map(({ route }) => route) ?? [];
   for (const spec of changed) {
     for (const route of spec.routes) refuseIf(route, loopProblem(route, routesOf));
+    // A secret that is not stored yet is checked when the deploy has created it.
+    for (const route of spec.routes.filter(({ users }) => users && view.secrets.get(users.secret_id)))
+      refuseIf(route, usersProblem(route, view.secrets));
     const before = oneForEachHost(storedRoutes(spec));
     for (const [host, route] of oneForEachHost(spec.routes)) {
       const old = before.get(host);

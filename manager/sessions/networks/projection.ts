@@ -5,6 +5,7 @@
  */
 import { isEncrypted } from '../../../model/network/needs.js';
 import { claimedHosts } from '../../../model/route/hosts.js';
+import { changedHosts } from '../../../model/route/maintenance.js';
 import { runsProxy } from '../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { sameMessage } from '../../../proto/objects.js';
@@ -157,10 +158,16 @@ export class NetworkProjection {
       if (event.action === 'update' && event.old.data_path_port !== event.object.data_path_port)
         for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
       this.#putProxy();
+      for (const host of changedHosts(event.action === 'update' ? event.old : undefined, event.object))
+        for (const service of this.#view.services.byRouteHost(host)) this.#putService(service);
     },
     issuer: () => this.#putProxy(),
     certificate: ({ object }) => this.#putHosts([object.host]),
-    secret: ({ object }) => this.#putHosts([...this.#view.services.byPayload(object.id)].flatMap(claimedHosts)),
+    secret: ({ object }) => {
+      const users = [...this.#view.services.byPayload(object.id)];
+      this.#putHosts(users.flatMap(claimedHosts));
+      for (const service of users) if (service.spec.routes.some((route) => route.users)) this.#putService(service);
+    },
   };
   #noteService(event: EventOf<'service'>): void {
     const { object: service, action } = event;
@@ -228,7 +235,7 @@ export class NetworkProjection {
     return [...endpointsOf(task, this.#view), ...targetRecords(task, this.#view)];
   }
   #putService(service: Service): void {
-    this.#put('service', service.id, [...serviceRecords(service, this.#view), ...routeRecords(service)]);
+    this.#put('service', service.id, [...serviceRecords(service, this.#view), ...routeRecords(service, this.#view)]);
   }
   #putProxy(): void {
     this.#put('cluster', '', [proxyRecord(this.#view)]);

@@ -1,5 +1,6 @@
 /** Derives the records of one stored object, as nodes receive them (proto/dispatcher.proto, NetworkChanges). Pure. */
 import { limits } from '../../../lib/limits.js';
+import type { LostTarget } from '../../../proto/gen/swarm/v1/LostTarget.js';
 import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NetworkService } from '../../../proto/gen/swarm/v1/NetworkService.js';
@@ -40,6 +41,7 @@ export type ProjectedRecord = { group: Group } & (
   | { kind: 'proxies'; value: ProxyRecord }
   | { kind: 'routes'; value: RoutedService }
   | { kind: 'targets'; value: RouteTarget }
+  | { kind: 'lost'; value: LostTarget }
   | { kind: 'certificates'; value: ServedCertificate }
 );
 export type RecordKind = ProjectedRecord['kind'];

@@ -17,11 +17,17 @@ import { NodeNetworks } from './node-networks.js';
 import { NetworkProjection } from './projection.js';
 
 const HOST = 'shop.example.com';
-const KINDS = ['proxies', 'routes', 'targets', 'certificates'] as const;
+const KINDS = ['proxies', 'routes', 'targets', 'certificates', 'lost'] as const;
 const changesCodec = codec<object, NetworkChanges>('NetworkChanges');
 
 type Records = { [K in (typeof KINDS)[number]]: Map<string, NetworkChanges[`update_${K}`][number]> };
-const nothing = (): Records => ({ proxies: new Map(), routes: new Map(), targets: new Map(), certificates: new Map() });
+const nothing = (): Records => ({
+  proxies: new Map(),
+  routes: new Map(),
+  targets: new Map(),
+  certificates: new Map(),
+  lost: new Map(),
+});
 
 function receive(has: Records, sent: NodeNetworks): Records {
   const changes = changesCodec.decode(Buffer.concat(sent.next().fields));
@@ -141,4 +147,38 @@ test('routes: a certificate of the user serves until the leader has one', async 
   assert.equal(served(), 'chain\nkey\n');
   await w.setService('web', version('v1', { tls: 'none' }));
   assert.equal(served(), undefined);
+});
+
+test('routes: with rules or maintenance, an older proxy finds no tasks for the service', async () => {
+  const { w, n1 } = await world();
+  const ids = (): string[][] => [...n1().routes.values()].map(({ key, guarded_id }) => [key, guarded_id]);
+  const setMaintenance = (...hosts: string[]) => {
+    const maintenance = hosts.map((host) => ({ host, page: '', since: '' }));
+    return w.write({ action: 'update', kind: 'cluster', object: { ...w.store.view.cluster()!, maintenance } });
+  };
+  await w.setService('web', version('v1', { retry: true }));
+  await setMaintenance('other.example.com');
+  assert.deepEqual(ids(), [['web', '']]);
+  await setMaintenance(HOST);
+  assert.deepEqual(ids(), [['web.guarded', 'web']]);
+  await setMaintenance();
+  assert.deepEqual(ids(), [['web', '']]);
+
+  const object = makeSecret({ id: 'team', spec: { name: 'team', data: Buffer.from('alice:wonderland') } });
+  await w.write({ action: 'create', kind: 'secret', object });
+  await w.setService('web', version('v1', { users: { secret_id: 'team', secret_name: 'team' } }));
+  assert.deepEqual(ids(), [['web.guarded', 'web']]);
+  assert.match(JSON.stringify(n1().routes.get('web.guarded')?.user_lists), /"alice","hash":"\{SHA\}/);
+});
+
+test('routes: the tasks of a node are lost while it is down, and not when they only stop', async () => {
+  const { w, n1 } = await world();
+  const tasks = [...n1().targets.keys()].map((id) => w.store.view.tasks.get(id)!);
+  const nodeId = tasks[0]!.node_id;
+  const there = tasks.filter(({ node_id }) => node_id === nodeId).map(({ id }) => id);
+  await w.setNode(nodeId, { status: { state: 'down' } });
+  assert.deepEqual([...n1().lost.keys()].sort(), there.sort());
+  await w.setNode(nodeId, { status: { state: 'ready' } });
+  await w.setService('web', version('v2', {}));
+  assert.equal(n1().lost.size, 0);
 });

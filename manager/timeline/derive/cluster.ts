@@ -1,6 +1,7 @@
 /** The cluster's settings. Of its tokens and keys, only the fact of a change is told. */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
+import { hostsInMaintenance } from '../../../model/route/maintenance.js';
 import { differences } from '../../../model/words/differences.js';
 import {
   always,
@@ -70,6 +71,9 @@ export function ofCluster(event: EventOf<'cluster'>, { view }: Context): Told[] 
   const purges = new Map(old.log_purges.map(({ service_name, until }) => [service_name, until]));
   for (const { service_name, until } of now.log_purges)
     if (purges.get(service_name) !== until) told.push(purged(view, service_name));
+  const [had, has] = [hostsInMaintenance(old), hostsInMaintenance(now)];
+  for (const host of has) if (!had.has(host)) told.push({ subject, type: 'maintenance.started', facts: { host } });
+  for (const host of had) if (!has.has(host)) told.push({ subject, type: 'maintenance.ended', facts: { host } });
   const changed = differences(settings, settingsOf(old), settingsOf(now));
   if (changed.length > 0) told.push({ subject, type: 'cluster.updated', differences: changed });
   for (const [what, valueOf] of Object.entries(ROTATED)) {

@@ -23,6 +23,8 @@ const BY_KEY: readonly [RegExp, readonly unknown[]][] = [
   [/\.x-backup\.service$/, ['db']],
   [/\.x-backup\.(max_pause|timeout)$/, ['5m', '1h']],
   [/\.x-route(\.[^.]+)?\.timeout$/, ['90s', '15m']],
+  [/\.x-route(\.[^.]+)?\.rate$/, ['10/s', '600/m']],
+  [/\.x-route(\.[^.]+)?\.allow(\.[^.]+)?$/, ['10.1.0.0/16', '192.0.2.7']],
   [/\.x-(route|ready)(\.[^.]+)?\.port$/, [80, 81]],
   [/\.constraints$/, ['node.role==manager', 'node.role==worker', 'node.hostname!=h3']],
   [/\.ports$/, ['8080:80', '8081:81', 80, '53:53/udp']],

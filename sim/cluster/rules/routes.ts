@@ -1,6 +1,7 @@
 /** What proxies must have been sent, derived from the store without the managers' projection. */
 import type { Commit, StoreView } from '../../../manager/store/types.js';
 import { leadsToTasks } from '../../../model/route/ports.js';
+import { hasRules } from '../../../model/route/rules.js';
 import { rule } from '../../context.js';
 import type { Host } from '../host/host.js';
 import { plain } from './addresses.js';
@@ -28,11 +29,13 @@ export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void
   ]);
   const { routes, targets } = daemon?.inbox ?? {};
   const has = [
-    ...[...(routes?.values() ?? [])].flatMap(({ key, routes: all }) =>
-      all.map((one) => `${one.host}${one.path} to ${key}`),
+    ...[...(routes?.values() ?? [])].flatMap(({ key, guarded_id, routes: all }) =>
+      all.map((one) => `${one.host}${one.path} to ${guarded_id || key}`),
     ),
     ...[...(targets?.values() ?? [])].map(({ service_id, address }) => `${service_id} at ${address}`),
   ];
+  for (const { key, routes: all } of routes?.values() ?? [])
+    rule(!all.some(hasRules) || !view.services.get(key), 'no rules for old proxies', () => `${key} has its own id`);
   const [a, b] = [has, wanted].map((lines) => lines.sort().join('; '));
   rule(a === b, 'routes as stored', () => `${nodeId} has [${String(a)}], not [${String(b)}]`);
 }

@@ -164,9 +164,11 @@ export class Specs {
   /** Services want the same one here too. Without TLS, no key is made, which would take real time. */
   #route(): RouteInput {
     const dice = this.#dice;
+    const path = dice.pick(['', '/a', '/b']);
     return {
       host: 'shop.example.com',
-      path: dice.pick(['', '/a', '/b']),
+      path,
+      strip_path: path === '/b',
       port: dice.pick([80, 80, 8080]),
       tls: 'none',
     };

@@ -21,10 +21,14 @@ export function standingOfCertificate(certificate: Certificate | null): Standing
 const isOfTasks = (rule: string): boolean => !rule.startsWith('site_certificate');
 
 /** A route is as well as the service behind it. A redirect needs no task. */
-export function standingOfRoute({ service, target }: RouteSummary): Standing {
+export function standingOfRoute({ service, target, isInMaintenance, closed, closedOn }: RouteSummary): Standing {
+  if (isInMaintenance) return { tone: 'idle', word: 'Maintenance' };
+  if (closed) return { tone: 'bad', word: 'Closed' };
   if ('redirect' in target) return { tone: 'idle', word: 'Redirects' };
   const trouble = troubleWithPart('service', service, isOfTasks);
-  return trouble ?? (target.serving === 0 ? { tone: 'warn', word: 'No task' } : { tone: 'good', word: 'Serving' });
+  if (trouble) return trouble;
+  if (target.serving === 0) return { tone: 'warn', word: 'No task' };
+  return closedOn.length > 0 ? { tone: 'warn', word: 'Partly closed' } : { tone: 'good', word: 'Serving' };
 }
 
 /** Returns those of the services behind the routes and of the nodes that should serve them, the worst first. */

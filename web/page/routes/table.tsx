@@ -1,7 +1,8 @@
-/** Routes as rows. The last error of a certificate stands below its row. */
+/** Routes as rows. What is wrong with one stands below its row. */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
 import { errorsText, latencyText } from '../../../lib/answer-words.js';
+import { someOf } from '../../../lib/some-of.js';
 import type { RouteSummary } from '../../protocol/routes.js';
 import { to } from '../address.js';
 import { serviceNamed, traffic, type Answers } from '../link/cluster.js';
@@ -14,7 +15,7 @@ import { standingOfCertificate, standingOfRoute } from './standing.js';
 const ROWS_MAX = 25;
 
 function Name({ route }: { route: RouteSummary }) {
-  const { name, url, target } = route;
+  const { name, url, target, rules } = route;
   return (
     <>
       {url ? (
@@ -30,6 +31,15 @@ function Name({ route }: { route: RouteSummary }) {
       {'redirect' in target && (
         <div class="soft small">
           redirects to <Address text={target.redirect} />
+        </div>
+      )}
+      {rules.length > 0 && (
+        <div class="routes-rules soft small">
+          {rules.map((rule) => (
+            <span key={rule} class="clip" title={rule}>
+              {rule}
+            </span>
+          ))}
         </div>
       )}
       <Figures route={route} />
@@ -133,6 +143,13 @@ const lastError = ({ certificate }: RouteSummary) =>
     </>
   );
 
+function noteOf(route: RouteSummary) {
+  const { closed, closedOn } = route;
+  const tooOld = closedOn.length > 0 && `it answers 503 on ${someOf(closedOn)}, where swarm-ts is too old for rules`;
+  const why = closed || tooOld;
+  return why ? <Sentence text={why} /> : lastError(route);
+}
+
 /** Put it into a flush card. */
 export const RouteTable = ({
   routes,
@@ -147,7 +164,7 @@ export const RouteTable = ({
       columns={isOfOneService ? COLUMNS.filter((column) => column !== SERVICE) : COLUMNS}
       rows={routes}
       keyOf={({ service, name }) => `${service} ${name}`}
-      noteOf={lastError}
+      noteOf={noteOf}
       most={ROWS_MAX}
     />
   </div>

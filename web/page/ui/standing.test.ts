@@ -27,6 +27,10 @@ const route = (
 ): RouteSummary => ({
   name: `${service}.test`,
   url: '',
+  rules: [],
+  isInMaintenance: false,
+  closed: '',
+  closedOn: [],
   service,
   target,
   certificate: null,

@@ -6,6 +6,7 @@ import type { RootCaInput as _swarm_v1_RootCaInput, RootCa as _swarm_v1_RootCa }
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from '../../swarm/v1/ApiCa.js';
 import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from '../../swarm/v1/Downtime.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from '../../swarm/v1/LogPurge.js';
+import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from '../../swarm/v1/Maintenance.js';
 
 export interface ClusterInput {
   'id'?: (string);
@@ -25,6 +26,7 @@ export interface ClusterInput {
   'unsurveyed_nodes'?: (string)[];
   'last_outage'?: (_swarm_v1_DowntimeInput | null);
   'log_purges'?: (_swarm_v1_LogPurgeInput)[];
+  'maintenance'?: (_swarm_v1_MaintenanceInput)[];
 }
 
 export interface Cluster {
@@ -45,4 +47,5 @@ export interface Cluster {
   'unsurveyed_nodes': (string)[];
   'last_outage': (_swarm_v1_Downtime | null);
   'log_purges': (_swarm_v1_LogPurge)[];
+  'maintenance': (_swarm_v1_Maintenance)[];
 }

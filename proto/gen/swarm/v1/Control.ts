@@ -111,6 +111,8 @@ import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret }
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from '../../swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, ServiceLogsResponse as _swarm_v1_ServiceLogsResponse } from '../../swarm/v1/ServiceLogsResponse.js';
+import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from '../../swarm/v1/SetMaintenanceRequest.js';
+import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from '../../swarm/v1/SetMaintenanceResponse.js';
 import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSilenceRequest as _swarm_v1_SetSilenceRequest } from '../../swarm/v1/SetSilenceRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
@@ -774,6 +776,15 @@ export interface ControlClient extends grpc.Client {
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   serviceLogs(argument: _swarm_v1_ServiceLogsRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ServiceLogsResponse>;
   
+  SetMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  SetMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  SetMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  SetMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  setMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  setMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  setMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  setMaintenance(argument: _swarm_v1_SetMaintenanceRequestInput, callback: grpc.requestCallback<_swarm_v1_SetMaintenanceResponse>): grpc.ClientUnaryCall;
+  
   SetSilence(argument: _swarm_v1_SetSilenceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
   SetSilence(argument: _swarm_v1_SetSilenceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
   SetSilence(argument: _swarm_v1_SetSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
@@ -1060,6 +1071,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ServiceLogs: grpc.handleServerStreamingCall<_swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponseInput>;
   
+  SetMaintenance: grpc.handleUnaryCall<_swarm_v1_SetMaintenanceRequest, _swarm_v1_SetMaintenanceResponseInput>;
+  
   SetSilence: grpc.handleUnaryCall<_swarm_v1_SetSilenceRequest, _swarm_v1_SilenceInput>;
   
   SetStopped: grpc.handleUnaryCall<_swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponseInput>;
@@ -1173,6 +1186,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RevokeGrants: MethodDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_RevokeGrantsRequest, _swarm_v1_Grants>
   SearchLogs: MethodDefinition<_swarm_v1_SearchLogsRequestInput, _swarm_v1_SearchLogsResponseInput, _swarm_v1_SearchLogsRequest, _swarm_v1_SearchLogsResponse>
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
+  SetMaintenance: MethodDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceRequest, _swarm_v1_SetMaintenanceResponse>
   SetSilence: MethodDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_SetSilenceRequest, _swarm_v1_Silence>
   SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>
   StreamConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>

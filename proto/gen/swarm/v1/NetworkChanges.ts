@@ -9,6 +9,7 @@ import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _sw
 import type { RoutedServiceInput as _swarm_v1_RoutedServiceInput, RoutedService as _swarm_v1_RoutedService } from '../../swarm/v1/RoutedService.js';
 import type { RouteTargetInput as _swarm_v1_RouteTargetInput, RouteTarget as _swarm_v1_RouteTarget } from '../../swarm/v1/RouteTarget.js';
 import type { ServedCertificateInput as _swarm_v1_ServedCertificateInput, ServedCertificate as _swarm_v1_ServedCertificate } from '../../swarm/v1/ServedCertificate.js';
+import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from '../../swarm/v1/LostTarget.js';
 
 export interface NetworkChangesInput {
   'update_networks'?: (_swarm_v1_NodeNetworkInput)[];
@@ -29,6 +30,8 @@ export interface NetworkChangesInput {
   'remove_targets'?: (string)[];
   'update_certificates'?: (_swarm_v1_ServedCertificateInput)[];
   'remove_certificates'?: (string)[];
+  'update_lost'?: (_swarm_v1_LostTargetInput)[];
+  'remove_lost'?: (string)[];
 }
 
 export interface NetworkChanges {
@@ -50,4 +53,6 @@ export interface NetworkChanges {
   'remove_targets': (string)[];
   'update_certificates': (_swarm_v1_ServedCertificate)[];
   'remove_certificates': (string)[];
+  'update_lost': (_swarm_v1_LostTarget)[];
+  'remove_lost': (string)[];
 }

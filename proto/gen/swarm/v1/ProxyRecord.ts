@@ -1,11 +1,13 @@
 // Original file: proto/route.proto
 
+import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from '../../swarm/v1/Maintenance.js';
 
 export interface ProxyRecordInput {
   'key'?: (string);
   'image'?: (string);
   'trusted_networks'?: (string)[];
   'acme_thumbprint'?: (string);
+  'maintenance'?: (_swarm_v1_MaintenanceInput)[];
 }
 
 export interface ProxyRecord {
@@ -13,4 +15,5 @@ export interface ProxyRecord {
   'image': (string);
   'trusted_networks': (string)[];
   'acme_thumbprint': (string);
+  'maintenance': (_swarm_v1_Maintenance)[];
 }

@@ -1,5 +1,7 @@
 // Original file: proto/route.proto
 
+import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from '../../swarm/v1/UsersSecret.js';
+import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from '../../swarm/v1/RateLimit.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/route.proto
@@ -50,6 +52,11 @@ export interface RouteInput {
   'from_label'?: (boolean);
   'idle_timeout'?: (number | string | Long);
   'log_requests'?: (boolean);
+  'allow'?: (string)[];
+  'users'?: (_swarm_v1_UsersSecretInput | null);
+  'rate'?: (_swarm_v1_RateLimitInput | null);
+  'strip_path'?: (boolean);
+  'retry'?: (boolean);
 }
 
 export interface Route {
@@ -64,4 +71,9 @@ export interface Route {
   'from_label': (boolean);
   'idle_timeout': (number);
   'log_requests': (boolean);
+  'allow': (string)[];
+  'users': (_swarm_v1_UsersSecret | null);
+  'rate': (_swarm_v1_RateLimit | null);
+  'strip_path': (boolean);
+  'retry': (boolean);
 }

@@ -11,6 +11,8 @@ export interface RouteReportInput {
   'tasks_serving'?: (number);
   'tasks_wanted'?: (number);
   'certificate'?: (_swarm_v1_CertificateReportInput | null);
+  'closed'?: (string);
+  'closed_on'?: (string)[];
 }
 
 export interface RouteReport {
@@ -21,4 +23,6 @@ export interface RouteReport {
   'tasks_serving': (number);
   'tasks_wanted': (number);
   'certificate': (_swarm_v1_CertificateReport | null);
+  'closed': (string);
+  'closed_on': (string)[];
 }

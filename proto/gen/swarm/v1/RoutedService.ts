@@ -1,6 +1,7 @@
 // Original file: proto/route.proto
 
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
+import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from '../../swarm/v1/UserList.js';
 
 export interface RoutedServiceInput {
   'key'?: (string);
@@ -9,6 +10,8 @@ export interface RoutedServiceInput {
   'sticky'?: (boolean);
   'canary_percent'?: (number);
   'stack'?: (string);
+  'guarded_id'?: (string);
+  'user_lists'?: (_swarm_v1_UserListInput)[];
   '_canary_percent'?: "canary_percent";
 }
 
@@ -19,4 +22,6 @@ export interface RoutedService {
   'sticky': (boolean);
   'canary_percent'?: (number);
   'stack': (string);
+  'guarded_id': (string);
+  'user_lists': (_swarm_v1_UserList)[];
 }

@@ -1,0 +1,150 @@
+/**
+ * The rules of a route as lines of its backend. So they cost other routes nothing, and no worker can have the backend
+ * without them. Pure.
+ */
+import { createHash } from 'node:crypto';
+import { limits } from '../../lib/limits.js';
+import { routeKey } from '../../model/route/hosts.js';
+import { isPrivate, pathAtTasks } from '../../model/route/rules.js';
+import { SHA_PREFIX } from '../../model/route/users.js';
+import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
+import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
+import type { UserList } from '../../proto/gen/swarm/v1/UserList.js';
+import type { Route } from '../../proto/types.js';
+import { section, text } from './settings-file.js';
+import { rulesName, type Rules } from './setup.js';
+
+type Part = Pick<Rules, 'lines'> & Partial<Pick<Rules, 'sections'>>;
+
+/** `guarded`: the guarded routes of its service at its host. Returns undefined if the route needs no rules. */
+export function rulesOf(route: Route, guarded: readonly Route[], lists: readonly UserList[]): Rules | undefined {
+  const { allow, rate, users, strip_path, retry, path } = route;
+  const neighbours = guarded.filter((other) => other !== route && other.port === route.port);
+  const parts: (Part | false | null)[] = [
+    allow.length > 0 && allowing(allow),
+    // Before the passwords, so that it also limits guesses.
+    rate && limiting(rate, routeKey(route)),
+    users && admitting(lists.find(({ secret_id }) => secret_id === users.secret_id)?.users ?? []),
+    strip_path && stripping(path),
+    neighbours.length > 0 && refusingDetours(pathAtTasks(route), neighbours.map(pathAtTasks)),
+    retry && RETRYING,
+  ];
+  const used = parts.flatMap((part) => part || []);
+  if (used.length === 0) return undefined;
+  const [lines, sections] = [used.flatMap((part) => part.lines), used.flatMap((part) => part.sections ?? [])];
+  return { name: rulesName(isPrivate(route), digestOf([...lines, ...sections])), lines, sections };
+}
+
+const digestOf = (texts: readonly string[]): string =>
+  createHash('sha256').update(texts.join('\n')).digest('hex').slice(0, 24);
+
+const allowing = (networks: readonly string[]): Part => ({
+  lines: [
+    ...networks.map((network) => `acl allowed src ${network}`),
+    `http-request ${text(403, 'This site is not open to your address.')} unless allowed`,
+  ],
+});
+
+/** With IPv6, one visitor has a whole network. */
+const VISITOR = 'src,ipmask(32,64)';
+
+const counting = (key: string, seconds: number): string =>
+  `stick-table type ${key} size ${limits.route_visitors_max} expire ${2 * seconds}s store gpc0_rate(${seconds}s)`;
+
+/** Refused requests do not count, so a visitor who is too fast still gets the allowed number. */
+const limiting = ({ requests, seconds }: RateLimit, route: string): Part => ({
+  lines: [
+    `description ${route}`, // each route has a backend of its own, and so its own counts
+    counting('ipv6', seconds),
+    `http-request track-sc0 ${VISITOR}`,
+    `http-request ${tooMany('requests', seconds)} if { sc_gpc0_rate(0) ge ${requests} }`,
+    'http-request sc-inc-gpc0(0)',
+  ],
+});
+
+const tooMany = (what: string, seconds: number): string =>
+  `${text(429, `Too many ${what}. Try again later.`)} hdr retry-after ${seconds}`;
+
+const WRONG_PASSWORDS = 'wrong_passwords';
+
+/**
+ * HAProxy would hash the password for each request, which takes milliseconds. So it remembers a digest of each header
+ * that has passed, and tries only a few wrong passwords from one visitor.
+ */
+function admitting(users: readonly SiteUser[]): Part {
+  if (users.length === 0)
+    return { lines: [`http-request ${text(503, 'This site is closed: its users cannot be read.')}`] };
+  const isSha = ({ hash }: SiteUser): boolean => hash.startsWith(SHA_PREFIX);
+  const list = `users_${digestOf(users.map(({ name, hash }) => `${name}:${hash}`))}`;
+  const crypted = users.filter((user) => !isSha(user));
+  const asking = `${text(401, 'This site needs a password.')} hdr www-authenticate 'Basic realm="Restricted", charset="UTF-8"'`;
+  return {
+    sections: [
+      section(
+        `userlist ${list}`,
+        crypted.map(({ name, hash }) => `user ${escaped(name)} password ${escaped(hash)}`),
+      ),
+      section(`backend ${list}`, ['stick-table type binary len 32 size 10k expire 1h']),
+      section(`backend ${WRONG_PASSWORDS}`, [counting('binary len 20', 60)]),
+    ],
+    lines: [
+      'acl is_new var(txn.new) -m found',
+      'acl has_passed sc_tracked(2)',
+      `acl matches http_auth(${list})`,
+      ...users
+        .filter(isSha)
+        .map(({ name, hash }) => escaped(`${name}:${hash.slice(SHA_PREFIX.length)}`))
+        .map((pair) => `acl matches var(txn.user),concat(:,txn.sha) -m str -- ${pair}`),
+      'http-request set-var(txn.user) http_auth_user',
+      `http-request ${asking} unless { var(txn.user) -m found }`,
+      // Of several such headers, HAProxy checks the first.
+      'http-request set-var(txn.login) req.fhdr(authorization,1),sha2(256)',
+      `http-request set-var(txn.new) bool(1) unless { var(txn.login),in_table(${list}) -m bool }`,
+      `http-request track-sc1 ${VISITOR},concat(/,txn.user),sha1 table ${WRONG_PASSWORDS} if is_new`,
+      `http-request ${tooMany('wrong passwords', 60)} if is_new { sc_gpc0_rate(1) ge ${limits.route_wrong_passwords_max} }`,
+      'http-request set-var(txn.sha) http_auth_pass,sha1,base64 if is_new',
+      `http-request track-sc2 var(txn.login) table ${list} if is_new matches`,
+      'http-request sc-inc-gpc0(1) if is_new !has_passed',
+      `http-request ${asking} if is_new !has_passed`,
+      'http-request del-header authorization',
+      'http-request set-header x-forwarded-user %[var(txn.user)]',
+    ],
+  };
+}
+
+/** Returns one word of a configuration that stands for exactly this text. */
+const escaped = (word: string): string =>
+  Buffer.from(word)
+    .toString('latin1')
+    .replace(/[^\w./:]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+
+const stripping = (path: string): Part => ({
+  lines: [`http-request set-path %[path,regsub(^${path}/?,/)]`, `http-request set-header x-forwarded-prefix ${path}`],
+});
+
+/** What some server may make of a path: it ignores case, parameters after ";" and repeated slashes, or ends it at "?". */
+const AS_READ = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\x5c?#\x01-\x1f]+",/,g),concat(,,/)`;
+
+/** The proxy chooses routes by the path as it is written. So it refuses paths that tasks may read as those of a neighbour. */
+function refusingDetours(own: string, guarded: readonly string[]): Part {
+  const below = guarded.map((path) => `${path.toLowerCase()}/`).filter((path) => path.length > own.length + 1);
+  const detours = [
+    '-m sub /../ /./',
+    ...below.filter((path) => path.startsWith(`${own.toLowerCase()}/`)).map((path) => `-m beg ${path}`),
+  ];
+  return {
+    lines: [
+      `http-request set-var(txn.read) 'path,${AS_READ}'`,
+      // A proxy in the task may decode it before the program does.
+      `http-request set-var(txn.reread) 'var(txn.read),${AS_READ}' if { var(txn.read) -m sub % }`,
+      'acl detour path -m sub %00 %2500',
+      ...['txn.read', 'txn.reread'].flatMap((name) => detours.map((match) => `acl detour var(${name}) ${match}`)),
+      `http-request ${text(400, 'This path is ambiguous.')} if detour || !{ var(txn.read) -m found }`,
+    ],
+  };
+}
+
+/** METH_GET includes HEAD. */
+const RETRYING: Part = {
+  lines: ['retry-on conn-failure empty-response', 'http-request disable-l7-retry unless METH_GET'],
+};

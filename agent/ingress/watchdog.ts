@@ -1,0 +1,66 @@
+/**
+ * Finds containers with a process that answers nothing. It asks on its own connections, since the loop that steers the
+ * proxy waits for such a process itself.
+ */
+import type { Clock, Millis } from '../../lib/clock.js';
+import { hasCode } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { readWorkers } from './answers.js';
+import type { FoundSocket, ProxyFolder } from './folder.js';
+import { Rounds } from './rounds.js';
+import { askAt } from './socket.js';
+
+const ASK_EVERY: Millis = 2_000;
+/** Misses are counted, not timed, so that a pause of this process or of the whole host is no hang. */
+const MISSES = Math.ceil(limits.proxy_hang_ms / ASK_EVERY);
+
+export interface WatchdogOptions {
+  folder: Pick<ProxyFolder, 'sockets'>;
+  /** Whether silence is normal, as during a reload. */
+  isExcused: () => boolean;
+  /** Called with the number of the container, again and again while it hangs. */
+  onHang: (number: number) => void;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+export class Watchdog {
+  readonly #options: WatchdogOptions;
+  readonly #rounds: Rounds;
+  /** In a row, by the number of the container. */
+  #misses = new Map<number, number>();
+
+  constructor(options: WatchdogOptions) {
+    this.#options = options;
+    this.#rounds = new Rounds(() => this.#round(), options.clock, options.signal);
+  }
+
+  /** It watches until the last container is gone. */
+  watch(): void {
+    if (this.#misses.size === 0) void this.#rounds.ask();
+  }
+
+  async #round(): Promise<Millis | undefined> {
+    const { folder, isExcused, onHang, clock } = this.#options;
+    const began = clock.monotonic();
+    const sockets = await folder.sockets().catch(() => []); // the folder is being removed
+    const asked = sockets.map(async (socket): Promise<[number, number]> => {
+      const isWell = isExcused() || !(await this.#isSilent(socket));
+      return [socket.number, isWell ? 0 : (this.#misses.get(socket.number) ?? 0) + 1];
+    });
+    this.#misses = new Map(await Promise.all(asked));
+    for (const [number, misses] of this.#misses) if (misses >= MISSES) onHang(number);
+    return sockets.length === 0 ? undefined : Math.max(0, began + ASK_EVERY - clock.monotonic());
+  }
+
+  /** A process that has ended is not silent: the engine restarts its container. */
+  async #isSilent({ path }: FoundSocket): Promise<boolean> {
+    const ask = askAt(path, this.#options.clock, ASK_EVERY);
+    try {
+      for (const pid of readWorkers(await ask('show proc'))) await ask(`@!${pid} show version`);
+      return false;
+    } catch (error) {
+      return hasCode(error, 'PROXY_SILENT');
+    }
+  }
+}

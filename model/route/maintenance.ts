@@ -1,0 +1,32 @@
+/** Hosts that answer with a maintenance page. */
+import type { Cluster, Node, Route } from '../../proto/types.js';
+import { ROUTE_RULES_LEVEL } from '../features/table.js';
+import { hasRules } from './rules.js';
+
+export const hostsInMaintenance = (cluster: Pick<Cluster, 'maintenance'> | undefined): ReadonlySet<string> =>
+  new Set(cluster?.maintenance.map(({ host }) => host));
+
+/** Returns the hosts whose maintenance has begun, has ended, or has got another page. */
+export function changedHosts(before: Cluster | undefined, after: Cluster): string[] {
+  const pagesOf = (cluster?: Cluster) => new Map(cluster?.maintenance.map(({ host, page }) => [host, page]));
+  const [had, has] = [pagesOf(before), pagesOf(after)];
+  return [...new Set([...had.keys(), ...has.keys()])].filter((host) => had.get(host) !== has.get(host));
+}
+
+/** Whether older proxies must answer 503 for a service with these routes, since they would ignore what closes one. */
+export const needsRules = (routes: readonly Route[], inMaintenance: ReadonlySet<string>): boolean =>
+  routes.some((route) => hasRules(route) || inMaintenance.has(route.host));
+
+export const knowsRules = ({ description }: Node): boolean => (description?.feature_level ?? 0) >= ROUTE_RULES_LEVEL;
+
+/** Returns a page that shows the text as it is. */
+export function maintenancePage(message = 'This site is down for maintenance. Please try again soon.'): string {
+  const text = message.replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  return `<!doctype html>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>Maintenance</title>
+<p style="max-width:32em;margin:30vh auto 0;padding:0 1em;font:1.25em/1.5 system-ui,sans-serif;text-align:center;white-space:pre-line">${text}</p>
+`;
+}

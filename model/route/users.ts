@@ -1,0 +1,87 @@
+/** The users of a route, from a secret in the form of htpasswd. No message quotes a line, since that may be a password. */
+import { createHash } from 'node:crypto';
+import { decodeText } from '../../lib/decode-text.js';
+import { limits } from '../../lib/limits.js';
+import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
+import type { Route, Secret } from '../../proto/types.js';
+
+/** `why`: a clause for people, such as "line 2 has no password". */
+export type Users = { users: SiteUser[] } | { why: string };
+
+export const SHA_PREFIX = '{SHA}';
+/** HAProxy refuses its whole configuration for one hash that crypt(3) cannot read, so these are exact. */
+const SHA = /^\{SHA\}[A-Za-z\d+/]{27}=$/;
+const BCRYPT = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
+const SHA_CRYPT = /^\$([56])\$(?:rounds=([1-9]\d{3,8})\$)?[./A-Za-z\d]{1,16}\$([./A-Za-z\d]+)$/;
+const MD5_CRYPT = /^\$1\$[./A-Za-z\d]{1,8}\$[./A-Za-z\d]{22}$/;
+const DES_CRYPT = /^[./A-Za-z\d]{13}$/;
+const ANY_HASH = /^(\$\$?[\w-]+\$|\{[\w-]+\})/;
+const NAME = /^[^\s:\p{Cc}]{1,64}$/u;
+
+const REMEDY = 'Make the line with "htpasswd -nB NAME"';
+
+/** Returns what is wrong with a user whose password is hashed. It continues "line 3". */
+export function userProblem({ name, hash }: SiteUser): string | undefined {
+  if (!NAME.test(name)) return 'needs a name of up to 64 characters without spaces';
+  if (SHA.test(hash) || MD5_CRYPT.test(hash)) return undefined;
+  const [, cost] = BCRYPT.exec(hash) ?? [];
+  if (cost !== undefined) return costProblem('a bcrypt cost of', Number(cost), limits.route_bcrypt_cost_max);
+  const [, kind, rounds = 0, digest = ''] = SHA_CRYPT.exec(hash) ?? [];
+  if (digest.length === (kind === '5' ? 43 : 86))
+    return costProblem('a number of rounds of', Number(rounds), limits.route_crypt_rounds_max);
+  if (hash.startsWith('$$')) return 'has "$$", as for a Compose file: write each "$" once';
+  if (hash.startsWith('$apr1$')) return `has Apache's own MD5 hash, which the proxy cannot check. ${REMEDY}`;
+  return `has a hash that is damaged, or that the proxy cannot check. ${REMEDY}`;
+}
+
+const costProblem = (what: string, cost: number, most: number): string | undefined =>
+  cost <= most ? undefined : `has ${what} ${cost}, and more than ${most} would stall the proxy. ${REMEDY}`;
+
+/** Takes lines of "name:hash" or "name:password", with any line ends, empty lines and comments. */
+export function readUsers(data: Uint8Array): Users {
+  const decoded = decodeText(data);
+  if ('error' in decoded) return { why: decoded.error };
+  const users = new Map<string, SiteUser>();
+  for (const [at, line] of decoded.text.split('\n').entries()) {
+    if (/^\s*(#|$)/.test(line)) continue;
+    const user = readLine(line);
+    if (typeof user === 'string') return { why: `line ${at + 1} ${user}` };
+    if (users.has(user.name)) return { why: `line ${at + 1} has the name of an earlier line` };
+    if (users.set(user.name, user).size > limits.route_users_max)
+      return { why: `it has more than ${limits.route_users_max} users` };
+  }
+  return users.size > 0 ? { users: [...users.values()] } : { why: 'it has no user: write a line NAME:PASSWORD' };
+}
+
+/** Returns the user, or what is wrong. */
+function readLine(line: string): SiteUser | string {
+  const colon = line.indexOf(':');
+  if (colon < 0) return 'is not NAME:PASSWORD or NAME:HASH';
+  const [name, rest] = [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
+  if (rest === '') return 'has no password';
+  if (DES_CRYPT.test(rest)) return `has 13 letters or digits, which may be a password or a DES hash. ${REMEDY}`;
+  // After a hash, nginx allows a comment.
+  const hash = ANY_HASH.test(rest) ? rest.replace(/:.*/, '') : SHA_PREFIX + sha1(rest);
+  return userProblem({ name, hash }) ?? { name, hash };
+}
+
+const sha1 = (text: string): string => createHash('sha1').update(text).digest('base64');
+
+/** The data of a stored secret never changes. */
+const known = new WeakMap<Uint8Array, Users>();
+
+export function usersInSecret(secret: Secret | undefined): Users {
+  if (!secret) return { why: 'it does not exist' };
+  const { data, templating } = secret.spec;
+  if (templating?.name) return { why: 'it is a template' };
+  const users = known.get(data) ?? readUsers(data);
+  known.set(data, users);
+  return users;
+}
+
+/** Returns why the route can let nobody in, or undefined. */
+export function usersProblem({ users }: Route, secrets: { get(id: string): Secret | undefined }): string | undefined {
+  if (!users) return undefined;
+  const read = usersInSecret(secrets.get(users.secret_id));
+  return 'why' in read ? `the secret ${users.secret_name} cannot be used: ${read.why}` : undefined;
+}

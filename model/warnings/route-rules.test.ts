@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import { parseRoutes } from '../route/syntax.js';
+import { bypassWarnings, droppedRuleWarnings } from './route-rules.js';
+
+const spec = (routes: string, ...ports: PortConfigInput[]) =>
+  makeServiceSpec({ name: 'web', routes: parseRoutes(routes), endpoint_spec: { ports } });
+
+test('rule warnings: only a port that visitors can reach, and that leads to the same tasks, is a bypass', () => {
+  const port = { target_port: 80, published_port: 8000 };
+  assert.match(
+    bypassWarnings(spec('a:80,rate=1/s', port)).join(),
+    /^web: its published port 8000 bypasses the rules of a\./,
+  );
+  for (const other of [{ target_port: 22 }, { protocol: 'udp' }, { host_ip: '127.0.0.1' }] as const)
+    assert.deepEqual(bypassWarnings(spec('a:80,users=u', { ...port, ...other })), []);
+  assert.deepEqual(bypassWarnings(spec('a:80/x,strip=true', port)), []);
+});
+
+test('rule warnings: another route reaches the same pages', () => {
+  const warnings = (routes: string) => bypassWarnings(spec(routes));
+  assert.deepEqual(warnings('a:80 www.a:80 a:80/admin,users=u'), [
+    'web: www.a reaches the same pages as a/admin, without its rules',
+  ]);
+  assert.equal(warnings('a:80 a:80/admin,users=u,strip=true').length, 1);
+  for (const routes of ['a:80,users=u a:80/hook', 'a:80 admin.a:80,users=u', 'a:80 a:81/admin,users=u,strip=true'])
+    assert.deepEqual(warnings(routes), []);
+  assert.match(warnings('a:80,users=u,tls=none').join(), /passwords for a travel in plain text/);
+});
+
+test('rule warnings: a change ends a rule, also by a shorter route or a wildcard', () => {
+  const warnings = (before: string, after: string) =>
+    droppedRuleWarnings({ services: [{ spec: spec(after), before: spec(before) }] });
+  assert.deepEqual(warnings('a:80,users=u,rate=1/s', 'a:80'), [
+    'web: a is served without "users" and "rate" from now on',
+  ]);
+  assert.equal(warnings('a:80 a:80/x,allow=::1', 'a:80').length, 1);
+  assert.equal(warnings('x.a.lan:80,allow=::1', '*.a.lan:80').length, 1);
+  for (const after of ['', 'a:80,users=v', 'a,redirect=b']) assert.deepEqual(warnings('a:80,users=u', after), []);
+});

@@ -1,0 +1,12 @@
+// Original file: proto/route.proto
+
+
+export interface RateLimitInput {
+  'requests'?: (number);
+  'seconds'?: (number);
+}
+
+export interface RateLimit {
+  'requests': (number);
+  'seconds': (number);
+}

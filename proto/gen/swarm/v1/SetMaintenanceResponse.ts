@@ -1,0 +1,8 @@
+// Original file: proto/route.proto
+
+
+export interface SetMaintenanceResponseInput {
+}
+
+export interface SetMaintenanceResponse {
+}
