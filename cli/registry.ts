@@ -93,6 +93,7 @@ const nodeVerbs: readonly Verb[] = [
     'List tasks running on one or more nodes, defaults to current node',
     () => import('./commands/node/ps.js'),
   ),
+  verb('reboot', 'Reboot hosts one after the other, while the swarm serves', () => import('./commands/node/reboot.js')),
   verb('rm', 'Remove one or more nodes from the swarm', () => import('./commands/node/rm.js'), 'remove'),
   verb('update', 'Update a node', () => import('./commands/node/update.js')),
   {

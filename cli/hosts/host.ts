@@ -86,6 +86,7 @@ export class Host implements Installer {
 
   readonly status = this.#method('status', READ);
   readonly view = this.#method('view', READ);
+  readonly unlock = this.#method('unlock', READ);
   readonly survey = this.#method('survey', CHANGE);
   readonly pack = this.#method('pack', CHANGE);
   readonly unpack = this.#method('unpack', CHANGE);

@@ -37,6 +37,11 @@ export class Hosts {
     }
   }
 
+  /** The id of the node on whose host the command runs. */
+  get own(): string | undefined {
+    return this.#machine && !this.#machine.ssh ? this.entry : undefined;
+  }
+
   /** Throws INVALID_FIELD. */
   at(address: string): Host {
     const ssh = new SshHost(parseSshAddress(address), this.#app.io.env);

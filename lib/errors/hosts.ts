@@ -30,6 +30,8 @@ export const hosts = {
     '{host} has joined, but is not ready: {why}. "swarm check" on it shows more. Run this command again to keep waiting',
     'DEADLINE_EXCEEDED',
   ),
+  REBOOT_REFUSED: row('the reboots cannot begin. Nothing was changed.{lines}', 'FAILED_PRECONDITION'),
+  REBOOT_STOPPED: row('the reboots have stopped at {node}: {why}\n{left}', 'ABORTED'),
   REBOOT_UNDER_WAY: row(
     'one host reboots at a time, and {node} {how}. To finish that, run "swarm node reboot {ref}"',
     'FAILED_PRECONDITION',

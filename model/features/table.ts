@@ -103,3 +103,5 @@ export const PASSWORDS_LEVEL = 9;
 export const KEPT_LOGS_LEVEL = 9;
 /** Nodes remove the builds that are no longer needed. */
 export const CLEANING_LEVEL = 9;
+/** From this level on, a node reports its boot id, and the leader prepares reboots. */
+export const REBOOT_LEVEL = 10;

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { must } from '../../../lib/assert.js';
-import { nanosToMillis, rfc3339, type Millis } from '../../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { nanosToMillis, rfc3339 } from '../../../lib/clock.js';
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
 import type { App, Io } from '../../app.js';
@@ -11,19 +10,15 @@ import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
-import type { Host } from '../../hosts/host.js';
 import { Hosts } from '../../hosts/hosts.js';
 import { ownPackage, readPackage } from '../../hosts/packages.js';
+import { firstView, idsOf, visitNodes } from '../../hosts/rolling/visit.js';
 import { carryOut } from '../../hosts/upgrade/carry-out.js';
-import { olderThanSwarm, planUpgrade, type Visit } from '../../hosts/upgrade/plan.js';
+import { olderThanSwarm, planUpgrade } from '../../hosts/upgrade/plan.js';
 import { renderPlan } from '../../hosts/upgrade/render.js';
-import { managersOf, viewOf, type SwarmView } from '../../hosts/view.js';
-import { untilWell } from '../../hosts/wait.js';
 import { writePrivateFile } from '../../private-file.js';
 import { secrecyOf } from '../../render/backup.js';
-import { findNode } from '../node/self.js';
 import { confirm, type AddCommand } from '../shared.js';
-import { unlock } from './unlock.js';
 
 interface Options {
   yes?: boolean;
@@ -32,9 +27,6 @@ interface Options {
   skip?: string[];
   timeout: string;
 }
-
-/** An interrupted run may just have restarted a manager. */
-const ELECTION_MS: Millis = 15_000;
 
 const HELP = `
 Upgrades followers, the leader, and then workers. Containers keep running. It stops at the first node that is not well,
@@ -71,9 +63,9 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   if (older !== undefined) throw refused([older]);
 
   return Hosts.during(app, async (pool) => {
-    const { hosts, visits } = await visitNodes(app, pool, first, options.skip ?? []);
-    const managers = managersOf(first).flatMap(({ id }) => hosts.get(id) ?? []);
-    const view = firstOf([() => viewOf(app.control, unary), ...managers.map((host) => () => host.view())]);
+    const skipped = await idsOf(app, options.skip);
+    const nodes = first.nodes.filter(({ id }) => !skipped.includes(id));
+    const { hosts, visits, view } = await visitNodes(app, pool, nodes, (host) => host.survey());
     const plan = planUpgrade({ view: await view(), visits, target, bytes });
     if (plan.obstacles.length > 0) throw refused(plan.obstacles);
     if (plan.steps.length > 0) {
@@ -96,49 +88,6 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
 
 const refused = (obstacles: readonly string[]): SwarmError =>
   swarmError('UPGRADE_REFUSED', { lines: obstacles.map((each) => `\n${each}`).join('') });
-
-/** Asks for the unlock key only if the manager cannot tell it. */
-async function firstView(app: App, { dryRun }: Options): Promise<SwarmView> {
-  const { state, manager } = await unary(app.local, 'GetStatus', {});
-  const unlocks = state === 'locked' && !dryRun;
-  if (unlocks) await unlock(app);
-  if (unlocks || manager?.quorum === false)
-    await untilWell(app.io.clock, async () => void (await viewOf(app.control, unary)), { timeout: ELECTION_MS });
-  return viewOf(app.control, unary);
-}
-
-/** Visits one host after the other, because ssh may ask the user. */
-async function visitNodes(app: App, pool: Hosts, { nodes }: SwarmView, skip: readonly string[]) {
-  const skipped = await Promise.all(skip.map(async (ref) => (await findNode(app, ref)).id));
-  const [hosts, visits] = [new Map<string, Host>(), new Map<string, Visit>()];
-  app.io.err('Checking the hosts.\n');
-  for (const node of nodes.filter(({ id }) => !skipped.includes(id))) {
-    try {
-      const host = pool.of(node);
-      visits.set(node.id, { survey: await host.survey(), status: await host.status() });
-      hosts.set(node.id, host);
-    } catch (error) {
-      if (!(error instanceof SwarmError)) throw error;
-      visits.set(node.id, { failure: messageOf(error) });
-    }
-  }
-  return { hosts, visits };
-}
-
-/** Returns a function that asks the sources in turn, and begins with the one that has answered last. */
-function firstOf<T>(sources: readonly (() => Promise<T>)[]): () => Promise<T> {
-  let at = 0;
-  const ask = async (left: number): Promise<T> => {
-    try {
-      return await must(sources[at], 'a source')();
-    } catch (error) {
-      at = (at + 1) % sources.length;
-      if (left === 0) throw error;
-      return ask(left - 1);
-    }
-  };
-  return () => ask(sources.length - 1);
-}
 
 /**
  * By default not in the working folder, which may be a checkout: the file has all secrets. A run that continues an

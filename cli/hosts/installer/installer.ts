@@ -36,7 +36,7 @@ export interface Place {
   noteFile: string;
 }
 
-export class HostInstaller implements Omit<Installer, 'status' | 'view'> {
+export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unlock'> {
   readonly #place: Place;
   readonly #note: Note | undefined;
   readonly #setup: Setup | undefined;

@@ -15,7 +15,7 @@ import { connect, unary } from '../../../proto/rpc/client.js';
 import { socketPath } from '../../connect.js';
 import { ANSWER_MS, viewOf, type SwarmView } from '../view.js';
 import { HostInstaller, type Place } from './installer.js';
-import type { Answer, Request } from './requests.js';
+import type { Answer, Request, Restart } from './requests.js';
 
 const NOTE_FILE = '/var/lib/swarm-ts/upgrade.json';
 
@@ -30,6 +30,7 @@ const io: Place['io'] = {
 async function serve({ socket, runtime, method, argument }: Request): Promise<unknown> {
   if (method === 'status') return status(socket);
   if (method === 'view') return view(socket);
+  if (method === 'unlock') return unlock(socket, argument as Restart);
   const installer = await HostInstaller.open({ io, socket, runtime, noteFile: NOTE_FILE });
   return installer[method](argument as never);
 }
@@ -44,6 +45,11 @@ async function status(socket: string): Promise<LocalStatus | undefined> {
   } finally {
     client.close();
   }
+}
+
+async function unlock(socket: string, { unlockKey }: Restart): Promise<void> {
+  const client = connect<LocalNodeClient>(LocalNode, { unix: socketPath(socket) });
+  await unary(client, 'Unlock', { unlock_key: unlockKey }, { timeoutMs: ANSWER_MS }).finally(() => client.close());
 }
 
 function view(socket: string): Promise<SwarmView> {

@@ -33,6 +33,8 @@ export interface Installer {
   status(): Promise<LocalStatus | undefined>;
   /** Asks the host's manager. */
   view(): Promise<SwarmView>;
+  /** Unlocks the host's manager. */
+  unlock(request: Restart): Promise<void>;
   /** Changes nothing. */
   survey(): Promise<Survey>;
   /** Returns the package of a build that the host has. */

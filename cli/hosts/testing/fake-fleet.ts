@@ -20,7 +20,7 @@ export type Fault = 'no-unpack' | 'no-start' | 'mute' | 'sick';
 const BROKEN = swarmError('SSH_BROKEN', { host: 'a host', said: 'Broken pipe' });
 
 /** Skips each pause. */
-class RushingClock extends SimClock {
+export class RushingClock extends SimClock {
   #passed: Millis = 0;
 
   override monotonic(): Millis {
@@ -84,6 +84,7 @@ export class FakeHost implements Installer {
       return this.runs && { state: 'active', node_id: this.name, version: this.runs.build, role, manager, ...rest };
     });
   view = () => this.#fleet.view();
+  unlock = () => this.#fleet.call(() => undefined);
   survey = () =>
     this.#fleet.call((): Survey => {
       const place = { folder: '/usr', bytes: this.freeBytes };

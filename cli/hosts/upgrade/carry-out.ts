@@ -1,64 +1,35 @@
 /** Carries out the plan of an upgrade, node by node. */
 import { must } from '../../../lib/assert.js';
-import type { Clock, Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import type { Millis } from '../../../lib/clock.js';
+import { hasCode, swarmError, type SwarmError } from '../../../lib/errors.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { Installer } from '../installer/requests.js';
 import type { Release } from '../release.js';
+import { expected, oneByOne, patientView, PATIENCE_MS, STEADY_MS, type Round, type Work } from '../rolling/round.js';
 import type { SwarmView } from '../view.js';
 import { untilWell } from '../wait.js';
 import { troubleWith } from '../well.js';
-import { majorityObstacle } from './majority.js';
-import { inOrder, type Plan, type Step } from './plan.js';
+import type { Plan, Step } from './plan.js';
 import { mayGoBack, mayGoBackUnseen } from './way-back.js';
 
-/** A daemon that ends soon after its start must not count as well. */
-const STEADY_MS: Millis = 3_000;
-/** For the old version and for elections. A short `timeout` only distrusts the new version. */
-const PATIENCE_MS: Millis = 60_000;
-
-export interface Upgrade {
+export interface Upgrade extends Round {
   plan: Plan;
   /** The new package, in base64. */
   archive: string;
   /** By node id. */
   hosts: ReadonlyMap<string, Installer>;
-  /** Asks any manager that answers. */
-  view: () => Promise<SwarmView>;
-  /** "" without autolock. */
-  unlockKey: string;
-  /** How long a node may take to be well. */
-  timeout: Millis;
-  clock: Clock;
-  /** Receives a line of progress. */
-  say: (line: string) => void;
 }
 
 const AGAIN = 'Run this command again to continue.';
 
 /** Throws UPGRADE_STOPPED. */
-export async function carryOut(upgrade: Upgrade): Promise<void> {
-  let left = upgrade.plan.steps;
-  for (let [next] = left; next; [next] = left) {
-    const view = await patientView(upgrade);
-    if (!view) throw stopped(next, 'no manager answers', `It was not changed. ${AGAIN}`);
-    const [step = next, ...rest] = inOrder(left, view);
-    await new NodeUpgrade(upgrade, step).run(view);
-    left = rest;
-  }
-}
-
-/** Waits for an election. Returns undefined if no manager answers. */
-async function patientView({ clock, view }: Upgrade): Promise<SwarmView | undefined> {
-  let seen: SwarmView | undefined;
-  await untilWell(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
-  return seen;
-}
+export const carryOut = (upgrade: Upgrade): Promise<void> =>
+  oneByOne(upgrade, upgrade.plan.steps, (step) => new NodeUpgrade(upgrade, step));
 
 const stopped = ({ node }: Step, why: string, left: string): SwarmError =>
   swarmError('UPGRADE_STOPPED', { node: nodeName(node), why, left });
 
-class NodeUpgrade {
+class NodeUpgrade implements Work {
   readonly #upgrade: Upgrade;
   readonly #step: Step;
   readonly #target: Release;
@@ -73,10 +44,11 @@ class NodeUpgrade {
     this.#unlockKey = step.node.manager_status ? upgrade.unlockKey : '';
   }
 
-  /** `view`: the swarm as it is before the step. */
+  refused(why: string): SwarmError {
+    return stopped(this.#step, why, `It was not changed. ${AGAIN}`);
+  }
+
   async run(view: SwarmView): Promise<void> {
-    const obstacle = this.#step.isBegun ? undefined : majorityObstacle(view, this.#step.node);
-    if (obstacle !== undefined) throw stopped(this.#step, obstacle, `It was not changed. ${AGAIN}`);
     const needsRestart = await this.#prepare().catch((error: unknown) => {
       throw stopped(this.#step, expected(error), `Its swarmd was not restarted. ${AGAIN}`);
     });
@@ -137,6 +109,7 @@ class NodeUpgrade {
       await this.#host.switchTo(request);
       return this.#stay();
     }
+    // A short timeout only distrusts the new version.
     const trouble = await this.#troubleWith(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
     if (trouble !== undefined) return `It is back on ${from.build}, but ${trouble}. "swarm check" there shows more.`;
     return `It is back on ${from.build}, and well. Fix the cause, and run this command again to continue.`;
@@ -173,10 +146,4 @@ To take the whole swarm back, restore the backup from before the upgrade: see "G
   #say(text: string): void {
     this.#upgrade.say(`${nodeName(this.#step.node)}: ${text}`);
   }
-}
-
-/** Returns the message of an expected error, and throws any other. */
-function expected(error: unknown): string {
-  if (error instanceof SwarmError) return messageOf(error);
-  throw error;
 }

@@ -1,6 +1,7 @@
 import { nodeName } from '../../../model/node/name.js';
 import { renderTable } from '../../render/table.js';
-import type { Plan, Step } from './plan.js';
+import { roleOf } from '../rolling/turns.js';
+import type { Plan } from './plan.js';
 
 /** `addressOf`: where the host of a node is reached. `backup`: the file that is written first. */
 export function renderPlan(
@@ -22,5 +23,3 @@ export function renderPlan(
     '',
   ].join('\n');
 }
-
-const roleOf = ({ node }: Step): string => (node.manager_status?.leader ? 'leader' : node.spec.role);

@@ -1,0 +1,181 @@
+/** Reboots hosts, one after the other. The managers prepare each reboot, and end it (manager/reboots). */
+import { must } from '../../../lib/assert.js';
+import type { Millis } from '../../../lib/clock.js';
+import { hasCode, swarmError, type SwarmError } from '../../../lib/errors.js';
+import { formatSpan } from '../../../lib/format.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { nodeName } from '../../../model/node/name.js';
+import type { Node } from '../../../proto/types.js';
+import type { Installer } from '../installer/requests.js';
+import { majorityObstacle } from '../rolling/majority.js';
+import { expected, oneByOne, PATIENCE_MS, type Round, type Work } from '../rolling/round.js';
+import type { Turn } from '../rolling/turns.js';
+import type { SwarmView } from '../view.js';
+import { untilWell } from '../wait.js';
+import { troubleWith } from '../well.js';
+
+/** The managers give up this much later than the command, so that it cannot take their end for a success. */
+export const MARGIN_MS: Millis = 60_000;
+
+export interface Rebootable extends Pick<Installer, 'status' | 'unlock'> {
+  /** Resolves when the host has the order. */
+  reboot(): Promise<void>;
+}
+
+export interface Reboots extends Round {
+  /** By node id. */
+  hosts: ReadonlyMap<string, Rebootable>;
+  /** Sets `Node.reboot` for a time, or gives it that time again. */
+  begin: (nodeId: string, time: Millis) => Promise<unknown>;
+  cancel: (nodeId: string) => Promise<unknown>;
+  /** The user has interrupted the command. */
+  signal: AbortSignal;
+}
+
+/** Throws REBOOT_STOPPED. */
+export const carryOut = (reboots: Reboots, turns: readonly Turn[]): Promise<void> =>
+  oneByOne(reboots, turns, (turn, later) => new NodeReboot(reboots, turn, later));
+
+class NodeReboot implements Work {
+  readonly #reboots: Reboots;
+  readonly #turn: Turn;
+  readonly #later: readonly Turn[];
+  readonly #host: Rebootable;
+  /** The boot that is to end. */
+  readonly #bootId: string | undefined;
+  #said = '';
+
+  constructor(reboots: Reboots, turn: Turn, later: readonly Turn[]) {
+    this.#reboots = reboots;
+    this.#turn = turn;
+    this.#later = later;
+    this.#host = must(reboots.hosts.get(turn.node.id), 'the host of a turn');
+    this.#bootId = turn.node.reboot?.boot_id ?? turn.node.description?.boot_id;
+  }
+
+  refused(why: string): SwarmError {
+    return this.#stopped(why, 'It was not changed.', [this.#turn, ...this.#later]);
+  }
+
+  async run(view: SwarmView): Promise<void> {
+    const { clock, signal } = this.#reboots;
+    if (signal.aborted) throw this.refused(INTERRUPTED);
+    if (await this.#isYetToGo(view)) {
+      const obstacle = (await this.#prepare()) ?? (await this.#order());
+      if (obstacle !== undefined) throw this.#stopped(obstacle, await this.#callOff(), [this.#turn, ...this.#later]);
+      if (this.#turn.endsCommand) return;
+    } else if (this.#nodeIn(view)?.reboot) await this.#begin();
+    const since = clock.monotonic();
+    const trouble = await this.#awaitReturn();
+    if (trouble !== undefined) throw this.#stopped(trouble, this.#whatFollows(), this.#later);
+    this.#say(`well again after ${formatSpan(clock.monotonic() - since)}`);
+  }
+
+  /** An earlier run may have given the order. A host whose daemon still answers in its old boot gets it again. */
+  async #isYetToGo(view: SwarmView): Promise<boolean> {
+    if (!this.#turn.isBegun) return true;
+    const node = this.#nodeIn(view);
+    if (node?.description?.boot_id !== this.#bootId || node?.status.state !== 'ready') return false;
+    const state = await this.#host.status().then((status) => status?.state, expected);
+    return state === 'active';
+  }
+
+  /** Returns why the host must not reboot. */
+  async #prepare(): Promise<string | undefined> {
+    this.#say('preparing');
+    const look = async (): Promise<string | undefined> => {
+      const view = await this.#reboots.view();
+      const { reboot, status } = this.#nodeIn(view) ?? {};
+      if (!reboot) return 'the managers have given up its reboot';
+      if (status?.state !== 'ready') return 'it has stopped answering the managers';
+      // Another manager may have failed meanwhile.
+      return this.#awaited(reboot.waits_for || majorityObstacle(view, this.#turn.node));
+    };
+    return (await this.#begin()) ?? (await this.#until(look, this.#reboots.timeout)) ?? this.#begin();
+  }
+
+  /** The manager that the command talks to may just have returned, so this may take tries. */
+  #begin(): Promise<string | undefined> {
+    const { begin, timeout } = this.#reboots;
+    return this.#until(async () => void (await begin(this.#turn.node.id, timeout + MARGIN_MS)), PATIENCE_MS);
+  }
+
+  /** Returns why the host does not reboot. */
+  #order(): Promise<string | undefined> {
+    this.#say('rebooting');
+    // The host may close the connection before it answers. Whether it has rebooted shows afterwards.
+    return this.#host.reboot().then(
+      () => undefined,
+      (error: unknown) => (hasCode(error, 'SSH_BROKEN') ? undefined : expected(error)),
+    );
+  }
+
+  /** Returns what to tell the user. */
+  #callOff(): Promise<string> {
+    const { cancel, timeout } = this.#reboots;
+    const rest = formatSpan(timeout + MARGIN_MS);
+    return cancel(this.#turn.node.id).then(
+      () => 'It was not rebooted, and takes tasks as before.',
+      (error: unknown) => `It was not rebooted, but tasks may be moved away from it for ${rest}: ${expected(error)}.`,
+    );
+  }
+
+  /** Returns why the node is not well. */
+  #awaitReturn(): Promise<string | undefined> {
+    const { view, unlockKey, timeout } = this.#reboots;
+    const look = async (): Promise<string | undefined> => {
+      const status = await this.#host.status();
+      if (!status) return 'its swarmd does not answer';
+      if (status.state === 'locked' && unlockKey !== '') {
+        this.#say('unlocking');
+        await this.#host.unlock({ unlockKey });
+      }
+      const node = this.#nodeIn(await view());
+      if (!node) return 'it was removed from the swarm';
+      const trouble = troubleWith(status.version, status, node, this.#turn.node);
+      if (trouble !== undefined) return trouble;
+      if (node.description?.boot_id === this.#bootId) return 'it has not rebooted';
+      return node.reboot ? this.#awaited(node.reboot.waits_for || 'the leader has yet to see its return') : undefined;
+    };
+    return this.#until(look, timeout);
+  }
+
+  #whatFollows(): string {
+    const { signal, timeout, unlockKey } = this.#reboots;
+    const wait = signal.aborted ? `at most ${formatSpan(timeout + MARGIN_MS)}` : 'about one more minute';
+    const lock = unlockKey !== '' && this.#turn.node.manager_status ? ', after "swarm unlock" on it' : '';
+    return `It is not drained, and works again as soon as it is back${lock}. The swarm awaits it for ${wait}. After that, alerts are sent, and x-on-loss applies.`;
+  }
+
+  /** Returns the trouble that is left when the time is over, or when the user interrupts. */
+  async #until(look: () => Promise<string | undefined>, timeout: Millis): Promise<string | undefined> {
+    const { clock, signal } = this.#reboots;
+    const trouble = await untilWell(clock, async () => (signal.aborted ? undefined : look()), { timeout });
+    return signal.aborted ? INTERRUPTED : trouble && `after ${formatSpan(timeout)}, ${trouble}`;
+  }
+
+  #stopped(why: string, state: string, left: readonly Turn[]): SwarmError {
+    const names = left.map(({ node }) => shellQuote(nodeName(node))).join(' ');
+    const next = left.length > 0 ? `\nTo continue, run: swarm node reboot ${names}` : '';
+    return swarmError('REBOOT_STOPPED', { node: nodeName(this.#turn.node), why, left: state + next });
+  }
+
+  #nodeIn({ nodes }: SwarmView): Node | undefined {
+    return nodes.find(({ id }) => id === this.#turn.node.id);
+  }
+
+  /** Tells the user what is waited for, and returns it. */
+  #awaited(reason: string | undefined): string | undefined {
+    if (reason !== undefined) this.#say(`waiting: ${reason}`);
+    return reason;
+  }
+
+  /** A line is not repeated, also if only its figures have changed, as in a countdown. */
+  #say(text: string): void {
+    const gist = text.replace(/\d+/g, '');
+    if (gist !== this.#said) this.#reboots.say(`${nodeName(this.#turn.node)}: ${text}`);
+    this.#said = gist;
+  }
+}
+
+const INTERRUPTED = 'the command was interrupted';

@@ -1,0 +1,82 @@
+/** The plan of a round of reboots, as data. Pure. */
+import { REBOOT_LEVEL } from '../../../model/features/table.js';
+import { nodeName } from '../../../model/node/name.js';
+import { rebootText } from '../../../model/node/reboot.js';
+import type { Node } from '../../../proto/types.js';
+import { renderTable } from '../../render/table.js';
+import { foundOn, pauseWarning, planTurns, roleOf, type Turn, type Turns, type Visit } from '../rolling/turns.js';
+import type { SwarmView } from '../view.js';
+import { troubleSeen, troubleTold } from '../well.js';
+
+export interface Survey {
+  /** Whether systemd starts a swarmd at each boot. */
+  startsAtBoot: boolean;
+}
+
+export interface Plan extends Turns<Turn> {
+  /** What the user should know first. */
+  warnings: string[];
+}
+
+export interface Findings {
+  view: SwarmView;
+  /** By node id. Nodes without one are left as they are. */
+  visits: ReadonlyMap<string, Visit<Survey>>;
+  /** The id of the node on whose host the command runs. */
+  own: string | undefined;
+  hasAutolock: boolean;
+}
+
+export function planReboots(findings: Findings): Plan {
+  const { view } = findings;
+  const { steps, obstacles } = planTurns(view, (node) => turnOf(node, findings));
+  for (const node of view.nodes) {
+    if (!node.reboot || findings.visits.has(node.id)) continue;
+    const how = rebootText(node.reboot, node.status.state === 'ready');
+    obstacles.push(`One host reboots at a time, and ${nodeName(node)} ${how}. Name it too, to finish that first.`);
+  }
+  const own = steps.find(({ isBegun, endsCommand }) => isBegun && endsCommand);
+  if (own && steps.length > 1)
+    obstacles.push(`The reboot of this host has begun, and ends this command. Name ${nodeName(own.node)} alone first.`);
+  return {
+    steps,
+    obstacles,
+    warnings: [...pauseWarning(steps, view), ...steps.flatMap((turn) => warningsOf(turn, findings))],
+  };
+}
+
+function turnOf(node: Node, { view, visits, own }: Findings): Turn | string | undefined {
+  const visit = visits.get(node.id);
+  if (!visit) return undefined;
+  const isBegun = node.reboot !== null;
+  const turn = { node, isBegun, endsCommand: node.id === own && node.reboot?.state !== 'booted' };
+  if (isBegun && 'failure' in visit && node.reboot?.state === 'prepared') return turn; // it is on its way
+  const found = foundOn(node, visit);
+  if (typeof found === 'string') return found;
+  if (isBegun) return turn;
+  const trouble = found.status ? (troubleTold(found.status) ?? troubleSeen(node)) : 'its swarmd does not answer';
+  if (trouble !== undefined) return `${trouble}.`;
+  if (Math.min(view.level, node.description?.feature_level ?? 0) >= REBOOT_LEVEL) return turn;
+  return 'it or a manager runs a version that cannot prepare a reboot. Run "swarm upgrade" first.';
+}
+
+function warningsOf({ node, endsCommand }: Turn, { visits, hasAutolock }: Findings): string[] {
+  const [name, visit] = [nodeName(node), visits.get(node.id)];
+  const warnings: string[] = [];
+  if (visit && 'survey' in visit && !visit.survey.startsAtBoot)
+    warnings.push(`systemd does not start swarmd on ${name}. Unless something else does, the node will not return.`);
+  if (endsCommand) warnings.push(`This command runs on ${name}, and ends when that reboots. The managers do the rest.`);
+  if (endsCommand && hasAutolock) warnings.push(`Afterwards, ${name} stays locked until you run "swarm unlock" there.`);
+  return warnings;
+}
+
+/** `addressOf`: where the host of a node is reached. `interruptions`: what the managers say about services. */
+export function renderPlan(plan: Plan, addressOf: (id: string) => string, interruptions: readonly string[]): string {
+  const rows = plan.steps.map((turn) => [
+    nodeName(turn.node) + (turn.isBegun ? ' (begun)' : ''),
+    roleOf(turn),
+    addressOf(turn.node.id),
+  ]);
+  const table = renderTable(['NODE', 'ROLE', 'HOST'], rows);
+  return ['Reboot, one host after the other:\n', table, ...new Set(interruptions), ...plan.warnings, ''].join('\n');
+}

@@ -1,0 +1,78 @@
+/** What the plans of all rounds have in common. Pure. */
+import { naturalOrder } from '../../../lib/human.js';
+import { nodeName } from '../../../model/node/name.js';
+import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
+import type { Node } from '../../../proto/types.js';
+import { SSH_LABEL } from '../address.js';
+import { managersOf, type SwarmView } from '../view.js';
+import { majorityObstacle } from './majority.js';
+
+/** What was found on the host of a node. `status` is undefined if its daemon does not answer. */
+export type Visit<Survey> = { failure: string } | { survey: Survey; status: LocalStatus | undefined };
+
+export interface Turn {
+  /** As it was when the plan was made. */
+  node: Node;
+  /** An earlier run has begun this turn. */
+  isBegun: boolean;
+  /** The command runs on that host, and does not survive the turn. */
+  endsCommand?: boolean;
+}
+
+export interface Turns<T> {
+  /** In their order, unless another manager takes the lead meanwhile. */
+  steps: T[];
+  /** Why the round cannot begin. */
+  obstacles: string[];
+}
+
+/** `turnOf` returns a node's turn, an obstacle, or undefined if there is nothing to do. */
+export function planTurns<T extends Turn>(view: SwarmView, turnOf: (node: Node) => T | string | undefined): Turns<T> {
+  const steps: T[] = [];
+  const obstacles: string[] = [];
+  for (const node of view.nodes) {
+    const outcome = turnOf(node);
+    if (typeof outcome === 'string') obstacles.push(`${nodeName(node)}: ${outcome}`);
+    else if (outcome) steps.push(outcome);
+  }
+  if (obstacles.length > 0) obstacles.push('To leave a node as it is, add --skip NODE.');
+  // A manager whose turn has begun is well again before the next one restarts.
+  const begun = steps.filter(({ isBegun }) => isBegun).map(({ node }) => node.id);
+  const [majority] = steps.flatMap(({ node, isBegun }) => (isBegun ? [] : (majorityObstacle(view, node, begun) ?? [])));
+  if (majority !== undefined) obstacles.push(majority);
+  return { steps: inOrder(steps, view), obstacles };
+}
+
+/** Returns what the visit has found, or why it was not one of this node's host. */
+export function foundOn<Survey>(
+  node: Node,
+  visit: Visit<Survey>,
+): Exclude<Visit<Survey>, { failure: string }> | string {
+  const relabel = `swarm node update --label-add ${SSH_LABEL}=ssh://USER@HOST ${node.id}`;
+  if ('failure' in visit) return `${visit.failure}\nIf it has another address, run: ${relabel}`;
+  const { status } = visit;
+  const isOther = status?.state === 'inactive' || (status?.state === 'active' && status.node_id !== node.id);
+  return isOther ? `the host at its address is not this node. Run: ${relabel}` : visit;
+}
+
+/** Sorts turns: those that have begun, followers, the leader, workers. One that ends the command is the last. */
+export function inOrder<T extends Turn>(turns: readonly T[], { nodes }: SwarmView): T[] {
+  const leader = nodes.find(({ manager_status }) => manager_status?.leader)?.id;
+  const rank = ({ node, isBegun, endsCommand }: Turn): number => {
+    if (isBegun) return 0;
+    if (endsCommand) return 4;
+    if (node.spec.role === 'worker') return 3;
+    return node.id === leader ? 2 : 1;
+  };
+  return turns.toSorted((a, b) => rank(a) - rank(b) || naturalOrder(nodeName(a.node), nodeName(b.node)));
+}
+
+/** Returns a warning if the round takes away a manager that the swarm cannot spare. */
+export function pauseWarning(turns: readonly Turn[], view: SwarmView): string[] {
+  const { length } = managersOf(view);
+  if (length > 2 || !turns.some(({ node }) => node.spec.role === 'manager')) return [];
+  const has = length === 1 ? 'one manager' : 'two managers';
+  return [`With ${has}, changes of the swarm pause while a manager restarts.`];
+}
+
+export const roleOf = ({ node }: Turn): string => (node.manager_status?.leader ? 'leader' : node.spec.role);

@@ -1,0 +1,77 @@
+/** What a command finds out before a round. */
+import { must } from '../../../lib/assert.js';
+import type { Millis } from '../../../lib/clock.js';
+import type { Node } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { unary } from '../../call.js';
+import { findNode } from '../../commands/node/self.js';
+import { unlock } from '../../commands/swarm/unlock.js';
+import type { Host } from '../host.js';
+import type { Hosts } from '../hosts.js';
+import { viewOf, type SwarmView } from '../view.js';
+import { untilWell } from '../wait.js';
+import { expected } from './round.js';
+import type { Visit } from './turns.js';
+
+/** An interrupted run may just have restarted a manager. */
+const ELECTION_MS: Millis = 15_000;
+
+/** Asks for the unlock key only if the manager cannot tell it. */
+export async function firstView(app: App, { dryRun }: { dryRun?: boolean }): Promise<SwarmView> {
+  const { state, manager } = await unary(app.local, 'GetStatus', {});
+  const unlocks = state === 'locked' && !dryRun;
+  if (unlocks) await unlock(app);
+  if (unlocks || manager?.quorum === false)
+    await untilWell(app.io.clock, async () => void (await viewOf(app.control, unary)), { timeout: ELECTION_MS });
+  return viewOf(app.control, unary);
+}
+
+/** Throws NOT_FOUND and AMBIGUOUS. */
+export const idsOf = (app: App, refs: readonly string[] = []): Promise<string[]> =>
+  Promise.all(refs.map(async (ref) => (await findNode(app, ref)).id));
+
+export interface Visited<Survey> {
+  /** Both by node id. */
+  hosts: Map<string, Host>;
+  visits: Map<string, Visit<Survey>>;
+  /** Asks the command's own manager, or else one of the others on its host. */
+  view: () => Promise<SwarmView>;
+}
+
+/** Visits one host after the other, because ssh may ask the user. */
+export async function visitNodes<Survey>(
+  app: App,
+  pool: Hosts,
+  nodes: readonly Node[],
+  survey: (host: Host) => Promise<Survey>,
+): Promise<Visited<Survey>> {
+  const [hosts, visits] = [new Map<string, Host>(), new Map<string, Visit<Survey>>()];
+  app.io.err('Checking the hosts.\n');
+  for (const node of nodes) {
+    try {
+      const host = pool.of(node);
+      hosts.set(node.id, host);
+      visits.set(node.id, { survey: await survey(host), status: await host.status() });
+    } catch (error) {
+      visits.set(node.id, { failure: expected(error) });
+    }
+  }
+  const managers = nodes.flatMap(({ id, manager_status }) => (manager_status && hosts.get(id)) ?? []);
+  const view = firstOf([() => viewOf(app.control, unary), ...managers.map((host) => () => host.view())]);
+  return { hosts, visits, view };
+}
+
+/** Returns a function that asks the sources in turn, and begins with the one that has answered last. */
+function firstOf<T>(sources: readonly (() => Promise<T>)[]): () => Promise<T> {
+  let at = 0;
+  const ask = async (left: number): Promise<T> => {
+    try {
+      return await must(sources[at], 'a source')();
+    } catch (error) {
+      at = (at + 1) % sources.length;
+      if (left === 0) throw error;
+      return ask(left - 1);
+    }
+  };
+  return () => ask(sources.length - 1);
+}
