@@ -175,8 +175,15 @@ export async function killAll(lab: string, host?: string): Promise<void> {
   await until(`the processes of ${host ?? 'the lab'} are gone`, () => {
     const pids = processesOf(lab, host);
     for (const pid of pids) signalIfThere(pid);
+    for (const folder of foldersOf(lab, host)) thaw(folder);
     return pids.size === 0;
   });
+}
+
+/** With cgroups of version 1, the processes of a paused container do not even die. */
+function thaw(folder: string): void {
+  const file = join(folder, 'freezer.state');
+  if (readIfThere(file).startsWith('FROZEN')) writeFileSync(file, 'THAWED');
 }
 
 /** Removes the lab's cgroups after all of its processes have ended. */

@@ -86,14 +86,14 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
     const route = ['--route', `again.test:${HTTP},tls=none,retry=true`, '--update-monitor', '1s'];
     await cluster.swarm('service', 'create', '--name', 'again', '--no-resolve-image', ...flags, ...route, PROBE_IMAGE);
     await curl.until(200, url);
-    const task = must(cluster.running('again')[0], 'its task');
-    await lab.must('h2', ['docker', 'pause', must(task.status.container_status, 'its container').container_id]);
+    const { container_id: id } = must(cluster.running('again')[0]?.status.container_status, 'its container');
+    const pid = (await lab.must('h2', ['docker', 'inspect', '--format', '{{.State.Pid}}', id])).trim();
+    await lab.must('h2', ['kill', '-STOP', pid]);
     const asked = [curl.get(url), curl.get(url, '--data', 'a=1')] as const;
-    const unread = `nsenter -t $(docker inspect -f {{.State.Pid}} ${task.status.container_status?.container_id}) -n ss -Htn`;
-    await until(
-      'both have arrived',
-      async () => (await lab.must('h2', ['sh', '-c', unread])).match(/^ESTAB +[1-9]/gm)?.length === 2,
-    );
+    await until('both wait to be read', async () => {
+      const sockets = await lab.must('h2', ['nsenter', '--target', pid, '--net', 'ss', '-Htn']);
+      return sockets.match(/^ESTAB +[1-9]/gm)?.length === 2;
+    });
     await enable('h1');
     await until('the proxy has another task', async () => (await curl.status(url, '--max-time', '1')) === 200);
     await lab.signal('h2', 'swarmd', 'SIGSTOP');
