@@ -26,6 +26,7 @@ const HARMLESS = new Set([
   'NamedGenericResource.kind', 'NamedGenericResource.value', 'DiscreteGenericResource.kind',
   'VolumePolicy.source', 'BackupPolicy.target', 'BackupPolicy.schedule', 'BackupPolicy.service',
   'Route.host', 'Route.path', 'Route.redirect', 'Route.secret_name', 'Route.secret_id',
+  'Route.allow', 'UsersSecret.secret_name', 'UsersSecret.secret_id',
 ]);
 
 /** Appends "<Message.field>" to each text in a message. */

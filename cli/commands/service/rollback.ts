@@ -1,4 +1,5 @@
 import { swarmError } from '../../../lib/errors.js';
+import { droppedRuleWarnings } from '../../../model/warnings/route-rules.js';
 import {
   historyForRollback,
   planServiceRollback,
@@ -51,6 +52,8 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const stored = await rollBackService(context, rollback);
   app.io.out(`${ref}\n`);
   if (!options.quiet) app.io.err(asLines(rollbackLines({ from: spec, to: stored.spec, history, networks })));
+  for (const text of droppedRuleWarnings({ services: [{ spec: stored.spec, before: spec }] }))
+    app.io.err(`Warning: ${text}\n`);
   const hint = `swarm service ps ${spec.name}`;
   return converge(app, { services: [{ id, name: spec.name }], hint, rollback: true }, options);
 }

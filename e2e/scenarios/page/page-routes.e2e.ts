@@ -20,6 +20,7 @@ const skip = process.env['CI'] !== 'true' && (browserProblem() ?? false);
 
 const HOST = 'blog.example.test';
 const SERVICE = 'blog_web';
+const NETWORKS = ['192.0.2.0/24', '198.51.100.0/24', '203.0.113.0/24', '2001:db8::/32'];
 const FILE = {
   services: {
     web: {
@@ -30,7 +31,7 @@ const FILE = {
         'x-route': [
           { host: HOST, port: 8000, tls: 'internal', log: true },
           { host: `www.${HOST}`, redirect: `https://${HOST}`, tls: 'internal' },
-          { host: 'plain.example.test', path: '/api', port: 8000, tls: 'none' },
+          { host: 'plain.example.test', path: '/api', port: 8000, tls: 'none', allow: NETWORKS, rate: '10/s' },
         ],
       },
     },
@@ -52,11 +53,20 @@ const tour: Tour = async (stage) => {
     for (const text of ['1/1 at port 8000', 'Valid', /^in \d+\sd$/]) await tab.sees(text, site);
     assert.equal(await link.getAttribute('href'), `https://${HOST}`);
     await tab.sees(`redirects to https://${HOST}`, routes);
+    await tab.sees('rate=10/s', routes);
     await tab.sees('Served by 1 of 2 nodes');
     await tab.sees(PROXY_LABEL, page.getByRole('table', { name: 'Proxies' }));
     await tab.setLook({ width: 'narrow', colours: 'light' });
     assert.deepEqual(await brokenWords(tab), []);
     await tab.check();
+  });
+
+  await stage.step('a site in maintenance says so', async () => {
+    await cluster.swarm('route', 'maintenance', 'on', HOST);
+    await tab.sees('Maintenance', site);
+    await tab.check();
+    await cluster.swarm('route', 'maintenance', 'off', HOST);
+    await tab.sees('Serving', site);
   });
 
   await stage.step('the finder leads from a host name to its route', async () => {
