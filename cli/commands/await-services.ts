@@ -7,9 +7,8 @@ import type { App } from '../app.js';
 import { contextOf } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { parseDuration } from '../flags/units.js';
-import { PlainDisplay, TerminalDisplay, type Display } from '../progress/display.js';
+import { displayOf, type Display } from '../progress/display.js';
 import { VerdictView } from '../progress/verdicts.js';
-import { exact } from '../render/visible.js';
 
 export interface WaitFlags {
   detach?: boolean;
@@ -54,9 +53,5 @@ export async function converge(app: App, { services, hint, ...which }: Waiting, 
 }
 
 export function chooseDisplay({ io }: App, { quiet }: Pick<WaitFlags, 'quiet'>): Display {
-  const write = (text: string): void => io.err(text);
-  if (quiet) return { show: () => undefined };
-  return io.terminalSize
-    ? new TerminalDisplay((text) => io.err(exact(text)), io.terminalSize)
-    : new PlainDisplay(write);
+  return quiet ? { show: () => undefined } : displayOf(io);
 }

@@ -64,14 +64,12 @@ export interface Joining {
   manager: string;
   /** More words for `swarm join`. */
   flags: readonly string[];
-  /** The package, in base64. */
-  archive: string;
+  /** What `installOn` has returned. */
+  bin: string;
 }
 
-/** Installs a package on a host, joins, and waits until the node is ready. Returns the node. */
-export async function addNode(app: App, host: Host, { role, token, manager, flags, archive }: Joining): Promise<Node> {
-  const say = (text: string): void => app.io.err(`${host.name}: ${text}\n`);
-  say('installing swarm-ts');
+/** Installs a package, in base64, on a host that is in no swarm. Returns the folder of its `swarm`. */
+export async function installOn(host: Host, archive: string): Promise<string> {
   const build = await host.unpack(archive);
   // The daemon keeps running after `swarm leave`, and after a join that failed.
   const runs = (await host.status())?.version ?? build;
@@ -80,8 +78,12 @@ export async function addNode(app: App, host: Host, { role, token, manager, flag
     if (why !== '') throw swarmError('INSTALLER_FAILED', { host: host.name, why });
     await host.finish();
   }
-  const bin = await host.adopt(build);
+  return host.adopt(build);
+}
 
+/** Joins, and waits until the node is ready. Returns the node. */
+export async function addNode(app: App, host: Host, { role, token, manager, flags, bin }: Joining): Promise<Node> {
+  const say = (text: string): void => app.io.err(`${host.name}: ${text}\n`);
   say(`joining as a ${role}`);
   const { code, stderr } = await host.swarm(bin, ['join', ...flags, '--token', token, manager]);
   if (code !== 0)

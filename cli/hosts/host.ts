@@ -5,7 +5,6 @@ import { DEFAULT_HOST, socketPath } from '../connect.js';
 import { DEFAULT_STATE_DIR } from '../daemon.js';
 import type { ScriptResult, SshHost } from '../remote/ssh.js';
 import type { Answer, Installer, Request } from './installer/requests.js';
-import { FACTS_SCRIPT, lacksOf } from './needs.js';
 import type { Kit } from './packages.js';
 import { PROGRAMS } from './release.js';
 import { HostRuntime } from './runtime/on-host.js';
@@ -59,13 +58,6 @@ export class Host implements Installer {
     this.#socket = socket;
     this.#program = installer;
     this.#runtime = new HostRuntime(name, (...call) => this.#must(...call), supply);
-  }
-
-  /** Throws HOST_LACKS. */
-  async check(hasOwnEngine: boolean): Promise<void> {
-    const lacks = lacksOf(await this.#must(FACTS_SCRIPT, ''), hasOwnEngine);
-    if (lacks.length > 0)
-      throw swarmError('HOST_LACKS', { host: this.name, lines: lacks.map((lack) => `\n${lack}`).join('') });
   }
 
   /** Returns the Node.js that `unpack` would send, in words. Changes nothing. Throws the errors of `HostRuntime`. */

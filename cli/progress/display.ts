@@ -1,10 +1,16 @@
-import { asLines, onOneLine } from '../render/visible.js';
+import type { Io } from '../app.js';
+import { asLines, exact, onOneLine } from '../render/visible.js';
 import type { Size } from '../terminal.js';
 
 /** Shows progress to the user. */
 export interface Display {
   show(lines: readonly string[]): void;
 }
+
+export const displayOf = (io: Io): Display =>
+  io.terminalSize
+    ? new TerminalDisplay((text) => io.err(exact(text)), io.terminalSize)
+    : new PlainDisplay((text) => io.err(text));
 
 /**
  * For a terminal: overwrites the previous lines. Shows only as many as fit, because the cursor cannot return to lines

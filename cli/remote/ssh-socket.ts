@@ -7,16 +7,20 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { FIND_RUNTIME } from '../hosts/runtime/layout.js';
 import { AfterMark } from './after-mark.js';
-import { NO_SUCH_PROGRAM, type Script } from './script.js';
+import { NO_SUCH_PROGRAM, TRY_SUDO, type Script } from './script.js';
 import { plainLines } from './ssh-login.js';
 
 const CONNECTED = 'connected';
 
-/** Prints CONNECTED and then copies both ways, or else prints the code of the error. Arguments: as for `SshHost.open`. */
+/**
+ * Prints CONNECTED and then copies both ways, or else prints the code of the error. Arguments: as for `SshHost.open`. It
+ * uses sudo only for a socket that is closed to the user.
+ */
 export const RELAY = `for socket; do [ -d "\${socket%/*}" ] && break; done
 ${FIND_RUNTIME}
-[ -x "$ours" ] || ours=node
-exec "$ours" -e '
+[ -x "$ours" ] || ours=$(command -v node) || exit ${NO_SUCH_PROGRAM}
+sudo=; [ -w "$socket" ] || [ ! -e "$socket" ] || ${TRY_SUDO}
+exec $sudo "$ours" -e '
 const socket = require("net").connect(process.argv[1]);
 const end = (text) => process.stdout.write(text, () => process.exit());
 const refuse = (error) => end(error.code);

@@ -1,21 +1,26 @@
 /** Starts swarmd on another host for `swarm init`, `swarm join` and `swarm restore`. */
 import { hasCode, swarmError } from '../../lib/errors.js';
-import type { Io } from '../app.js';
+import type { App } from '../app.js';
 import { isUnserved, socketPath } from '../connect.js';
 import { settingFlags, warnOfIgnored, type DaemonOptions } from '../daemon.js';
 import { sshRoute } from '../endpoint/ssh-route.js';
 import { exitCodes } from '../exit-codes.js';
-import { installIfMissing } from '../hosts/install.js';
+import { hostOver } from '../hosts/host.js';
+import { kitOf, ownPackage } from '../hosts/packages.js';
+import { prepare } from '../hosts/prepare/prepare.js';
+import { planAlone } from '../hosts/prepare/survey.js';
 import type { SshHost } from './ssh.js';
 import { swarmThere } from './swarm-there.js';
 
 /**
  * Like `ensureDaemon`. Paths in the options are those of that host. Tokens and keys go through the control socket
- * afterwards, so they are in no command line there. Throws NOT_STARTED_THERE, and the errors of `swarmThere`.
+ * afterwards, so they are in no command line there. Throws NOT_STARTED_THERE, and the errors of `prepare` and
+ * `swarmThere`.
  */
-export async function ensureDaemonThere(io: Io, ssh: SshHost, options: DaemonOptions): Promise<void> {
+export async function ensureDaemonThere(app: App, ssh: SshHost, options: DaemonOptions, yes: boolean): Promise<void> {
+  const { io } = app;
   if (await answersThere(ssh, options.host)) return warnOfIgnored(io, options);
-  await installIfMissing(io, ssh, options.engine !== undefined);
+  if ((await ssh.run('command -v swarm')).code !== 0) await setUp(app, ssh, options.engine !== undefined, yes);
   const flags = [
     '--state-dir',
     options.stateDir,
@@ -24,6 +29,14 @@ export async function ensureDaemonThere(io: Io, ssh: SshHost, options: DaemonOpt
   ];
   if ((await swarmThere(io, ssh, options.host, ['start-daemon', ...flags])) !== exitCodes.done)
     throw swarmError('NOT_STARTED_THERE', { host: ssh.address.text });
+}
+
+/** Gives a host what a node needs. swarm-ts comes last, so that the next run goes on after one that was broken off. */
+async function setUp(app: App, ssh: SshHost, hasOwnEngine: boolean, yes: boolean): Promise<void> {
+  const host = hostOver(ssh, kitOf(app.io));
+  const { archive } = await ownPackage(app.io);
+  const install = async (): Promise<void> => void (await host.adopt(await host.unpack(archive)));
+  await prepare(app, [{ ...(await planAlone(host, hasOwnEngine)), install }], yes);
 }
 
 async function answersThere(ssh: SshHost, socket: string): Promise<boolean> {

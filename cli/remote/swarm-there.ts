@@ -3,15 +3,20 @@ import { finished } from 'node:stream/promises';
 import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
-import { NO_SUCH_PROGRAM } from './script.js';
+import { NO_SUCH_PROGRAM, TRY_SUDO } from './script.js';
 import type { SshHost } from './ssh.js';
 
 const NO_SUCH_COMMAND = 126;
 
-/** `--host` keeps the contexts and variables of that account from leading elsewhere. */
+/**
+ * `--host` keeps the contexts and variables of that account from leading elsewhere. sudo replaces the PATH, in which
+ * the user's Node.js may be.
+ */
 const SCRIPT = `command -v swarm >/dev/null || exit ${NO_SUCH_PROGRAM}
 socket=$1; shift
 swarm help "$1" >/dev/null 2>&1 || exit ${NO_SUCH_COMMAND}
+[ "$(id -u)" != 0 ] && ${TRY_SUDO} &&
+  exec $sudo env PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin" swarm --host "$socket" "$@"
 exec swarm --host "$socket" "$@"`;
 
 /**

@@ -12,6 +12,10 @@ export const hosts = {
     'FAILED_PRECONDITION',
   ),
   HOST_LACKS: row('{host} cannot be a node yet. Nothing was changed.{lines}', 'FAILED_PRECONDITION'),
+  NOT_PREPARED: row(
+    'not every host could be prepared. When the cause is gone, run this command again: it does what is left.{lines}',
+    'FAILED_PRECONDITION',
+  ),
   NO_RUNTIME: row('{host} has no Node.js that is new enough, and {why}', 'FAILED_PRECONDITION'),
   NODEJS_UNUSABLE: row(
     'cannot take Node.js from {from}: {why}. $SWARM_NODEJS may name a mirror of nodejs.org/dist, an archive from there, or a folder with such archives',

@@ -1,5 +1,9 @@
 /** Limits of the engine, the tasks and the disk of a node. */
 export const host = {
+  /** Hosts that one command looks at or prepares at the same time. They share its line, and each needs a few processes. */
+  hosts_at_once_max: 16,
+  /** Milliseconds to wait while another program uses a host's package manager. A first boot may install many updates. */
+  package_manager_wait_ms: 900_000,
   /**
    * Containers that an agent lets its engine create or start at the same time. A start costs the engine about 0.1 s of
    * CPU. With more at once, all finish no sooner, and the first ones later.

@@ -4,28 +4,34 @@ import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { nodeName } from '../../../model/node/name.js';
 import { makeCluster } from '../../../proto/objects.js';
+import { parseAddr } from '../../../proto/rpc/address.js';
 import type { NodeRole } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
-import { addNode, buildOf, nodeOn, packageOf, untilReady } from '../../hosts/add-node.js';
+import { addNode, buildOf, installOn, nodeOn, packageOf, untilReady } from '../../hosts/add-node.js';
 import type { Host } from '../../hosts/host.js';
 import { Hosts } from '../../hosts/hosts.js';
 import { readPackage } from '../../hosts/packages.js';
+import { portsBetween } from '../../hosts/prepare/peers.js';
+import { prepare } from '../../hosts/prepare/prepare.js';
+import { planGrowth } from '../../hosts/prepare/survey.js';
 import { managersOf, viewOf } from '../../hosts/view.js';
 import { parseSshAddress } from '../../remote/ssh.js';
 import type { AddCommand } from '../shared.js';
-import { addAddressOptions, addDaemonOptions, addressesOf, type AddressFlags } from '../swarm/options.js';
+import { addAddressOptions, addDaemonOptions, addressesOf, addYes, type AddressFlags } from '../swarm/options.js';
 import { joinTokenOf } from '../swarm/token.js';
 
 interface Options extends AddressFlags {
   role: NodeRole;
   package?: string;
   engine?: string;
+  yes?: boolean;
 }
 
 const HELP = `
-Each host needs Docker Engine and Node.js, and a login by ssh: as root, or as a user who may use sudo without a password.
-It gets the version that the managers run, and needs no internet for that. Nothing changes on a host that is a member.
+Each host needs Linux and a login by ssh: as root, or as a user who may use sudo without a password. If it lacks Docker
+Engine or other programs, or a firewall is active there or on a node, the command shows what it would change, and asks.
+Each host gets the version that the managers run. A host that is a member stays as it is.
 The other flags are those of "swarm join". Paths in them are paths on the host.
 
 Examples:
@@ -33,7 +39,7 @@ Examples:
   swarm node add --role manager --advertise-addr eth1 ssh://ubuntu@host-2:2222`;
 
 export const addCommand: AddCommand = (command, app) => {
-  command
+  addYes(command)
     .argument('<host...>', 'ssh://[USER@]HOST[:PORT]')
     .addOption(new Option('--role <string>', 'Role of the nodes').choices(['worker', 'manager']).default('worker'))
     .option('--package <file>', 'Install this file of "npm pack", instead of the version that the managers run')
@@ -55,9 +61,8 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   const cluster = makeCluster(await unary(control, 'GetCluster', {}));
   const view = await viewOf(control, unary);
   const strangers: Host[] = [];
-  // All hosts are checked before one changes: two managers are worse than one or three.
+  // All hosts are checked before one changes: two managers are worse than one or three. ssh may ask at each login.
   for (const host of addresses.map((address) => hosts.at(address))) {
-    await host.check(options.engine !== undefined);
     const node = await nodeOn(host, view, cluster.id);
     if (!node) strangers.push(host);
     else io.out(`${host.name} is already the ${node.spec.role} ${nodeName(await untilReady(app, host, node.id))}.\n`);
@@ -71,8 +76,26 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   const archive = given?.archive ?? (await packageOf(app, build, view, hosts));
   const self = managersOf(view).find(({ id }) => id === hosts.entry);
   const manager = must(self?.manager_status, 'the manager that has answered').addr;
+  const choice = addressesOf(options);
+  const { ofNewcomers, ofNodes } = await planGrowth(app, hosts, {
+    nodes: view.nodes,
+    newcomers: strangers,
+    manager: parseAddr(manager).host,
+    ports: portsBetween(view.nodes, cluster.data_path_port, choice),
+    choice,
+    hasOwnEngine: options.engine !== undefined,
+  });
+  const bins = new Map<Host, string>();
+  const jobs = ofNewcomers.map((plan) => ({
+    ...plan,
+    install: async () => void bins.set(plan.host, await installOn(plan.host, archive)),
+  }));
+  await prepare(app, [...jobs, ...ofNodes], options.yes === true);
+
+  // One by one, because raft changes its members one at a time.
   for (const host of strangers) {
-    const joining = { role, token: joinTokenOf(cluster, role), manager, flags, archive };
+    const bin = must(bins.get(host), 'a host that is prepared');
+    const joining = { role, token: joinTokenOf(cluster, role), manager, flags, bin };
     const node = await addNode(app, host, joining);
     io.out(`${host.name} has joined as the ${role} ${nodeName(node)}, and is ready.\n`);
     const runs = node.description?.swarm_version ?? '';

@@ -17,6 +17,7 @@ import {
   addDataPathPort,
   addPoolOptions,
   addressesOf,
+  addYes,
   clusterFlags,
   ENTER_TIMEOUT_MS,
   joinInstructions,
@@ -50,10 +51,10 @@ export const addCommand: AddCommand = (command, app) => {
     'Rebuild the swarm now, with this host as its only manager. Use it only when most managers are lost for good',
   );
   command.addOption(new Option('--ipv6', 'Also accept clients of published ports over IPv6'));
-  addDaemonOptions(addFlags(command, flags));
+  addYes(addDaemonOptions(addFlags(command, flags)));
   command.addHelpText(
     'after',
-    '\nExamples:\n  swarm init\n  swarm init --advertise-addr 10.0.0.1\n  swarm init --default-addr-pool 10.64.0.0/12 --default-addr-pool-mask-length 26',
+    '\nExamples:\n  swarm init\n  swarm -H ssh://root@10.0.0.1 init\n  swarm init --advertise-addr 10.0.0.1\n  swarm init --default-addr-pool 10.64.0.0/12 --default-addr-pool-mask-length 26',
   );
   command.action(
     app.action<Options>(async (_, options) => {

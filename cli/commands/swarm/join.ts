@@ -5,6 +5,7 @@ import {
   addAddressOptions,
   addDaemonOptions,
   addressesOf,
+  addYes,
   ENTER_TIMEOUT_MS,
   startDaemon,
   type AddressFlags,
@@ -17,7 +18,7 @@ interface Options extends DaemonFlags, AddressFlags {
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<host:port>', 'address of a manager').option('--token <string>', 'Token for entry into the swarm');
-  addDaemonOptions(addAddressOptions(command));
+  addYes(addDaemonOptions(addAddressOptions(command)));
   command.addHelpText(
     'after',
     '\nWith "--token -", it reads the token from standard input, so that no list of processes shows it.\n\nExample:\n  swarm join --token SWMTKN-1-... 10.0.0.1:2377',

@@ -32,6 +32,7 @@ export interface DaemonFlags extends PageFlags {
   apiName?: string;
   metrics?: string;
   service: boolean;
+  yes?: boolean;
 }
 
 export interface AddressFlags {
@@ -87,6 +88,13 @@ export function addDaemonOptions(command: Command): Command {
     .option('-H, --host <addr>', 'ssh://[USER@]HOST, or the control socket of swarmd, which is started if needed');
 }
 
+/** For commands that may prepare a host. */
+export const addYes = (command: Command): Command =>
+  command.option(
+    '-y, --yes',
+    'By SSH: do not ask before installing what a host lacks, and opening ports between nodes',
+  );
+
 /** Checks a value before swarmd starts, because swarmd would refuse it. */
 const checked =
   (parse: (text: string) => unknown) =>
@@ -141,7 +149,9 @@ export async function startDaemon(app: App, command: string, flags: DaemonFlags)
   const machine = await machineFor(app, command);
   const options = { allow: [], ...flags, host: machine.socket };
   if (machine.ssh) {
-    await (await import('../../remote/start-there.js')).ensureDaemonThere(io, machine.ssh, options);
+    await (
+      await import('../../remote/start-there.js')
+    ).ensureDaemonThere(app, machine.ssh, options, flags.yes === true);
   } else {
     const files = tls?.by === 'files' && { uiCert: readablePath(io, tls.cert), uiKey: readablePath(io, tls.key) };
     await ensureDaemon(io, { ...options, ...files });

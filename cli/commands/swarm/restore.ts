@@ -11,6 +11,7 @@ import {
   addDaemonOptions,
   addDataPathPort,
   addressesOf,
+  addYes,
   parseDataPathPort,
   startDaemon,
   type AddressFlags,
@@ -29,7 +30,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--verify', 'Only check the file, and show what is in it')
     .option('--check-key', 'With --verify: ask for the unlock key of a sealed file, and check that it opens the file');
   addDataPathPort(addAddressOptions(command));
-  addDaemonOptions(command).addHelpText(
+  addYes(addDaemonOptions(command)).addHelpText(
     'after',
     '\nThis host must not be in a swarm, unless the files of its manager are damaged. First stop swarmd on all managers of the old swarm.\n' +
       'A sealed file needs its unlock key: type the key when asked, or pass it on standard input.\n' +

@@ -55,14 +55,9 @@ test('node add: a laptop makes a cluster of hosts that have only Docker and Node
   const cluster = await Cluster.open(t, lab.name);
 
   await chapter('a host that lacks something says how to get it, and no host changes', async () => {
-    await lab.must('h4', ['sh', '-c', 'mv /usr/bin/node /usr/bin/away']);
     await lab.kill('h4', 'engine', 'SIGTERM');
     const { stderr } = await add('ssh://root@h2', 'ssh://root@h4');
-    assert.match(
-      stderr,
-      /h4 cannot be a node yet.*\nNode.js is missing.*apt-get install.*\nDocker Engine does not run/,
-    );
-    await lab.must('h4', ['sh', '-c', 'mv /usr/bin/away /usr/bin/node']);
+    assert.match(stderr, /h4 cannot be a node yet.*\nDocker Engine does not run/);
     await lab.startEngine('h4');
     assert.match((await add(`ssh://${GUEST}@h2`)).stderr, /needs root, or a user who may use sudo/);
     assert.match(

@@ -1,0 +1,84 @@
+/** What a plan needs to know of a host. */
+import { isIP } from 'node:net';
+import { familyOf, PACKAGE_MANAGERS, TOOLS, type Family, type Tool } from './distributions.js';
+import { FIREWALLS, type Firewall } from './firewalls.js';
+
+export type EngineState =
+  { kind: 'missing' } | { kind: 'snap' } | { kind: 'installed'; version: string; runs: boolean };
+
+export interface Facts {
+  /** As uname prints it. */
+  system: string;
+  /** For people, such as "Debian GNU/Linux 12 (bookworm)". */
+  distribution: string;
+  family: Family;
+  hasSystemd: boolean;
+  engine: EngineState;
+  missingTools: Tool[];
+  /** Packages whose installation has begun and not ended. */
+  unfinished: string[];
+  /** The active one, with the lines of its `list`. */
+  firewall: { kind: Firewall; rules: string[] } | undefined;
+  /** With the name of the interface, or "" if the host cannot tell it. */
+  addresses: { address: string; interface: string }[];
+  /** The address from which the host reaches the manager. */
+  source: string | undefined;
+}
+
+const OF_FIREWALLS = FIREWALLS.map(
+  ({ name, isActive, list }) => `if ${isActive}; then echo firewall=${name}; ${list} | sed 's/^/rule=/'; fi`,
+);
+
+/**
+ * Prints one fact on each line, and changes nothing. `$1`: the IP address of a manager, if there is one. An engine that
+ * does not run still tells its version.
+ */
+export const FACTS_SCRIPT = `exec 2>/dev/null; export LC_ALL=C
+echo "system=$(uname -s)"
+(. /etc/os-release && echo "ids=$ID $ID_LIKE" && echo "distribution=$PRETTY_NAME")
+[ -d /run/systemd/system ] && echo systemd=yes
+for program in ${[...TOOLS, ...PACKAGE_MANAGERS, 'docker'].join(' ')}; do command -v $program >/dev/null && echo program=$program; done
+[ -e /snap/bin/docker ] && echo snap=yes
+echo "dockerd=$(dockerd --version)"
+engine=$(docker version --format '{{.Server.Version}}') && echo "engine=$engine"
+[ -S /var/run/docker.sock ] && echo socket=yes
+dpkg-query -W -f '\${db:Status-Abbrev}\${Package}\\n' | sed -n 's/^i[HUF]./unfinished=/p'
+${OF_FIREWALLS.join('\n')}
+if command -v ip >/dev/null; then
+  ip -o address show scope global | sed 's/^[0-9]*: \\([^ ]*\\) *inet6* \\([^ /]*\\).*/address=\\2 \\1/'
+  [ -z "$1" ] || ip route get "$1" | sed -n 's/.* src \\([^ ]*\\).*/source=\\1/p'
+else
+  for address in $(hostname -I); do echo "address=$address"; done
+fi
+true`;
+
+/** Reads the output of FACTS_SCRIPT. */
+export function factsOf(output: string): Facts {
+  const lines = output.split('\n');
+  const all = (name: string): string[] =>
+    lines.filter((line) => line.startsWith(`${name}=`)).map((line) => line.slice(name.length + 1).trim());
+  const one = (name: string): string => all(name)[0] ?? '';
+  const programs = new Set(all('program'));
+  const firewall = FIREWALLS.find(({ name }) => name === one('firewall'));
+  return {
+    system: one('system'),
+    distribution: one('distribution') || one('system'),
+    family: familyOf(one('ids').split(' '), programs),
+    hasSystemd: one('systemd') !== '',
+    engine: engineOf(one, programs.has('docker')),
+    missingTools: TOOLS.filter((tool) => !programs.has(tool)),
+    unfinished: all('unfinished'),
+    firewall: firewall && { kind: firewall, rules: all('rule') },
+    addresses: all('address')
+      .map((line) => line.split(' '))
+      .flatMap(([address = '', name = '']) => (isIP(address) ? [{ address, interface: name }] : [])),
+    source: all('source').find((address) => isIP(address)),
+  };
+}
+
+function engineOf(fact: (name: string) => string, hasClient: boolean): EngineState {
+  if (fact('snap') !== '' && fact('dockerd') === '') return { kind: 'snap' };
+  const version = /\d+\.\d+[.\d]*/.exec(fact('engine') || fact('dockerd'))?.[0];
+  if (version === undefined) return { kind: 'missing' };
+  return { kind: 'installed', version, runs: fact(hasClient ? 'engine' : 'socket') !== '' };
+}

@@ -1,0 +1,53 @@
+/** The firewalls in which we open the ports between nodes. */
+import { isIPv6 } from 'node:net';
+
+export interface Ports {
+  protocol: 'tcp' | 'udp';
+  first: number;
+  last: number;
+}
+
+/** Lets one address in. */
+export interface Rule extends Ports {
+  from: string;
+}
+
+export interface Firewall {
+  name: string;
+  /** A script that succeeds if the firewall is active. */
+  isActive: string;
+  /** A script that prints the rules which outlast a reboot. */
+  list: string;
+  /** Returns a rule as `list` prints it, and as `add` takes it. */
+  spelled(rule: Rule): string;
+  /** A script that adds its arguments as rules, at once and for later boots. A rule may be there already. */
+  add: string;
+}
+
+export const rangeOf = ({ first, last }: Ports, dash = '-'): string =>
+  first === last ? String(first) : `${first}${dash}${last}`;
+
+const UFW: Firewall = {
+  name: 'ufw',
+  isActive: `ufw status | grep -q '^Status: active'`,
+  list: 'ufw show added',
+  spelled: (rule) => `allow from ${rule.from} to any port ${rangeOf(rule, ':')} proto ${rule.protocol}`,
+  add: 'for rule; do ufw $rule comment swarm-ts || exit; done',
+};
+
+const FIREWALLD: Firewall = {
+  name: 'firewalld',
+  isActive: 'firewall-cmd --quiet --state',
+  list: 'firewall-cmd --permanent --list-rich-rules',
+  spelled: (rule) =>
+    `rule family="ipv${isIPv6(rule.from) ? 6 : 4}" source address="${rule.from}" port port="${rangeOf(rule)}" protocol="${rule.protocol}" accept`,
+  // A node's packets may arrive in any zone. A reload would drop the engine's rules, so each rule is added twice. What
+  // `list` reads is written last.
+  add: `for rule; do shift; set -- "$@" "--add-rich-rule=$rule"; done
+default=$(firewall-cmd --get-default-zone) || exit
+for zone in $(firewall-cmd --get-active-zones | sed -n 's/^\\([^ ]\\+\\).*/\\1/p' | grep -vx -e docker -e "$default") "$default"; do
+  firewall-cmd --zone="$zone" "$@" && firewall-cmd --permanent --zone="$zone" "$@" || exit
+done`,
+};
+
+export const FIREWALLS = [UFW, FIREWALLD];

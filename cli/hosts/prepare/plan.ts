@@ -1,0 +1,108 @@
+/** Decides from the facts of a host what must be done there, so that it can be a node. Pure. */
+import { someOf } from '../../../lib/some-of.js';
+import { isOlder } from '../release.js';
+import { fromDocker, START_ENGINE, type EnginePackages, type PackageManager } from './distributions.js';
+import type { Facts } from './facts.js';
+import { rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
+
+export const OLDEST_ENGINE = '20.10';
+
+export type Step =
+  | { kind: 'install'; manager: PackageManager; engine: EnginePackages | undefined; tools: string[] }
+  | { kind: 'start' }
+  | { kind: 'open'; firewall: Firewall; rules: Rule[] }
+  /** `words`: which Node.js, and from where. */
+  | { kind: 'runtime'; words: string };
+
+export interface Plan {
+  steps: Step[];
+  /** What only the user can put right, in sentences. */
+  obstacles: string[];
+}
+
+/** Whom a host must let in. */
+export interface Peers {
+  addresses: readonly string[];
+  ports: readonly Ports[];
+}
+
+export interface Wishes {
+  /** The user has named an engine, which swarmd checks itself. */
+  hasOwnEngine: boolean;
+  /** The Node.js that comes with swarm-ts, if the host has none that fits. */
+  runtime: string | undefined;
+  peers: Peers;
+}
+
+/** The plan for a host that is to become a node. */
+export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: Wishes): Plan {
+  if (facts.system !== 'Linux') return { steps: [], obstacles: [`It runs ${facts.system}, and a node needs Linux.`] };
+  const need = hasOwnEngine ? {} : engineNeedOf(facts);
+  const plan: Plan = { steps: installing(facts, need.packages), obstacles: need.obstacle ? [need.obstacle] : [] };
+  if (need.start) plan.steps.push({ kind: 'start' });
+  plan.steps.push(...opening(facts, peers));
+  if (runtime !== undefined) plan.steps.push({ kind: 'runtime', words: runtime });
+  return plan;
+}
+
+interface EngineNeed {
+  packages?: EnginePackages;
+  start?: boolean;
+  obstacle?: string;
+}
+
+function engineNeedOf({ engine, family, hasSystemd, unfinished }: Facts): EngineNeed {
+  if (engine.kind === 'snap') {
+    const why = 'Its Docker Engine is a snap, which cannot mount the secrets and folders of tasks';
+    return { obstacle: `${why}. Remove it with "snap remove docker", which also removes its containers and volumes` };
+  }
+  if (engine.kind === 'missing' || (family.engine && unfinished.includes(family.engine.main))) {
+    if (family.engine && hasSystemd) return { packages: family.engine, start: true };
+    return { obstacle: `Docker Engine is missing. To install it, ${family.advice}` };
+  }
+  if (isOlder(engine.version, OLDEST_ENGINE)) return { obstacle: tooOld(`Docker Engine ${engine.version}`) };
+  if (engine.runs) return {};
+  return hasSystemd ? { start: true } : { obstacle: 'Docker Engine does not run. Start it, also at each boot' };
+}
+
+export const tooOld = (engine: string): string =>
+  `${engine} is too old: ${OLDEST_ENGINE} is needed. For a newer one, ${fromDocker()}`;
+
+/** Without a package manager that we know, swarmd names the missing tools. */
+function installing({ family: { manager }, missingTools, unfinished }: Facts, engine?: EnginePackages): Step[] {
+  if (!manager) return [];
+  const missing = missingTools.map((tool) => manager.tools[tool]);
+  const tools = Object.values(manager.tools).filter((name) => missing.includes(name) || unfinished.includes(name));
+  return engine || tools.length > 0 ? [{ kind: 'install', manager, engine, tools }] : [];
+}
+
+/** All that a node needs when others join. */
+export function opening({ firewall }: Facts, { addresses, ports }: Peers): Step[] {
+  if (!firewall) return [];
+  const rules = addresses
+    .flatMap((from) => ports.map((each) => ({ ...each, from })))
+    .filter((rule) => !firewall.rules.some((line) => line.includes(firewall.kind.spelled(rule))));
+  return rules.length > 0 ? [{ kind: 'open', firewall: firewall.kind, rules }] : [];
+}
+
+/** Whether no node can start without a step. Tools serve only some tasks, and the user may have opened the ports. */
+export const isNeeded = (step: Step): boolean => step.kind === 'start' || step.kind === 'runtime';
+
+export function inWords(step: Step): string {
+  switch (step.kind) {
+    case 'install': {
+      const { manager, engine, tools } = step;
+      const extras = engine?.extras.length ? ` (and ${engine.extras.join(', ')}, where it has them)` : '';
+      return `Install with ${manager.name}: ${[...(engine ? [engine.main] : []), ...tools].join(', ')}${extras}`;
+    }
+    case 'start':
+      return `Start Docker Engine: ${START_ENGINE}`;
+    case 'open': {
+      const ports = new Set(step.rules.map((rule) => `${rangeOf(rule)}/${rule.protocol}`));
+      const addresses = new Set(step.rules.map(({ from }) => from));
+      return `Open in ${step.firewall.name}: ${[...ports].join(', ')}, only for ${someOf([...addresses])}`;
+    }
+    case 'runtime':
+      return `Install for swarm-ts alone: ${step.words}`;
+  }
+}

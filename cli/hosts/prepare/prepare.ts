@@ -1,0 +1,74 @@
+/** Shows the plans of hosts, asks, and carries them out side by side. */
+import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { App, Io } from '../../app.js';
+import { confirm } from '../../commands/shared.js';
+import { displayOf } from '../../progress/display.js';
+import { asLines } from '../../render/visible.js';
+import { inLanes } from './lanes.js';
+import { inWords, isNeeded } from './plan.js';
+import { carryOut } from './steps.js';
+import type { HostPlan } from './survey.js';
+
+export interface Job extends HostPlan {
+  /** Installs swarm-ts after the steps. Unset for a node that only lets others in. */
+  install?: () => Promise<void>;
+}
+
+/**
+ * No host changes before the user has agreed, or if one of them has an obstacle. `yes`: the user has agreed beforehand.
+ * Throws HOST_LACKS, NOT_PREPARED.
+ */
+export async function prepare(app: App, jobs: readonly Job[], yes: boolean): Promise<void> {
+  const hindered = jobs.filter(({ obstacles }) => obstacles.length > 0);
+  if (hindered.length > 0) {
+    const named = ({ host }: Job, obstacle: string) => (hindered.length > 1 ? `${host.name}: ${obstacle}` : obstacle);
+    throw lacks(
+      hindered,
+      hindered.flatMap((job) => job.obstacles.map((obstacle) => named(job, obstacle))),
+    );
+  }
+  const planned = jobs.filter(({ steps }) => steps.length > 0);
+  if (planned.length === 0 || (await agrees(app, planned, yes))) return sideBySide(app.io, jobs);
+
+  const unfit = planned.filter(({ steps }) => steps.some(isNeeded));
+  if (unfit.length > 0) throw lacks(unfit, ['To carry out the plan without the question, add --yes.']);
+  app.io.err('Warning: going on without these changes. To make them without the question, add --yes.\n');
+  const installs = jobs.filter(({ install }) => install).map((job) => ({ ...job, steps: [] }));
+  return sideBySide(app.io, installs);
+}
+
+const lacks = (jobs: readonly Job[], lines: readonly string[]): SwarmError =>
+  swarmError('HOST_LACKS', {
+    host: jobs.map(({ host }) => host.name).join(', '),
+    lines: lines.map((line) => `\n${line}`).join(''),
+  });
+
+/** Only a person is asked. The input of a script may be the rest of that script. */
+async function agrees(app: App, plans: readonly HostPlan[], yes: boolean): Promise<boolean> {
+  for (const { host, distribution, steps } of plans)
+    app.io.err(asLines([`On ${host.name}, ${distribution}:`, ...steps.map((step) => `  ${inWords(step)}`)]));
+  return yes || ((await app.io.terminal()).isTyped && confirm(app, 'Make these changes?'));
+}
+
+/** A host that fails stops no other, so that the next run has less to do. */
+async function sideBySide(io: Io, jobs: readonly Job[]): Promise<void> {
+  const display = displayOf(io);
+  const lines = new Map<Job, string>();
+  const failures = await inLanes(jobs, limits.hosts_at_once_max, async (job) => {
+    const { host, steps, install } = job;
+    const say = (text: string): void => display.show([...lines.set(job, `${host.name}: ${text}`).values()]);
+    try {
+      for (const step of steps) await carryOut({ host, clock: io.clock, say }, step);
+      if (install) say('installing swarm-ts');
+      await install?.();
+      say('prepared');
+      return [];
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error;
+      say('failed');
+      return [`\n${messageOf(error)}`];
+    }
+  });
+  if (failures.flat().length > 0) throw swarmError('NOT_PREPARED', { lines: failures.flat().join('') });
+}

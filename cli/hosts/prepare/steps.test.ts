@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SimClock } from '../../../lib/clock.js';
+import { factsOf } from './facts.js';
+import { planFor } from './plan.js';
+import { carryOut } from './steps.js';
+
+const BARE = factsOf('system=Linux\nids=debian\nsystemd=yes\nprogram=apt');
+const WISHES = { hasOwnEngine: false, runtime: undefined, peers: { addresses: [], ports: [] } };
+
+/** `answers`: the exit code and output of each script that contains a word. Returns the scripts that have run. */
+async function install(answers: Record<string, [number, string]>, ran: string[] = []): Promise<string[]> {
+  const clock = new SimClock();
+  const run = (_: string, { args = [] }: { args?: readonly string[] } = {}) => {
+    ran.push(args.join(' '));
+    const [code, stdout] = Object.entries(answers).find(([word]) => args[0]?.includes(word))?.[1] ?? [0, ''];
+    return Promise.resolve({ code, stdout, stderr: '' });
+  };
+  const [step] = planFor(BARE, WISHES).steps;
+  assert.ok(step);
+  const done = carryOut({ host: { name: 'h1', shell: { run } }, clock, say: () => undefined }, step);
+  await Promise.all([done, clock.advance(3_600_000)]);
+  return ran;
+}
+
+test('the extras of an engine are installed where the release has them', async () => {
+  const ran = await install({ 'apt-cache': [0, 'docker.io 26.1.5+dfsg1-9\ndocker-cli 26.1.5+dfsg1-9\n'] });
+  assert.match(ran.at(-1) ?? '', / docker.io docker-cli nftables /);
+});
+
+test('an engine that is too old is not installed', async () => {
+  const ran: string[] = [];
+  await assert.rejects(install({ 'apt-cache': [0, 'docker.io 99:18.09.1+dfsg1-7\n'] }, ran), /18.09.1.* is too old/);
+  assert.doesNotMatch(ran.join(), /apt-get install/);
+});
+
+test('a broken source is no obstacle, but explains a package that is missing', async () => {
+  const update: [number, string] = [1, 'E: Failed to fetch a list'];
+  await install({ 'apt-get update': update });
+  await assert.rejects(
+    install({ 'apt-get update': update, 'apt-get install': [1, 'E: Unable to locate package docker.io'] }),
+    /Failed to fetch a list\nE: Unable to locate package docker.io/,
+  );
+});
+
+test('the wait for a package manager ends', async () => {
+  await assert.rejects(
+    install({ 'apt-get install': [1, 'E: Could not get lock /var/lib/dpkg/lock. It is held by process 7 (apt)'] }),
+    /apt is still in use after 15 minutes: .*process 7/,
+  );
+});

@@ -1,0 +1,107 @@
+/** Carries out the steps of a plan on a host. Each can be repeated. */
+import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import { formatSpan } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
+import { isOlder } from '../release.js';
+import { START_ENGINE, type PackageManager } from './distributions.js';
+import type { Reached } from './survey.js';
+import { OLDEST_ENGINE, tooOld, type Step } from './plan.js';
+
+export interface Site {
+  host: Reached;
+  clock: Clock;
+  /** Replaces the host's line of progress. */
+  say(text: string): void;
+}
+
+interface Outcome {
+  ok: boolean;
+  output: string;
+}
+
+const PAUSE_MS: Millis = 2_000;
+/** Programs end with their errors. */
+const LINES_SHOWN = 12;
+
+/** The output is held back, so that no program dies of a closed pipe if the connection breaks. `$1`: the script. */
+const TO_ITS_END = `script=$1; shift
+output=$(LC_ALL=C sh -c "$script" sh "$@" </dev/null 2>&1); code=$?
+echo "$output"; [ $code = 0 ]`;
+
+/** systemctl says only that the start has failed. */
+const START = `systemctl reset-failed docker.service docker.socket 2>/dev/null
+${START_ENGINE} || { journalctl --quiet --unit docker --lines 8 --output cat; false; }`;
+
+/** Throws INSTALLER_FAILED, and the errors of the host's shell. */
+export async function carryOut(site: Site, step: Step): Promise<void> {
+  switch (step.kind) {
+    case 'install':
+      return install(site, step);
+    case 'start':
+      site.say('starting Docker Engine');
+      return check(site, 'Docker Engine does not start', await run(site, START));
+    case 'open': {
+      const { firewall, rules } = step;
+      site.say(`opening ports in ${firewall.name}`);
+      const words = rules.map((rule) => firewall.spelled(rule));
+      return check(site, `${firewall.name} has not opened the ports`, await run(site, firewall.add, words));
+    }
+    case 'runtime':
+      return; // it is installed with swarm-ts
+  }
+}
+
+async function install(site: Site, { manager, engine, tools }: Step & { kind: 'install' }): Promise<void> {
+  // One broken source fails the refresh, while the others may have all that we need.
+  const refreshed = await whenFree(site, manager, 'fetching the lists of packages', manager.refresh);
+  const packages = [...tools];
+  if (engine) {
+    const offered = versionsIn((await run(site, manager.offered, [engine.main, ...engine.extras])).output);
+    const version = offered.get(engine.main);
+    if (version !== undefined && isOlder(version, OLDEST_ENGINE))
+      throw failure(site, tooOld(`the distribution's Docker Engine ${version}`));
+    packages.unshift(engine.main, ...engine.extras.filter((name) => offered.has(name)));
+  }
+  const { ok, output } = await whenFree(site, manager, `installing ${packages.join(', ')}`, manager.install, packages);
+  // Lists that could not be fetched are the usual reason for an unknown package.
+  const both = [refreshed.output, output].map(endOf).filter(Boolean).join('\n');
+  if (!ok) throw failure(site, `${manager.name} has not installed ${packages.join(', ')}:\n${both}`);
+}
+
+/** Reads lines such as "docker.io 5:20.10.24+dfsg1-1", and drops the epoch. */
+const versionsIn = (output: string): Map<string, string> =>
+  new Map([...output.matchAll(/^(\S+) (?:\d+:)?(\d\S*)$/gm)].map(([, name = '', version = '']) => [name, version]));
+
+/** A new host often runs its package manager by itself, for updates. */
+async function whenFree(
+  site: Site,
+  { name, busy }: PackageManager,
+  doing: string,
+  script: string,
+  args: readonly string[] = [],
+): Promise<Outcome> {
+  const deadline = site.clock.monotonic() + limits.package_manager_wait_ms;
+  site.say(doing);
+  for (;;) {
+    const outcome = await run(site, script, args);
+    const [line] = (outcome.ok ? null : busy.exec(outcome.output)) ?? [];
+    if (line === undefined) return outcome;
+    if (site.clock.monotonic() >= deadline)
+      throw failure(site, `${name} is still in use after ${formatSpan(limits.package_manager_wait_ms)}: ${line}`);
+    site.say(`${doing}, as soon as ${name} is free: ${line}`);
+    await sleep(site.clock, PAUSE_MS);
+  }
+}
+
+async function run({ host }: Site, script: string, args: readonly string[] = []): Promise<Outcome> {
+  const { code, stdout, stderr } = await host.shell.run(TO_ITS_END, { args: [script, ...args] });
+  return { ok: code === 0, output: stdout + stderr };
+}
+
+function check(site: Site, what: string, { ok, output }: Outcome): void {
+  if (!ok) throw failure(site, `${what}:\n${endOf(output)}`);
+}
+
+const endOf = (output: string): string => output.trim().split('\n').slice(-LINES_SHOWN).join('\n');
+const failure = ({ host }: Site, why: string): SwarmError => swarmError('INSTALLER_FAILED', { host: host.name, why });
