@@ -15,6 +15,7 @@ import { makeGrant } from '../proto/access-objects.js';
 import { makeSilence } from '../proto/alert-objects.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import { fieldsOf } from '../proto/messages.js';
+import { makeDnsZone } from '../proto/dns-objects.js';
 import {
   makeCluster,
   makeConfig,
@@ -35,6 +36,9 @@ import { WITH_TEST } from './commands/alert/channels.js';
 
 /** A registry or a backup target may be far away, and the engine may first try other addresses of it. */
 const FAR = { timeoutMs: 60_000 };
+const AT_PROVIDER = { ...FAR, notice: 'Waiting for the provider of the zone.', shownBy: 'swarm dns ls' };
+
+type ClientMethod = PageMethod | Extract<ClusterMethod, `${string}Dns${string}`>;
 
 type OptionsFor<Method extends ClusterMethod> = (request: RequestTo<Method>) => CallOptions<unknown>;
 
@@ -48,6 +52,10 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
   addAlertChannel: () => WITH_TEST,
   testAlertChannel: () => WITH_TEST,
   removeAlertChannel: () => ({ shownBy: 'swarm alert ls' }),
+  addDnsZone: () => AT_PROVIDER,
+  updateDnsZone: () => AT_PROVIDER,
+  takeDnsName: () => AT_PROVIDER,
+  removeDnsZone: () => ({ shownBy: 'swarm dns ls' }),
   setSilence: () => ({ shownBy: 'swarm alert silences' }),
   endSilence: () => ({ shownBy: 'swarm alert silences' }),
   revokeGrants: () => ({ shownBy: 'swarm ui ls' }),
@@ -60,6 +68,7 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
 const COMPLETE: Partial<Record<string, (message: object) => object>> = {
   Cluster: makeCluster,
   Config: makeConfig,
+  DnsZone: makeDnsZone,
   Grant: makeGrant,
   Network: makeNetwork,
   Secret: makeSecret,
@@ -70,7 +79,7 @@ const COMPLETE: Partial<Record<string, (message: object) => object>> = {
 };
 
 /** Returns what a command gives to these libraries. Ctrl-C interrupts their waits. */
-export function contextOf({ control, io }: App): Context & ClusterAccess<PageMethod> {
+export function contextOf({ control, io }: App): Context & ClusterAccess<ClientMethod> {
   return {
     cluster: clusterClient(control),
     call: { caller: { kind: 'local' }, signal: new AbortController().signal },
@@ -81,7 +90,7 @@ export function contextOf({ control, io }: App): Context & ClusterAccess<PageMet
 }
 
 /** Each method retries as `unary` does, and finds out in the same way whether a change without an answer was made. */
-export function clusterClient(control: ControlClient): Pick<ClusterApi, PageMethod> {
+export function clusterClient(control: ControlClient): Pick<ClusterApi, ClientMethod> {
   return methodsFrom(({ name, method, responseType, isStream }) => async (request, call, sink) => {
     if (isStream) return pipe(control, name, request, call, must(sink, 'a sink'));
     const options = (OPTIONS[method] as OptionsFor<ClusterMethod> | undefined)?.(request);

@@ -268,6 +268,14 @@ const routeVerbs: readonly Verb[] = [
   ),
 ];
 
+const dnsVerbs: readonly Verb[] = [
+  verb('add', 'Give the swarm the credential of a zone, and test it', () => import('./commands/dns/add.js')),
+  verb('ls', 'List the names that the swarm keeps, and where they lead', () => import('./commands/dns/ls.js'), 'list'),
+  verb('rm', 'Forget a zone and its credential. Its records stay', () => import('./commands/dns/rm.js'), 'remove'),
+  verb('take', 'Replace the records that a name has, after showing a plan', () => import('./commands/dns/take.js')),
+  verb('update', 'Change the credential or the settings of a zone', () => import('./commands/dns/update.js')),
+];
+
 const accessVerbs: readonly Verb[] = [
   verb('add', 'Create credentials with a name and a role', () => import('./commands/access/add.js')),
   verb('ls', 'List who has access, by certificate or to the page', () => import('./commands/access/ls.js'), 'list'),
@@ -369,6 +377,7 @@ export const nouns: readonly Noun[] = [
   { name: 'service', says: 'Inspect, scale and change single services', verbs: serviceVerbs },
   { name: 'stack', says: 'Deploy stack files, list their releases, and roll back', verbs: stackVerbs },
   { name: 'route', says: 'Manage the websites that the swarm serves', verbs: routeVerbs },
+  { name: 'dns', says: 'Keep the names of websites on the nodes that work', verbs: dnsVerbs },
   { name: 'network', says: 'Manage networks', verbs: networkVerbs },
   { name: 'secret', says: 'Manage secrets', verbs: payloadVerbs('secret') },
   { name: 'config', says: 'Manage configs', verbs: payloadVerbs('config') },

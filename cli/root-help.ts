@@ -3,7 +3,7 @@ import { must } from '../lib/assert.js';
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Every day:': ['stack', 'status', 'logs', 'timeline', 'exec', 'run', 'ui'],
-  'Set up a swarm:': ['init', 'node', 'context', 'access', 'alert', 'update', 'upgrade'],
+  'Set up a swarm:': ['init', 'node', 'context', 'access', 'alert', 'dns', 'update', 'upgrade'],
   'Parts of a stack:': ['service', 'task', 'route', 'volume', 'secret', 'config', 'network', 'image'],
   'Look inside tasks:': ['stats', 'top', 'cp', 'port-forward', 'attach'],
   'Keys and recovery:': ['backup', 'restore', 'ca', 'unlock', 'unlock-key'],

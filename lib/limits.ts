@@ -4,6 +4,7 @@ import { api } from './limits/api.js';
 import { backupRuns } from './limits/backup-runs.js';
 import { ca } from './limits/ca.js';
 import { channels } from './limits/channels.js';
+import { dns } from './limits/dns.js';
 import { files } from './limits/files.js';
 import { host } from './limits/host.js';
 import { images } from './limits/images.js';
@@ -35,6 +36,7 @@ export const limits = {
   ...backupRuns,
   ...ca,
   ...channels,
+  ...dns,
   ...files,
   ...host,
   ...images,

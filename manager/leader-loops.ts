@@ -18,6 +18,8 @@ import { sender } from './channels/send.js';
 import { decidingLoops } from './deciding-loops.js';
 import { askProxies } from './deploys/proxies.js';
 import { TakenOver } from './dispatcher/taken-over.js';
+import { connectDns } from './dns/connect.js';
+import { RecordLoop } from './dns/record-loop.js';
 import type { Foundation } from './foundation.js';
 import { ImageCleaner } from './images/cleaner.js';
 import { ImageDistributor } from './images/distributor.js';
@@ -66,6 +68,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new ImageCleaner({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
+    new RecordLoop({ ...asLeader, connect: connectDns(clock), confirmLead: () => raft.readBarrier() }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
     new IncidentLoop({ ...asLeader, measured: recentUse, seen }),
     new OutageLoop({ ...asLeader, contact }),

@@ -5,6 +5,7 @@ import type {
   AlertChannel,
   BackupTarget,
   Config,
+  DnsZone,
   Grant,
   Network,
   Node,
@@ -78,6 +79,7 @@ export const resolveConfig = (view: StoreView, ref: string): Config => resolvePa
 export const resolveNetwork = (view: StoreView, ref: string): Network => resolveNamed('network', view.networks, ref);
 export const resolveAlertChannel = (view: StoreView, ref: string): AlertChannel =>
   resolveNamed('alert channel', view.alertChannels, ref);
+export const resolveDnsZone = (view: StoreView, ref: string): DnsZone => resolveNamed('DNS zone', view.dnsZones, ref);
 export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget =>
   resolveNamed('backup target', view.backupTargets, ref);
 

@@ -7,6 +7,7 @@ import type { Cancel } from '../lib/clock.js';
 import type { Listing } from '../lib/listing.js';
 import type { ControlCalls } from '../proto/gen/calls.js';
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
+import type { DnsNodeReport } from '../proto/gen/swarm/v1/DnsNodeReport.js';
 import type { ListRoutesResponse } from '../proto/gen/swarm/v1/ListRoutesResponse.js';
 import type { RouteReport } from '../proto/gen/swarm/v1/RouteReport.js';
 import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
@@ -22,6 +23,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  DnsZone,
   Grant,
   Network,
   Node,
@@ -141,6 +143,7 @@ interface Answers {
   BackupTarget: BackupTarget;
   Cluster: Cluster;
   Config: Config;
+  DnsZone: DnsZone;
   Network: Network;
   Node: Node;
   Secret: Secret;
@@ -150,6 +153,7 @@ interface Answers {
   Volume: Volume;
 
   ListConfigsResponse: { configs: Listing<Config> };
+  ListDnsZonesResponse: { zones: DnsZone[]; nodes: DnsNodeReport[] };
   ListNetworksResponse: { networks: Listing<Network> };
   ListNodesResponse: { nodes: Listing<Node> };
   ListSecretsResponse: { secrets: Listing<Secret> };

@@ -22,6 +22,8 @@ import type { Notice as NoticeMessage } from './gen/swarm/v1/Notice.js';
 import type { Silence as SilenceMessage } from './gen/swarm/v1/Silence.js';
 import type { AlertChannel as AlertChannelMessage } from './gen/swarm/v1/AlertChannel.js';
 import type { Issuer as IssuerMessage } from './gen/swarm/v1/Issuer.js';
+import type { DnsZone as DnsZoneMessage } from './gen/swarm/v1/DnsZone.js';
+import type { DnsZoneSpec as DnsZoneSpecMessage } from './gen/swarm/v1/DnsZoneSpec.js';
 import type { SiteCertificate as SiteCertificateMessage } from './gen/swarm/v1/SiteCertificate.js';
 import type { Grant as GrantMessage } from './gen/swarm/v1/Grant.js';
 import type { Resources } from './gen/swarm/v1/Resources.js';
@@ -65,6 +67,8 @@ export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec' | 'sta
 export type Grant = Always<GrantMessage, 'version'>;
 export type SiteCertificate = Always<SiteCertificateMessage, 'version'>;
 export type Issuer = Always<IssuerMessage, 'version'>;
+export type DnsZoneSpec = Always<DnsZoneSpecMessage, 'access'>;
+export type DnsZone = With<Always<DnsZoneMessage, 'version' | 'status'>, { spec: DnsZoneSpec }>;
 export type { IssuedCertificate } from './gen/swarm/v1/IssuedCertificate.js';
 export type { Route } from './gen/swarm/v1/Route.js';
 

@@ -112,6 +112,7 @@ export function servedNotes({ routes, proxies, maintenance }: RouteList, now: Mi
   const more = routes.length - told.length;
   const hosts = new Set(routes.map(({ route }) => route.host));
   const waits = [
+    ...new Set(told.flatMap(({ dns_advice }) => dns_advice || [])),
     ...new Set(told.flatMap(certificateNote)),
     ...told.flatMap(({ route, closed }) => (closed ? `${routeKey(route)} is closed: ${closed}` : [])),
     ...maintenanceNotes(

@@ -6,6 +6,7 @@ import { ca } from './ca.js';
 import { channels } from './channels.js';
 import { cli } from './cli.js';
 import { control } from './control.js';
+import { dns } from './dns.js';
 import { engine } from './engine.js';
 import { general } from './general.js';
 import { hosts } from './hosts.js';
@@ -31,6 +32,7 @@ export const errorTable = {
   ...control,
   ...releases,
   ...routes,
+  ...dns,
   ...access,
   ...page,
   ...members,

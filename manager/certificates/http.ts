@@ -11,7 +11,7 @@ export interface Reply {
   text: string;
 }
 
-export interface Request extends Pick<RequestOptions, 'method' | 'agent' | 'ca'> {
+export interface Request extends Pick<RequestOptions, 'method' | 'agent' | 'ca' | 'lookup'> {
   headers?: Record<string, string>;
   body?: string;
   timeout: Millis;

@@ -54,7 +54,8 @@ async function attempt(channel: ChannelSpec, message: Message, clock: Clock, sig
   return KINDS[channel.kind].send({ url, channel, message, now: clock.now(), connection });
 }
 
-function causeOf(error: unknown): string {
+/** Says why a connection has failed, without its address. */
+export function causeOf(error: unknown): string {
   const { code = 'unknown cause' } = error as NodeJS.ErrnoException;
   return CAUSES[code] ?? `the connection has failed (${code})`;
 }

@@ -118,7 +118,7 @@ function freeName({ alertChannels }: StoreView, kind: string): string {
   return name;
 }
 
-function isCertificate(pem: string): boolean {
+export function isCertificate(pem: string): boolean {
   if (pem.length > limits.channel_ca_bytes_max || pem.includes('PRIVATE KEY')) return false;
   try {
     return new X509Certificate(pem).raw.length > 0;

@@ -39,6 +39,7 @@ import { issueApiCertificate } from './api-certificates.js';
 import { BackupTargetApi } from './backup-targets.js';
 import { BackupApi } from './backups.js';
 import { whileAllowed, whyRefused, type Audience } from './callers.js';
+import { DnsZoneApi } from './dns-zones.js';
 import { GrantApi } from './grants.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { resolveImage } from './images.js';
@@ -153,6 +154,7 @@ function handlers(options: Options): Handlers {
   const silences = new SilenceApi(options);
   const grants = new GrantApi(options);
   const channels = new AlertChannelApi(options);
+  const zones = new DnsZoneApi(options);
   const backups = new BackupApi(options);
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
@@ -225,6 +227,12 @@ function handlers(options: Options): Handlers {
 
     listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),
     setMaintenance: (request) => setMaintenance(options, request),
+
+    addDnsZone: (request, call) => zones.add(request, call),
+    updateDnsZone: (request, call) => zones.update(request, call),
+    listDnsZones: () => zones.list(),
+    removeDnsZone: ({ ref }, call) => zones.remove(ref, call),
+    takeDnsName: (request, call) => zones.take(request, call),
 
     addAlertChannel: (request, call) => channels.add(request, call),
     listAlertChannels: () => channels.list(),

@@ -7,6 +7,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  DnsZone,
   Grant,
   Secret,
   Service,
@@ -37,6 +38,11 @@ export const shownGrant = (grant: Grant): Grant => ({ ...grant, hash: '' });
 export const shownChannel = (channel: AlertChannel): AlertChannel => ({
   ...channel,
   spec: { ...channel.spec, url: '', signing_secret: '' },
+});
+
+export const shownZone = (zone: DnsZone): DnsZone => ({
+  ...zone,
+  spec: { ...zone.spec, access: { provider: zone.spec.access.provider, server: '', secret: '', ca_certificate: '' } },
 });
 
 /** Returns what a worker may see of the cluster object. With a join token, it could become a manager. */

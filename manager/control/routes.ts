@@ -3,6 +3,7 @@ import type { Millis } from '../../lib/clock.js';
 import { naturalOrder } from '../../lib/human.js';
 import { eachInSteps, type Steps } from '../../lib/slices.js';
 import type { RouteList, RouteState } from '../../model/cluster-api.js';
+import { nameAdvice } from '../../model/dns/advice.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { nodeName } from '../../model/node/name.js';
 import { certificateReport } from '../../model/route/certificate-report.js';
@@ -22,6 +23,8 @@ export function* listRoutes(view: StoreView, now: Millis): Steps<RouteList> {
   const certificates = new Map<string, CertificateReport | null>();
   const inMaintenance = hostsInMaintenance(view.cluster());
   const tooOld = [...view.nodes.values()].filter((node) => runsProxy(node) && !knowsRules(node)).map(nodeName);
+  const names = [...view.dnsZones.values()].flatMap(({ status }) => status.names);
+  const advice = new Map(names.map((name) => [name.name, nameAdvice(name)]));
   for (const service of [...view.services.values()].filter(({ spec }) => spec.routes.length > 0)) {
     const { id: service_id, spec } = service;
     const { running_tasks: tasks_serving, desired_tasks: tasks_wanted } = taskCounts(view, service);
@@ -32,7 +35,8 @@ export function* listRoutes(view: StoreView, now: Millis): Steps<RouteList> {
       if (!certificates.has(host))
         certificates.set(host, certificateReport(routesAt(host, view.services)[0] ?? route, view, now));
       const [certificate, closed] = [certificates.get(host) ?? null, usersProblem(route, view.secrets) ?? ''];
-      routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, closed_on });
+      const dns_advice = advice.get(host) ?? '';
+      routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, closed_on, dns_advice });
     });
   }
   const proxies = routes.length > 0 ? [...view.nodes.values()].map(proxyReport) : [];

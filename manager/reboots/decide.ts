@@ -1,6 +1,8 @@
 /** What a planned reboot waits for. Pure. */
+import type { Millis } from '../../lib/clock.js';
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
+import { dnsWait } from '../../model/dns/withdrawal.js';
 import { wantedReplicas, wantsNoTasks } from '../../model/service/stopped.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
@@ -12,11 +14,11 @@ import { hasOtherPlace, onlyOn, servingTasks } from './services.js';
 export type Progress = Pick<Reboot, 'state' | 'waits_for'>;
 
 /** With the state `booted` and nothing to wait for, the reboot is over. */
-export function progressOf(view: StoreView, node: Node, reboot: Reboot): Progress {
+export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Millis): Progress {
   if (node.description?.boot_id !== reboot.boot_id)
     return { state: 'booted', waits_for: waitAfter(view, node, reboot) ?? '' };
   if (node.status.state !== 'ready') return reboot;
-  const wait = waitBefore(view, node);
+  const wait = waitBefore(view, node) ?? dnsWait(view, node, now);
   return { state: wait === undefined ? 'prepared' : 'preparing', waits_for: wait ?? '' };
 }
 

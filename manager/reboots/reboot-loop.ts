@@ -52,7 +52,7 @@ export class RebootLoop extends KeyedLoop {
       return this.#replace(node, null);
     }
     if (node.description?.boot_id === reboot.boot_id && node.status.state === 'ready') await this.#moveTasks(id);
-    const { state, waits_for } = this.#steadied(progressOf(store.view, node, reboot));
+    const { state, waits_for } = this.#steadied(progressOf(store.view, node, reboot, clock.now()));
     if (state === 'booted' && waits_for === '') {
       await this.#spreadAgain(reboot);
       await this.#replace(node, null);

@@ -110,6 +110,7 @@ export class Draft implements StoreView {
   readonly grants: StoreView['grants'];
   readonly certificates: StoreView['certificates'];
   readonly issuers: StoreView['issuers'];
+  readonly dnsZones: StoreView['dnsZones'];
   readonly #cluster: Cluster | undefined;
 
   constructor(view: StoreView) {
@@ -132,6 +133,7 @@ export class Draft implements StoreView {
     this.grants = view.grants;
     this.certificates = view.certificates;
     this.issuers = view.issuers;
+    this.dnsZones = view.dnsZones;
     this.#cluster = view.cluster();
   }
   cluster(): Cluster | undefined {

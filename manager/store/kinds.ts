@@ -20,6 +20,7 @@ export const TABLE_OF = {
   grant: 'grants',
   certificate: 'certificates',
   issuer: 'issuers',
+  dns_zone: 'dnsZones',
 } as const satisfies Record<Kind, keyof StoreView>;
 
 export const KINDS = Object.keys(TABLE_OF) as readonly Kind[];

@@ -28,6 +28,7 @@ const NAMED = [
   'network',
   'backup_target',
   'alert_channel',
+  'dns_zone',
 ] as const satisfies readonly Kind[];
 type NamedKind = (typeof NAMED)[number];
 type NamedChange = Extract<LoggedChange, { kind: NamedKind }>;
@@ -114,7 +115,7 @@ class Overlay implements Lookup, RouteLookup {
     if (action === 'remove') {
       const name = tableOf(this.#view, kind).get(object.id)?.spec.name ?? object.id; // the log contains only the id
       const user =
-        kind === 'service' || kind === 'backup_target' || kind === 'alert_channel'
+        kind === 'service' || kind === 'backup_target' || kind === 'alert_channel' || kind === 'dns_zone'
           ? undefined
           : userOf(this, kind, object.id);
       if (user) return swarmError('IN_USE', { kind, name, users: `service: ${user.spec.name}` });

@@ -7,6 +7,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  DnsZone,
   Grant,
   Incident,
   Issuer,
@@ -289,6 +290,7 @@ export class Tables implements StoreView {
   readonly grants = new ObjectTable<Grant>();
   readonly certificates = new CertificateTable();
   readonly issuers = new ObjectTable<Issuer>();
+  readonly dnsZones = new NamedTable<DnsZone>();
 
   cluster(): Cluster | undefined {
     for (const cluster of this.clusters.values()) return cluster;

@@ -7,6 +7,7 @@ import type {
   BackupTarget,
   Cluster,
   Config,
+  DnsZone,
   Grant,
   Incident,
   Issuer,
@@ -43,6 +44,7 @@ export interface ObjectOf {
   grant: Grant;
   certificate: SiteCertificate;
   issuer: Issuer;
+  dns_zone: DnsZone;
 }
 export type Kind = keyof ObjectOf;
 
@@ -139,6 +141,7 @@ export interface StoreView {
   readonly grants: Table<Grant>;
   readonly certificates: Table<SiteCertificate> & { byHost(host: string): SiteCertificate | undefined };
   readonly issuers: Table<Issuer>;
+  readonly dnsZones: Table<DnsZone> & { byName(name: string): DnsZone | undefined };
   /** Returns the only cluster object, or undefined before there is one. */
   cluster(): Cluster | undefined;
 }

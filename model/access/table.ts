@@ -70,6 +70,12 @@ export const CLUSTER_CALLS = {
   listRoutes: 'view',
   setMaintenance: 'deploy',
 
+  addDnsZone: 'admin',
+  updateDnsZone: 'admin',
+  listDnsZones: 'view',
+  removeDnsZone: 'admin',
+  takeDnsName: 'admin',
+
   addAlertChannel: 'admin',
   listAlertChannels: 'view',
   getAlertChannel: 'view',

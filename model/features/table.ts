@@ -73,6 +73,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the rules of a route', level: 10, marks: ['Route.allow', 'Route.users', 'Route.rate', 'Route.strip_path'] },
   { name: 'the retries of a route', level: 10, marks: ['Route.retry'] },
   { name: 'maintenance pages', level: 10, marks: ['Cluster.maintenance'] },
+  { name: 'zones of DNS (swarm dns)', level: 10, marks: ['Change.dns_zone'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

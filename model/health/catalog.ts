@@ -51,6 +51,10 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
   backup_password_shared: "the managers' backups have a password that workers get, or need for volumes",
+  dns_stale: 'an address at which no proxy works cannot be taken out of DNS',
+  dns_denied: 'the provider of a zone does not accept its credential',
+  dns_failing: 'the provider of a zone does not answer, or answers with errors',
+  dns_name_failed: 'the records of a name cannot be written',
   network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,
 };
 

@@ -5,6 +5,7 @@ import type {
   AlertChannel,
   BackupTarget,
   Cluster,
+  DnsZone,
   Incident,
   Network,
   Node,
@@ -37,6 +38,7 @@ export interface HealthView extends CertificateView {
   incidents: All<Incident>;
   silences: All<Silence>;
   alertChannels: All<AlertChannel> & { size: number };
+  dnsZones: All<DnsZone>;
   cluster(): Cluster | undefined;
 }
 
@@ -60,7 +62,7 @@ export interface Facts {
 }
 
 export interface Subject {
-  kind: 'node' | 'service' | 'stack' | 'volume' | 'backup_target' | 'network';
+  kind: 'node' | 'service' | 'stack' | 'volume' | 'backup_target' | 'network' | 'dns_zone';
   id: string;
   name: string;
 }

@@ -4,13 +4,14 @@
  */
 import { groupBy } from '../../lib/group-by.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
-import type { BackupTarget, Node, Volume } from '../../proto/types.js';
+import type { BackupTarget, DnsZone, Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
+import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, managerUnreachable, memoryFull, nodeDown } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
@@ -93,6 +94,13 @@ const NETWORK_RULES = [
   { code: 'network_full', topic: 'addresses', severity: 'warning', waits: 20, find: networkFull },
 ] as const satisfies readonly Rule<NetworkUse>[];
 
+const DNS_RULES = [
+  { code: 'dns_stale', topic: 'provider', severity: 'critical', waits: 1, find: dnsStale },
+  { code: 'dns_denied', topic: 'provider', severity: 'warning', waits: 4, find: dnsDenied },
+  { code: 'dns_failing', topic: 'provider', severity: 'warning', waits: 20, find: dnsFailing },
+  { code: 'dns_name_failed', topic: 'names', severity: 'warning', waits: 20, find: dnsNameFailed },
+] as const satisfies readonly Rule<DnsZone>[];
+
 export const RULES = {
   nodes: NODE_RULES,
   services: SERVICE_RULES,
@@ -100,6 +108,7 @@ export const RULES = {
   volumes: VOLUME_RULES,
   backups: [...BACKUP_RULES, ...TARGET_RULES],
   networks: NETWORK_RULES,
+  dns: DNS_RULES,
 };
 
 export interface Survey {
@@ -167,6 +176,7 @@ export function* survey(facts: Facts): Steps<Survey> {
   yield* apply(TARGET_RULES, [...view.backupTargets.values()], subjectOfTarget);
   const networks = yield* networkUses(view);
   yield* apply(NETWORK_RULES, networks, ({ network: { id, spec } }) => ({ kind: 'network', id, name: spec.name }));
+  yield* apply(DNS_RULES, [...view.dnsZones.values()], ({ id, spec }) => ({ kind: 'dns_zone', id, name: spec.name }));
   return {
     problems,
     services: new Map(services.map((state) => [state.service.id, state])),

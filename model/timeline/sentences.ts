@@ -39,6 +39,7 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'task.killed',
   'certificate.failed',
   'issuer.failed',
+  'dns_zone.failed',
 ]);
 const GOOD: ReadonlySet<string> = new Set<EntryType>([
   'deploy.succeeded',
@@ -151,6 +152,18 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'certificate.issued': (e) => `${name(e)} got a certificate ${signed(e)}`,
   'certificate.renewed': (e) => `${name(e)} got a new certificate ${signed(e)}`,
   'certificate.failed': (e) => `the order of a certificate for ${name(e)} failed${why(e)}`,
+  'dns_zone.created': (e) => did(e, 'added', `DNS zone ${name(e)}`),
+  'dns_zone.updated': (e) => did(e, 'updated', `DNS zone ${name(e)}`),
+  'dns_zone.removed': (e) => did(e, 'removed', `DNS zone ${name(e)}`),
+  'dns_zone.taken': (e) => did(e, 'took over', `the name ${fact(e, 'name')}`),
+  'dns_zone.published': (e) =>
+    `the names in ${name(e)} ${[
+      fact(e, 'added') && `get the address ${fact(e, 'added')}`,
+      fact(e, 'removed') && `lose the address ${fact(e, 'removed')}`,
+    ]
+      .filter(Boolean)
+      .join(', and ')}`,
+  'dns_zone.failed': (e) => `the records of ${name(e)} cannot be kept${why(e)}`,
   'issuer.failed': (e) => `no certificate could be ordered from ${name(e)}${why(e)}`,
 
   touched: (e) => did(e, 'written'),

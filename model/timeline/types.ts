@@ -73,6 +73,10 @@ type Change =
   | 'alert_channel.created'
   | 'alert_channel.updated'
   | 'alert_channel.removed'
+  | 'dns_zone.created'
+  | 'dns_zone.updated'
+  | 'dns_zone.removed'
+  | 'dns_zone.taken' // a user has let the leader replace the records of others. name
   | 'grant.created' // role, stacks, credential
   | 'grant.used' // role, stacks
   | 'grant.removed' // credential: link, sign_in or certificate
@@ -93,6 +97,8 @@ const ACTIVITY = [
   'certificate.issued', // the subject is named by the host. issuer, until
   'certificate.renewed', // the same
   'certificate.failed', // message
+  'dns_zone.published', // the addresses that its names lead to have changed. added, removed
+  'dns_zone.failed', // message
   'issuer.failed', // an ACME authority does not answer, or refuses the account. message
   'touched', // a write that only matters to clients of the Docker API
 ] as const;

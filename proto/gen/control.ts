@@ -6,6 +6,7 @@ import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInp
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from './swarm/v1/AddAlertChannelResponse.js';
 import type { AddCertificateRequestInput as _swarm_v1_AddCertificateRequestInput, AddCertificateRequest as _swarm_v1_AddCertificateRequest } from './swarm/v1/AddCertificateRequest.js';
 import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInput, AddCertificateResponse as _swarm_v1_AddCertificateResponse } from './swarm/v1/AddCertificateResponse.js';
+import type { AddDnsZoneRequestInput as _swarm_v1_AddDnsZoneRequestInput, AddDnsZoneRequest as _swarm_v1_AddDnsZoneRequest } from './swarm/v1/AddDnsZoneRequest.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from './swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from './swarm/v1/AddGrantResponse.js';
 import type { AddMinuteResponseInput as _swarm_v1_AddMinuteResponseInput, AddMinuteResponse as _swarm_v1_AddMinuteResponse } from './swarm/v1/AddMinuteResponse.js';
@@ -63,7 +64,16 @@ import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceI
 import type { DiskFillInput as _swarm_v1_DiskFillInput, DiskFill as _swarm_v1_DiskFill } from './swarm/v1/DiskFill.js';
 import type { DiskFillerInput as _swarm_v1_DiskFillerInput, DiskFiller as _swarm_v1_DiskFiller } from './swarm/v1/DiskFiller.js';
 import type { DispatcherClient as _swarm_v1_DispatcherClient, DispatcherDefinition as _swarm_v1_DispatcherDefinition } from './swarm/v1/Dispatcher.js';
+import type { DnsAccessInput as _swarm_v1_DnsAccessInput, DnsAccess as _swarm_v1_DnsAccess } from './swarm/v1/DnsAccess.js';
+import type { DnsAddressInput as _swarm_v1_DnsAddressInput, DnsAddress as _swarm_v1_DnsAddress } from './swarm/v1/DnsAddress.js';
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
+import type { DnsNameInput as _swarm_v1_DnsNameInput, DnsName as _swarm_v1_DnsName } from './swarm/v1/DnsName.js';
+import type { DnsNodeReportInput as _swarm_v1_DnsNodeReportInput, DnsNodeReport as _swarm_v1_DnsNodeReport } from './swarm/v1/DnsNodeReport.js';
+import type { DnsRecordInput as _swarm_v1_DnsRecordInput, DnsRecord as _swarm_v1_DnsRecord } from './swarm/v1/DnsRecord.js';
+import type { DnsTakeoverInput as _swarm_v1_DnsTakeoverInput, DnsTakeover as _swarm_v1_DnsTakeover } from './swarm/v1/DnsTakeover.js';
+import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from './swarm/v1/DnsZone.js';
+import type { DnsZoneSpecInput as _swarm_v1_DnsZoneSpecInput, DnsZoneSpec as _swarm_v1_DnsZoneSpec } from './swarm/v1/DnsZoneSpec.js';
+import type { DnsZoneStatusInput as _swarm_v1_DnsZoneStatusInput, DnsZoneStatus as _swarm_v1_DnsZoneStatus } from './swarm/v1/DnsZoneStatus.js';
 import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from './swarm/v1/Downtime.js';
 import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as _swarm_v1_DrainPreview } from './swarm/v1/DrainPreview.js';
 import type { DrainedTaskInput as _swarm_v1_DrainedTaskInput, DrainedTask as _swarm_v1_DrainedTask } from './swarm/v1/DrainedTask.js';
@@ -123,6 +133,8 @@ import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsRespo
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from './swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponseInput as _swarm_v1_ListBackupsResponseInput, ListBackupsResponse as _swarm_v1_ListBackupsResponse } from './swarm/v1/ListBackupsResponse.js';
 import type { ListConfigsResponseInput as _swarm_v1_ListConfigsResponseInput, ListConfigsResponse as _swarm_v1_ListConfigsResponse } from './swarm/v1/ListConfigsResponse.js';
+import type { ListDnsZonesRequestInput as _swarm_v1_ListDnsZonesRequestInput, ListDnsZonesRequest as _swarm_v1_ListDnsZonesRequest } from './swarm/v1/ListDnsZonesRequest.js';
+import type { ListDnsZonesResponseInput as _swarm_v1_ListDnsZonesResponseInput, ListDnsZonesResponse as _swarm_v1_ListDnsZonesResponse } from './swarm/v1/ListDnsZonesResponse.js';
 import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGrantsRequest as _swarm_v1_ListGrantsRequest } from './swarm/v1/ListGrantsRequest.js';
 import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, ListNetworksResponse as _swarm_v1_ListNetworksResponse } from './swarm/v1/ListNetworksResponse.js';
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from './swarm/v1/ListNodesResponse.js';
@@ -237,6 +249,7 @@ import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelRes
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from './swarm/v1/RemoveBackupTargetResponse.js';
 import type { RemoveConfigRequestInput as _swarm_v1_RemoveConfigRequestInput, RemoveConfigRequest as _swarm_v1_RemoveConfigRequest } from './swarm/v1/RemoveConfigRequest.js';
 import type { RemoveConfigResponseInput as _swarm_v1_RemoveConfigResponseInput, RemoveConfigResponse as _swarm_v1_RemoveConfigResponse } from './swarm/v1/RemoveConfigResponse.js';
+import type { RemoveDnsZoneResponseInput as _swarm_v1_RemoveDnsZoneResponseInput, RemoveDnsZoneResponse as _swarm_v1_RemoveDnsZoneResponse } from './swarm/v1/RemoveDnsZoneResponse.js';
 import type { RemoveNetworkRequestInput as _swarm_v1_RemoveNetworkRequestInput, RemoveNetworkRequest as _swarm_v1_RemoveNetworkRequest } from './swarm/v1/RemoveNetworkRequest.js';
 import type { RemoveNetworkResponseInput as _swarm_v1_RemoveNetworkResponseInput, RemoveNetworkResponse as _swarm_v1_RemoveNetworkResponse } from './swarm/v1/RemoveNetworkResponse.js';
 import type { RemoveNodeRequestInput as _swarm_v1_RemoveNodeRequestInput, RemoveNodeRequest as _swarm_v1_RemoveNodeRequest } from './swarm/v1/RemoveNodeRequest.js';
@@ -306,6 +319,8 @@ import type { StoredUsageBlockInput as _swarm_v1_StoredUsageBlockInput, StoredUs
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { SyncedInput as _swarm_v1_SyncedInput, Synced as _swarm_v1_Synced } from './swarm/v1/Synced.js';
+import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, TakeDnsNameRequest as _swarm_v1_TakeDnsNameRequest } from './swarm/v1/TakeDnsNameRequest.js';
+import type { TakeDnsNameResponseInput as _swarm_v1_TakeDnsNameResponseInput, TakeDnsNameResponse as _swarm_v1_TakeDnsNameResponse } from './swarm/v1/TakeDnsNameResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
 import type { TaskMoveInput as _swarm_v1_TaskMoveInput, TaskMove as _swarm_v1_TaskMove } from './swarm/v1/TaskMove.js';
 import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm_v1_TaskSample } from './swarm/v1/TaskSample.js';
@@ -333,6 +348,7 @@ import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequ
 import type { UpdateClusterRequestInput as _swarm_v1_UpdateClusterRequestInput, UpdateClusterRequest as _swarm_v1_UpdateClusterRequest } from './swarm/v1/UpdateClusterRequest.js';
 import type { UpdateConfigInput as _swarm_v1_UpdateConfigInput, UpdateConfig as _swarm_v1_UpdateConfig } from './swarm/v1/UpdateConfig.js';
 import type { UpdateConfigRequestInput as _swarm_v1_UpdateConfigRequestInput, UpdateConfigRequest as _swarm_v1_UpdateConfigRequest } from './swarm/v1/UpdateConfigRequest.js';
+import type { UpdateDnsZoneRequestInput as _swarm_v1_UpdateDnsZoneRequestInput, UpdateDnsZoneRequest as _swarm_v1_UpdateDnsZoneRequest } from './swarm/v1/UpdateDnsZoneRequest.js';
 import type { UpdateNodeRequestInput as _swarm_v1_UpdateNodeRequestInput, UpdateNodeRequest as _swarm_v1_UpdateNodeRequest } from './swarm/v1/UpdateNodeRequest.js';
 import type { UpdateSecretRequestInput as _swarm_v1_UpdateSecretRequestInput, UpdateSecretRequest as _swarm_v1_UpdateSecretRequest } from './swarm/v1/UpdateSecretRequest.js';
 import type { UpdateServiceRequestInput as _swarm_v1_UpdateServiceRequestInput, UpdateServiceRequest as _swarm_v1_UpdateServiceRequest } from './swarm/v1/UpdateServiceRequest.js';
@@ -377,6 +393,7 @@ export interface ProtoGrpcType {
       AddAlertChannelResponse: MessageTypeDefinition<_swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelResponse>
       AddCertificateRequest: MessageTypeDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateRequest>
       AddCertificateResponse: MessageTypeDefinition<_swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateResponse>
+      AddDnsZoneRequest: MessageTypeDefinition<_swarm_v1_AddDnsZoneRequestInput, _swarm_v1_AddDnsZoneRequest>
       AddGrantRequest: MessageTypeDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantRequest>
       AddGrantResponse: MessageTypeDefinition<_swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantResponse>
       AddMinuteResponse: MessageTypeDefinition<_swarm_v1_AddMinuteResponseInput, _swarm_v1_AddMinuteResponse>
@@ -434,7 +451,16 @@ export interface ProtoGrpcType {
       DiskFill: MessageTypeDefinition<_swarm_v1_DiskFillInput, _swarm_v1_DiskFill>
       DiskFiller: MessageTypeDefinition<_swarm_v1_DiskFillerInput, _swarm_v1_DiskFiller>
       Dispatcher: SubtypeConstructor<typeof grpc.Client, _swarm_v1_DispatcherClient> & { service: _swarm_v1_DispatcherDefinition }
+      DnsAccess: MessageTypeDefinition<_swarm_v1_DnsAccessInput, _swarm_v1_DnsAccess>
+      DnsAddress: MessageTypeDefinition<_swarm_v1_DnsAddressInput, _swarm_v1_DnsAddress>
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>
+      DnsName: MessageTypeDefinition<_swarm_v1_DnsNameInput, _swarm_v1_DnsName>
+      DnsNodeReport: MessageTypeDefinition<_swarm_v1_DnsNodeReportInput, _swarm_v1_DnsNodeReport>
+      DnsRecord: MessageTypeDefinition<_swarm_v1_DnsRecordInput, _swarm_v1_DnsRecord>
+      DnsTakeover: MessageTypeDefinition<_swarm_v1_DnsTakeoverInput, _swarm_v1_DnsTakeover>
+      DnsZone: MessageTypeDefinition<_swarm_v1_DnsZoneInput, _swarm_v1_DnsZone>
+      DnsZoneSpec: MessageTypeDefinition<_swarm_v1_DnsZoneSpecInput, _swarm_v1_DnsZoneSpec>
+      DnsZoneStatus: MessageTypeDefinition<_swarm_v1_DnsZoneStatusInput, _swarm_v1_DnsZoneStatus>
       Downtime: MessageTypeDefinition<_swarm_v1_DowntimeInput, _swarm_v1_Downtime>
       DrainPreview: MessageTypeDefinition<_swarm_v1_DrainPreviewInput, _swarm_v1_DrainPreview>
       DrainedTask: MessageTypeDefinition<_swarm_v1_DrainedTaskInput, _swarm_v1_DrainedTask>
@@ -494,6 +520,8 @@ export interface ProtoGrpcType {
       ListBackupsRequest: MessageTypeDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsRequest>
       ListBackupsResponse: MessageTypeDefinition<_swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsResponse>
       ListConfigsResponse: MessageTypeDefinition<_swarm_v1_ListConfigsResponseInput, _swarm_v1_ListConfigsResponse>
+      ListDnsZonesRequest: MessageTypeDefinition<_swarm_v1_ListDnsZonesRequestInput, _swarm_v1_ListDnsZonesRequest>
+      ListDnsZonesResponse: MessageTypeDefinition<_swarm_v1_ListDnsZonesResponseInput, _swarm_v1_ListDnsZonesResponse>
       ListGrantsRequest: MessageTypeDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_ListGrantsRequest>
       ListNetworksResponse: MessageTypeDefinition<_swarm_v1_ListNetworksResponseInput, _swarm_v1_ListNetworksResponse>
       ListNodesResponse: MessageTypeDefinition<_swarm_v1_ListNodesResponseInput, _swarm_v1_ListNodesResponse>
@@ -609,6 +637,7 @@ export interface ProtoGrpcType {
       RemoveBackupTargetResponse: MessageTypeDefinition<_swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_RemoveBackupTargetResponse>
       RemoveConfigRequest: MessageTypeDefinition<_swarm_v1_RemoveConfigRequestInput, _swarm_v1_RemoveConfigRequest>
       RemoveConfigResponse: MessageTypeDefinition<_swarm_v1_RemoveConfigResponseInput, _swarm_v1_RemoveConfigResponse>
+      RemoveDnsZoneResponse: MessageTypeDefinition<_swarm_v1_RemoveDnsZoneResponseInput, _swarm_v1_RemoveDnsZoneResponse>
       RemoveNetworkRequest: MessageTypeDefinition<_swarm_v1_RemoveNetworkRequestInput, _swarm_v1_RemoveNetworkRequest>
       RemoveNetworkResponse: MessageTypeDefinition<_swarm_v1_RemoveNetworkResponseInput, _swarm_v1_RemoveNetworkResponse>
       RemoveNodeRequest: MessageTypeDefinition<_swarm_v1_RemoveNodeRequestInput, _swarm_v1_RemoveNodeRequest>
@@ -679,6 +708,8 @@ export interface ProtoGrpcType {
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       Synced: MessageTypeDefinition<_swarm_v1_SyncedInput, _swarm_v1_Synced>
+      TakeDnsNameRequest: MessageTypeDefinition<_swarm_v1_TakeDnsNameRequestInput, _swarm_v1_TakeDnsNameRequest>
+      TakeDnsNameResponse: MessageTypeDefinition<_swarm_v1_TakeDnsNameResponseInput, _swarm_v1_TakeDnsNameResponse>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
       TaskMove: MessageTypeDefinition<_swarm_v1_TaskMoveInput, _swarm_v1_TaskMove>
       TaskSample: MessageTypeDefinition<_swarm_v1_TaskSampleInput, _swarm_v1_TaskSample>
@@ -706,6 +737,7 @@ export interface ProtoGrpcType {
       UpdateClusterRequest: MessageTypeDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_UpdateClusterRequest>
       UpdateConfig: MessageTypeDefinition<_swarm_v1_UpdateConfigInput, _swarm_v1_UpdateConfig>
       UpdateConfigRequest: MessageTypeDefinition<_swarm_v1_UpdateConfigRequestInput, _swarm_v1_UpdateConfigRequest>
+      UpdateDnsZoneRequest: MessageTypeDefinition<_swarm_v1_UpdateDnsZoneRequestInput, _swarm_v1_UpdateDnsZoneRequest>
       UpdateNodeRequest: MessageTypeDefinition<_swarm_v1_UpdateNodeRequestInput, _swarm_v1_UpdateNodeRequest>
       UpdateSecretRequest: MessageTypeDefinition<_swarm_v1_UpdateSecretRequestInput, _swarm_v1_UpdateSecretRequest>
       UpdateServiceRequest: MessageTypeDefinition<_swarm_v1_UpdateServiceRequestInput, _swarm_v1_UpdateServiceRequest>

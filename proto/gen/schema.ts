@@ -2228,6 +2228,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 9
+        },
+        "dns_advice": {
+         "type": "string",
+         "id": 10
         }
        }
       },
@@ -3005,6 +3009,85 @@ export const schema: object = {
          "id": 4
         }
        }
+      },
+      "ListVolumesRequest": {
+       "fields": {}
+      },
+      "ListVolumesResponse": {
+       "fields": {
+        "volumes": {
+         "rule": "repeated",
+         "type": "Volume",
+         "id": 1
+        }
+       }
+      },
+      "MeasureVolumesResponse": {
+       "fields": {
+        "bytes": {
+         "keyType": "string",
+         "type": "uint64",
+         "id": 1
+        }
+       }
+      },
+      "UseVolumeRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "node": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "MoveVolumeRequest": {
+       "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "node": {
+         "type": "string",
+         "id": 2
+        },
+        "max_pause": {
+         "type": "int64",
+         "id": 3
+        }
+       }
+      },
+      "VolumeOnNode": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "node": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "NoteVolumeCopyResponse": {
+       "fields": {}
+      },
+      "RemoveVolumeCopyRequest": {
+       "fields": {
+        "copy": {
+         "type": "VolumeOnNode",
+         "id": 1
+        },
+        "force": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "RemoveVolumeCopyResponse": {
+       "fields": {}
       },
       "ContainerSpec": {
        "oneofs": {
@@ -6491,6 +6574,26 @@ export const schema: object = {
          "requestType": "SetMaintenanceRequest",
          "responseType": "SetMaintenanceResponse"
         },
+        "AddDnsZone": {
+         "requestType": "AddDnsZoneRequest",
+         "responseType": "DnsZone"
+        },
+        "UpdateDnsZone": {
+         "requestType": "UpdateDnsZoneRequest",
+         "responseType": "DnsZone"
+        },
+        "ListDnsZones": {
+         "requestType": "ListDnsZonesRequest",
+         "responseType": "ListDnsZonesResponse"
+        },
+        "RemoveDnsZone": {
+         "requestType": "GetRequest",
+         "responseType": "RemoveDnsZoneResponse"
+        },
+        "TakeDnsName": {
+         "requestType": "TakeDnsNameRequest",
+         "responseType": "TakeDnsNameResponse"
+        },
         "AddAlertChannel": {
          "requestType": "AddAlertChannelRequest",
          "responseType": "AddAlertChannelResponse"
@@ -7727,85 +7830,6 @@ export const schema: object = {
         }
        }
       },
-      "ListVolumesRequest": {
-       "fields": {}
-      },
-      "ListVolumesResponse": {
-       "fields": {
-        "volumes": {
-         "rule": "repeated",
-         "type": "Volume",
-         "id": 1
-        }
-       }
-      },
-      "MeasureVolumesResponse": {
-       "fields": {
-        "bytes": {
-         "keyType": "string",
-         "type": "uint64",
-         "id": 1
-        }
-       }
-      },
-      "UseVolumeRequest": {
-       "fields": {
-        "ref": {
-         "type": "string",
-         "id": 1
-        },
-        "node": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "MoveVolumeRequest": {
-       "fields": {
-        "ref": {
-         "type": "string",
-         "id": 1
-        },
-        "node": {
-         "type": "string",
-         "id": 2
-        },
-        "max_pause": {
-         "type": "int64",
-         "id": 3
-        }
-       }
-      },
-      "VolumeOnNode": {
-       "fields": {
-        "name": {
-         "type": "string",
-         "id": 1
-        },
-        "node": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "NoteVolumeCopyResponse": {
-       "fields": {}
-      },
-      "RemoveVolumeCopyRequest": {
-       "fields": {
-        "copy": {
-         "type": "VolumeOnNode",
-         "id": 1
-        },
-        "force": {
-         "type": "bool",
-         "id": 2
-        }
-       }
-      },
-      "RemoveVolumeCopyResponse": {
-       "fields": {}
-      },
       "Dispatcher": {
        "methods": {
         "Session": {
@@ -8971,6 +8995,330 @@ export const schema: object = {
       },
       "NoteVisitResponse": {
        "fields": {}
+      },
+      "DnsZone": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "spec": {
+         "type": "DnsZoneSpec",
+         "id": 5
+        },
+        "status": {
+         "type": "DnsZoneStatus",
+         "id": 6
+        },
+        "takeovers": {
+         "rule": "repeated",
+         "type": "DnsTakeover",
+         "id": 7
+        }
+       }
+      },
+      "DnsZoneSpec": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "access": {
+         "type": "DnsAccess",
+         "id": 2
+        },
+        "keeps": {
+         "type": "Keeps",
+         "id": 3
+        },
+        "names": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "ttl": {
+         "type": "uint32",
+         "id": 5
+        },
+        "proxied": {
+         "type": "bool",
+         "id": 6
+        },
+        "deploy_names": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
+        }
+       },
+       "nested": {
+        "Keeps": {
+         "values": {
+          "routes": 0,
+          "names": 1,
+          "nothing": 2
+         }
+        }
+       }
+      },
+      "DnsAccess": {
+       "fields": {
+        "provider": {
+         "type": "Provider",
+         "id": 1
+        },
+        "server": {
+         "type": "string",
+         "id": 2
+        },
+        "secret": {
+         "type": "string",
+         "id": 3
+        },
+        "ca_certificate": {
+         "type": "string",
+         "id": 4
+        }
+       },
+       "nested": {
+        "Provider": {
+         "values": {
+          "cloudflare": 0,
+          "rfc2136": 1,
+          "webhook": 2
+         }
+        }
+       }
+      },
+      "DnsZoneStatus": {
+       "fields": {
+        "addresses": {
+         "rule": "repeated",
+         "type": "DnsAddress",
+         "id": 1
+        },
+        "names": {
+         "rule": "repeated",
+         "type": "DnsName",
+         "id": 2
+        },
+        "failure": {
+         "type": "string",
+         "id": 3
+        },
+        "failing_since": {
+         "type": "string",
+         "id": 4
+        },
+        "is_denied": {
+         "type": "bool",
+         "id": 5
+        }
+       }
+      },
+      "DnsAddress": {
+       "fields": {
+        "address": {
+         "type": "string",
+         "id": 1
+        },
+        "is_published": {
+         "type": "bool",
+         "id": 2
+        },
+        "failing_since": {
+         "type": "string",
+         "id": 3
+        },
+        "lapses": {
+         "type": "uint32",
+         "id": 4
+        },
+        "lapsed_at": {
+         "type": "string",
+         "id": 5
+        },
+        "cached_until": {
+         "type": "string",
+         "id": 6
+        }
+       }
+      },
+      "DnsName": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "state": {
+         "type": "State",
+         "id": 2
+        },
+        "detail": {
+         "type": "string",
+         "id": 3
+        },
+        "unused_since": {
+         "type": "string",
+         "id": 4
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "kept": 0,
+          "waiting": 1,
+          "foreign": 2,
+          "forbidden": 3,
+          "failed": 4,
+          "unused": 5
+         }
+        }
+       }
+      },
+      "DnsRecord": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "type": {
+         "type": "string",
+         "id": 2
+        },
+        "value": {
+         "type": "string",
+         "id": 3
+        },
+        "ttl": {
+         "type": "uint32",
+         "id": 4
+        },
+        "proxied": {
+         "type": "bool",
+         "id": 5
+        }
+       }
+      },
+      "DnsTakeover": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "records": {
+         "rule": "repeated",
+         "type": "DnsRecord",
+         "id": 2
+        }
+       }
+      },
+      "AddDnsZoneRequest": {
+       "fields": {
+        "spec": {
+         "type": "DnsZoneSpec",
+         "id": 1
+        }
+       }
+      },
+      "UpdateDnsZoneRequest": {
+       "fields": {
+        "spec": {
+         "type": "DnsZoneSpec",
+         "id": 1
+        }
+       }
+      },
+      "ListDnsZonesRequest": {
+       "fields": {}
+      },
+      "ListDnsZonesResponse": {
+       "fields": {
+        "zones": {
+         "rule": "repeated",
+         "type": "DnsZone",
+         "id": 1
+        },
+        "nodes": {
+         "rule": "repeated",
+         "type": "DnsNodeReport",
+         "id": 2
+        }
+       }
+      },
+      "DnsNodeReport": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "node_name": {
+         "type": "string",
+         "id": 2
+        },
+        "addresses": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "obstacle": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "RemoveDnsZoneResponse": {
+       "fields": {}
+      },
+      "TakeDnsNameRequest": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "plan": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "TakeDnsNameResponse": {
+       "fields": {
+        "zone": {
+         "type": "string",
+         "id": 1
+        },
+        "remove": {
+         "rule": "repeated",
+         "type": "DnsRecord",
+         "id": 2
+        },
+        "add": {
+         "rule": "repeated",
+         "type": "DnsRecord",
+         "id": 3
+        },
+        "hidden": {
+         "rule": "repeated",
+         "type": "DnsRecord",
+         "id": 4
+        },
+        "plan": {
+         "type": "string",
+         "id": 5
+        }
+       }
       },
       "LogScope": {
        "fields": {
@@ -10354,7 +10702,8 @@ export const schema: object = {
           "alert_channel",
           "grant",
           "certificate",
-          "issuer"
+          "issuer",
+          "dns_zone"
          ]
         }
        },
@@ -10442,6 +10791,10 @@ export const schema: object = {
         "issuer": {
          "type": "Issuer",
          "id": 21
+        },
+        "dns_zone": {
+         "type": "DnsZone",
+         "id": 22
         }
        },
        "nested": {
@@ -10567,6 +10920,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "Issuer",
          "id": 19
+        },
+        "dns_zones": {
+         "rule": "repeated",
+         "type": "DnsZone",
+         "id": 20
         }
        }
       }

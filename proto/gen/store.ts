@@ -6,6 +6,7 @@ import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInp
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from './swarm/v1/AddAlertChannelResponse.js';
 import type { AddCertificateRequestInput as _swarm_v1_AddCertificateRequestInput, AddCertificateRequest as _swarm_v1_AddCertificateRequest } from './swarm/v1/AddCertificateRequest.js';
 import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInput, AddCertificateResponse as _swarm_v1_AddCertificateResponse } from './swarm/v1/AddCertificateResponse.js';
+import type { AddDnsZoneRequestInput as _swarm_v1_AddDnsZoneRequestInput, AddDnsZoneRequest as _swarm_v1_AddDnsZoneRequest } from './swarm/v1/AddDnsZoneRequest.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from './swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from './swarm/v1/AddGrantResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from './swarm/v1/AlertChannel.js';
@@ -41,7 +42,16 @@ import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerS
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
 import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceInput, DiscreteGenericResource as _swarm_v1_DiscreteGenericResource } from './swarm/v1/DiscreteGenericResource.js';
+import type { DnsAccessInput as _swarm_v1_DnsAccessInput, DnsAccess as _swarm_v1_DnsAccess } from './swarm/v1/DnsAccess.js';
+import type { DnsAddressInput as _swarm_v1_DnsAddressInput, DnsAddress as _swarm_v1_DnsAddress } from './swarm/v1/DnsAddress.js';
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
+import type { DnsNameInput as _swarm_v1_DnsNameInput, DnsName as _swarm_v1_DnsName } from './swarm/v1/DnsName.js';
+import type { DnsNodeReportInput as _swarm_v1_DnsNodeReportInput, DnsNodeReport as _swarm_v1_DnsNodeReport } from './swarm/v1/DnsNodeReport.js';
+import type { DnsRecordInput as _swarm_v1_DnsRecordInput, DnsRecord as _swarm_v1_DnsRecord } from './swarm/v1/DnsRecord.js';
+import type { DnsTakeoverInput as _swarm_v1_DnsTakeoverInput, DnsTakeover as _swarm_v1_DnsTakeover } from './swarm/v1/DnsTakeover.js';
+import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from './swarm/v1/DnsZone.js';
+import type { DnsZoneSpecInput as _swarm_v1_DnsZoneSpecInput, DnsZoneSpec as _swarm_v1_DnsZoneSpec } from './swarm/v1/DnsZoneSpec.js';
+import type { DnsZoneStatusInput as _swarm_v1_DnsZoneStatusInput, DnsZoneStatus as _swarm_v1_DnsZoneStatus } from './swarm/v1/DnsZoneStatus.js';
 import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from './swarm/v1/Downtime.js';
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from './swarm/v1/Driver.js';
 import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1_Emulation } from './swarm/v1/Emulation.js';
@@ -71,15 +81,21 @@ import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer }
 import type { JobStatusInput as _swarm_v1_JobStatusInput, JobStatus as _swarm_v1_JobStatus } from './swarm/v1/JobStatus.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from './swarm/v1/ListAlertChannelsRequest.js';
 import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from './swarm/v1/ListAlertChannelsResponse.js';
+import type { ListDnsZonesRequestInput as _swarm_v1_ListDnsZonesRequestInput, ListDnsZonesRequest as _swarm_v1_ListDnsZonesRequest } from './swarm/v1/ListDnsZonesRequest.js';
+import type { ListDnsZonesResponseInput as _swarm_v1_ListDnsZonesResponseInput, ListDnsZonesResponse as _swarm_v1_ListDnsZonesResponse } from './swarm/v1/ListDnsZonesResponse.js';
 import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGrantsRequest as _swarm_v1_ListGrantsRequest } from './swarm/v1/ListGrantsRequest.js';
 import type { ListRoutesRequestInput as _swarm_v1_ListRoutesRequestInput, ListRoutesRequest as _swarm_v1_ListRoutesRequest } from './swarm/v1/ListRoutesRequest.js';
 import type { ListRoutesResponseInput as _swarm_v1_ListRoutesResponseInput, ListRoutesResponse as _swarm_v1_ListRoutesResponse } from './swarm/v1/ListRoutesResponse.js';
+import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from './swarm/v1/ListVolumesRequest.js';
+import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from './swarm/v1/ListVolumesResponse.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
 import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from './swarm/v1/LogRetention.js';
 import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from './swarm/v1/LostTarget.js';
 import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from './swarm/v1/Maintenance.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
+import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
+import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from './swarm/v1/MoveVolumeRequest.js';
 import type { NamedGenericResourceInput as _swarm_v1_NamedGenericResourceInput, NamedGenericResource as _swarm_v1_NamedGenericResource } from './swarm/v1/NamedGenericResource.js';
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from './swarm/v1/Network.js';
 import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, NetworkAttachment as _swarm_v1_NetworkAttachment } from './swarm/v1/NetworkAttachment.js';
@@ -93,6 +109,7 @@ import type { NodeDescriptionInput as _swarm_v1_NodeDescriptionInput, NodeDescri
 import type { NodeImageInput as _swarm_v1_NodeImageInput, NodeImage as _swarm_v1_NodeImage } from './swarm/v1/NodeImage.js';
 import type { NodeSpecInput as _swarm_v1_NodeSpecInput, NodeSpec as _swarm_v1_NodeSpec } from './swarm/v1/NodeSpec.js';
 import type { NodeStatusInput as _swarm_v1_NodeStatusInput, NodeStatus as _swarm_v1_NodeStatus } from './swarm/v1/NodeStatus.js';
+import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from './swarm/v1/NoteVolumeCopyResponse.js';
 import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from './swarm/v1/Notice.js';
 import type { OriginInput as _swarm_v1_OriginInput, Origin as _swarm_v1_Origin } from './swarm/v1/Origin.js';
 import type { OutagesClient as _swarm_v1_OutagesClient, OutagesDefinition as _swarm_v1_OutagesDefinition } from './swarm/v1/Outages.js';
@@ -114,6 +131,9 @@ import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm
 import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from './swarm/v1/Relocation.js';
 import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from './swarm/v1/RemoveAlertChannelResponse.js';
+import type { RemoveDnsZoneResponseInput as _swarm_v1_RemoveDnsZoneResponseInput, RemoveDnsZoneResponse as _swarm_v1_RemoveDnsZoneResponse } from './swarm/v1/RemoveDnsZoneResponse.js';
+import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from './swarm/v1/RemoveVolumeCopyRequest.js';
+import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from './swarm/v1/RemoveVolumeCopyResponse.js';
 import type { ReplicatedJobInput as _swarm_v1_ReplicatedJobInput, ReplicatedJob as _swarm_v1_ReplicatedJob } from './swarm/v1/ReplicatedJob.js';
 import type { ReplicatedServiceInput as _swarm_v1_ReplicatedServiceInput, ReplicatedService as _swarm_v1_ReplicatedService } from './swarm/v1/ReplicatedService.js';
 import type { ResourceRequirementsInput as _swarm_v1_ResourceRequirementsInput, ResourceRequirements as _swarm_v1_ResourceRequirements } from './swarm/v1/ResourceRequirements.js';
@@ -152,6 +172,8 @@ import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision 
 import type { StoreSnapshotInput as _swarm_v1_StoreSnapshotInput, StoreSnapshot as _swarm_v1_StoreSnapshot } from './swarm/v1/StoreSnapshot.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
+import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, TakeDnsNameRequest as _swarm_v1_TakeDnsNameRequest } from './swarm/v1/TakeDnsNameRequest.js';
+import type { TakeDnsNameResponseInput as _swarm_v1_TakeDnsNameResponseInput, TakeDnsNameResponse as _swarm_v1_TakeDnsNameResponse } from './swarm/v1/TakeDnsNameResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
 import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm_v1_TaskStatus } from './swarm/v1/TaskStatus.js';
@@ -169,13 +191,16 @@ import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as 
 import type { TransactionInput as _swarm_v1_TransactionInput, Transaction as _swarm_v1_Transaction } from './swarm/v1/Transaction.js';
 import type { UlimitInput as _swarm_v1_UlimitInput, Ulimit as _swarm_v1_Ulimit } from './swarm/v1/Ulimit.js';
 import type { UpdateConfigInput as _swarm_v1_UpdateConfigInput, UpdateConfig as _swarm_v1_UpdateConfig } from './swarm/v1/UpdateConfig.js';
+import type { UpdateDnsZoneRequestInput as _swarm_v1_UpdateDnsZoneRequestInput, UpdateDnsZoneRequest as _swarm_v1_UpdateDnsZoneRequest } from './swarm/v1/UpdateDnsZoneRequest.js';
 import type { UpdateStatusInput as _swarm_v1_UpdateStatusInput, UpdateStatus as _swarm_v1_UpdateStatus } from './swarm/v1/UpdateStatus.js';
+import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from './swarm/v1/UseVolumeRequest.js';
 import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
 import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from './swarm/v1/Volume.js';
 import type { VolumeCopyInput as _swarm_v1_VolumeCopyInput, VolumeCopy as _swarm_v1_VolumeCopy } from './swarm/v1/VolumeCopy.js';
 import type { VolumeHoldInput as _swarm_v1_VolumeHoldInput, VolumeHold as _swarm_v1_VolumeHold } from './swarm/v1/VolumeHold.js';
+import type { VolumeOnNodeInput as _swarm_v1_VolumeOnNodeInput, VolumeOnNode as _swarm_v1_VolumeOnNode } from './swarm/v1/VolumeOnNode.js';
 import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOperation as _swarm_v1_VolumeOperation } from './swarm/v1/VolumeOperation.js';
 import type { VolumeOptionsInput as _swarm_v1_VolumeOptionsInput, VolumeOptions as _swarm_v1_VolumeOptions } from './swarm/v1/VolumeOptions.js';
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from './swarm/v1/VolumePolicy.js';
@@ -193,6 +218,7 @@ export interface ProtoGrpcType {
       AddAlertChannelResponse: MessageTypeDefinition<_swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelResponse>
       AddCertificateRequest: MessageTypeDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateRequest>
       AddCertificateResponse: MessageTypeDefinition<_swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateResponse>
+      AddDnsZoneRequest: MessageTypeDefinition<_swarm_v1_AddDnsZoneRequestInput, _swarm_v1_AddDnsZoneRequest>
       AddGrantRequest: MessageTypeDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantRequest>
       AddGrantResponse: MessageTypeDefinition<_swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantResponse>
       AlertChannel: MessageTypeDefinition<_swarm_v1_AlertChannelInput, _swarm_v1_AlertChannel>
@@ -228,7 +254,16 @@ export interface ProtoGrpcType {
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>
       DiscreteGenericResource: MessageTypeDefinition<_swarm_v1_DiscreteGenericResourceInput, _swarm_v1_DiscreteGenericResource>
+      DnsAccess: MessageTypeDefinition<_swarm_v1_DnsAccessInput, _swarm_v1_DnsAccess>
+      DnsAddress: MessageTypeDefinition<_swarm_v1_DnsAddressInput, _swarm_v1_DnsAddress>
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>
+      DnsName: MessageTypeDefinition<_swarm_v1_DnsNameInput, _swarm_v1_DnsName>
+      DnsNodeReport: MessageTypeDefinition<_swarm_v1_DnsNodeReportInput, _swarm_v1_DnsNodeReport>
+      DnsRecord: MessageTypeDefinition<_swarm_v1_DnsRecordInput, _swarm_v1_DnsRecord>
+      DnsTakeover: MessageTypeDefinition<_swarm_v1_DnsTakeoverInput, _swarm_v1_DnsTakeover>
+      DnsZone: MessageTypeDefinition<_swarm_v1_DnsZoneInput, _swarm_v1_DnsZone>
+      DnsZoneSpec: MessageTypeDefinition<_swarm_v1_DnsZoneSpecInput, _swarm_v1_DnsZoneSpec>
+      DnsZoneStatus: MessageTypeDefinition<_swarm_v1_DnsZoneStatusInput, _swarm_v1_DnsZoneStatus>
       Downtime: MessageTypeDefinition<_swarm_v1_DowntimeInput, _swarm_v1_Downtime>
       Driver: MessageTypeDefinition<_swarm_v1_DriverInput, _swarm_v1_Driver>
       Emulation: MessageTypeDefinition<_swarm_v1_EmulationInput, _swarm_v1_Emulation>
@@ -258,15 +293,21 @@ export interface ProtoGrpcType {
       JobStatus: MessageTypeDefinition<_swarm_v1_JobStatusInput, _swarm_v1_JobStatus>
       ListAlertChannelsRequest: MessageTypeDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsRequest>
       ListAlertChannelsResponse: MessageTypeDefinition<_swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsResponse>
+      ListDnsZonesRequest: MessageTypeDefinition<_swarm_v1_ListDnsZonesRequestInput, _swarm_v1_ListDnsZonesRequest>
+      ListDnsZonesResponse: MessageTypeDefinition<_swarm_v1_ListDnsZonesResponseInput, _swarm_v1_ListDnsZonesResponse>
       ListGrantsRequest: MessageTypeDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_ListGrantsRequest>
       ListRoutesRequest: MessageTypeDefinition<_swarm_v1_ListRoutesRequestInput, _swarm_v1_ListRoutesRequest>
       ListRoutesResponse: MessageTypeDefinition<_swarm_v1_ListRoutesResponseInput, _swarm_v1_ListRoutesResponse>
+      ListVolumesRequest: MessageTypeDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesRequest>
+      ListVolumesResponse: MessageTypeDefinition<_swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesResponse>
       LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
       LogRetention: MessageTypeDefinition<_swarm_v1_LogRetentionInput, _swarm_v1_LogRetention>
       LostTarget: MessageTypeDefinition<_swarm_v1_LostTargetInput, _swarm_v1_LostTarget>
       Maintenance: MessageTypeDefinition<_swarm_v1_MaintenanceInput, _swarm_v1_Maintenance>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
+      MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
+      MoveVolumeRequest: MessageTypeDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MoveVolumeRequest>
       NamedGenericResource: MessageTypeDefinition<_swarm_v1_NamedGenericResourceInput, _swarm_v1_NamedGenericResource>
       Network: MessageTypeDefinition<_swarm_v1_NetworkInput, _swarm_v1_Network>
       NetworkAttachment: MessageTypeDefinition<_swarm_v1_NetworkAttachmentInput, _swarm_v1_NetworkAttachment>
@@ -280,6 +321,7 @@ export interface ProtoGrpcType {
       NodeImage: MessageTypeDefinition<_swarm_v1_NodeImageInput, _swarm_v1_NodeImage>
       NodeSpec: MessageTypeDefinition<_swarm_v1_NodeSpecInput, _swarm_v1_NodeSpec>
       NodeStatus: MessageTypeDefinition<_swarm_v1_NodeStatusInput, _swarm_v1_NodeStatus>
+      NoteVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_NoteVolumeCopyResponse>
       Notice: MessageTypeDefinition<_swarm_v1_NoticeInput, _swarm_v1_Notice>
       Origin: MessageTypeDefinition<_swarm_v1_OriginInput, _swarm_v1_Origin>
       Outages: SubtypeConstructor<typeof grpc.Client, _swarm_v1_OutagesClient> & { service: _swarm_v1_OutagesDefinition }
@@ -302,6 +344,9 @@ export interface ProtoGrpcType {
       Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
       Relocation: MessageTypeDefinition<_swarm_v1_RelocationInput, _swarm_v1_Relocation>
       RemoveAlertChannelResponse: MessageTypeDefinition<_swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_RemoveAlertChannelResponse>
+      RemoveDnsZoneResponse: MessageTypeDefinition<_swarm_v1_RemoveDnsZoneResponseInput, _swarm_v1_RemoveDnsZoneResponse>
+      RemoveVolumeCopyRequest: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyRequest>
+      RemoveVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyResponse>
       ReplicatedJob: MessageTypeDefinition<_swarm_v1_ReplicatedJobInput, _swarm_v1_ReplicatedJob>
       ReplicatedService: MessageTypeDefinition<_swarm_v1_ReplicatedServiceInput, _swarm_v1_ReplicatedService>
       ResourceRequirements: MessageTypeDefinition<_swarm_v1_ResourceRequirementsInput, _swarm_v1_ResourceRequirements>
@@ -341,6 +386,8 @@ export interface ProtoGrpcType {
       StoreSnapshot: MessageTypeDefinition<_swarm_v1_StoreSnapshotInput, _swarm_v1_StoreSnapshot>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
+      TakeDnsNameRequest: MessageTypeDefinition<_swarm_v1_TakeDnsNameRequestInput, _swarm_v1_TakeDnsNameRequest>
+      TakeDnsNameResponse: MessageTypeDefinition<_swarm_v1_TakeDnsNameResponseInput, _swarm_v1_TakeDnsNameResponse>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>
       TaskStatus: MessageTypeDefinition<_swarm_v1_TaskStatusInput, _swarm_v1_TaskStatus>
@@ -358,13 +405,16 @@ export interface ProtoGrpcType {
       Transaction: MessageTypeDefinition<_swarm_v1_TransactionInput, _swarm_v1_Transaction>
       Ulimit: MessageTypeDefinition<_swarm_v1_UlimitInput, _swarm_v1_Ulimit>
       UpdateConfig: MessageTypeDefinition<_swarm_v1_UpdateConfigInput, _swarm_v1_UpdateConfig>
+      UpdateDnsZoneRequest: MessageTypeDefinition<_swarm_v1_UpdateDnsZoneRequestInput, _swarm_v1_UpdateDnsZoneRequest>
       UpdateStatus: MessageTypeDefinition<_swarm_v1_UpdateStatusInput, _swarm_v1_UpdateStatus>
+      UseVolumeRequest: MessageTypeDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_UseVolumeRequest>
       UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
       UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
       Volume: MessageTypeDefinition<_swarm_v1_VolumeInput, _swarm_v1_Volume>
       VolumeCopy: MessageTypeDefinition<_swarm_v1_VolumeCopyInput, _swarm_v1_VolumeCopy>
       VolumeHold: MessageTypeDefinition<_swarm_v1_VolumeHoldInput, _swarm_v1_VolumeHold>
+      VolumeOnNode: MessageTypeDefinition<_swarm_v1_VolumeOnNodeInput, _swarm_v1_VolumeOnNode>
       VolumeOperation: MessageTypeDefinition<_swarm_v1_VolumeOperationInput, _swarm_v1_VolumeOperation>
       VolumeOptions: MessageTypeDefinition<_swarm_v1_VolumeOptionsInput, _swarm_v1_VolumeOptions>
       VolumePolicy: MessageTypeDefinition<_swarm_v1_VolumePolicyInput, _swarm_v1_VolumePolicy>

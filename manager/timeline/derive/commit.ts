@@ -10,6 +10,7 @@ import { keyAt, type Position } from '../keys.js';
 import { ofGrant } from './access.js';
 import { ofChannel, ofIncident, ofSilence } from './alerts.js';
 import { ofCertificate, ofIssuer } from './certificates.js';
+import { ofDnsZone } from './dns.js';
 import { ofCluster } from './cluster.js';
 import { dockerEventOf } from './docker-events.js';
 import { ofNode } from './nodes.js';
@@ -76,6 +77,8 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
       return ofCertificate(event, context);
     case 'issuer':
       return ofIssuer(event);
+    case 'dns_zone':
+      return ofDnsZone(event);
     case 'service_revision':
     case 'notice':
       return [];

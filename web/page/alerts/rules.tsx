@@ -12,6 +12,7 @@ const GROUPS: Record<DescribedRule['group'], string> = {
   volumes: 'Volumes',
   backups: 'Backups',
   networks: 'Networks',
+  dns: 'DNS zones',
 };
 
 export const Rules = () => (

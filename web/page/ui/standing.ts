@@ -53,6 +53,10 @@ export const WORDS_OF_RULES: Record<string, string> = {
   backup_overdue: 'Backup overdue',
   backup_password_shared: 'Password shared',
   network_full: 'Nearly full',
+  dns_stale: 'Dead address',
+  dns_denied: 'Credential refused',
+  dns_failing: 'Provider fails',
+  dns_name_failed: 'Name not written',
 };
 
 /** Undefined: the rules find nothing. */

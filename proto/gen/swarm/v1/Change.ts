@@ -18,6 +18,7 @@ import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as 
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from '../../swarm/v1/SiteCertificate.js';
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
+import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -60,7 +61,8 @@ export interface ChangeInput {
   'grant'?: (_swarm_v1_GrantInput | null);
   'certificate'?: (_swarm_v1_SiteCertificateInput | null);
   'issuer'?: (_swarm_v1_IssuerInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer";
+  'dns_zone'?: (_swarm_v1_DnsZoneInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone";
 }
 
 export interface Change {
@@ -85,4 +87,5 @@ export interface Change {
   'grant'?: (_swarm_v1_Grant | null);
   'certificate'?: (_swarm_v1_SiteCertificate | null);
   'issuer'?: (_swarm_v1_Issuer | null);
+  'dns_zone'?: (_swarm_v1_DnsZone | null);
 }

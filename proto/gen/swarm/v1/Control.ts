@@ -6,6 +6,7 @@ import type { AddAlertChannelRequestInput as _swarm_v1_AddAlertChannelRequestInp
 import type { AddAlertChannelResponseInput as _swarm_v1_AddAlertChannelResponseInput, AddAlertChannelResponse as _swarm_v1_AddAlertChannelResponse } from '../../swarm/v1/AddAlertChannelResponse.js';
 import type { AddCertificateRequestInput as _swarm_v1_AddCertificateRequestInput, AddCertificateRequest as _swarm_v1_AddCertificateRequest } from '../../swarm/v1/AddCertificateRequest.js';
 import type { AddCertificateResponseInput as _swarm_v1_AddCertificateResponseInput, AddCertificateResponse as _swarm_v1_AddCertificateResponse } from '../../swarm/v1/AddCertificateResponse.js';
+import type { AddDnsZoneRequestInput as _swarm_v1_AddDnsZoneRequestInput, AddDnsZoneRequest as _swarm_v1_AddDnsZoneRequest } from '../../swarm/v1/AddDnsZoneRequest.js';
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from '../../swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from '../../swarm/v1/AddGrantResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
@@ -22,6 +23,7 @@ import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, Cr
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from '../../swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from '../../swarm/v1/DeployStackResponse.js';
+import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as _swarm_v1_DrainPreview } from '../../swarm/v1/DrainPreview.js';
 import type { EndRunRequestInput as _swarm_v1_EndRunRequestInput, EndRunRequest as _swarm_v1_EndRunRequest } from '../../swarm/v1/EndRunRequest.js';
 import type { EndRunResponseInput as _swarm_v1_EndRunResponseInput, EndRunResponse as _swarm_v1_EndRunResponse } from '../../swarm/v1/EndRunResponse.js';
@@ -50,6 +52,8 @@ import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsRespo
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from '../../swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponseInput as _swarm_v1_ListBackupsResponseInput, ListBackupsResponse as _swarm_v1_ListBackupsResponse } from '../../swarm/v1/ListBackupsResponse.js';
 import type { ListConfigsResponseInput as _swarm_v1_ListConfigsResponseInput, ListConfigsResponse as _swarm_v1_ListConfigsResponse } from '../../swarm/v1/ListConfigsResponse.js';
+import type { ListDnsZonesRequestInput as _swarm_v1_ListDnsZonesRequestInput, ListDnsZonesRequest as _swarm_v1_ListDnsZonesRequest } from '../../swarm/v1/ListDnsZonesRequest.js';
+import type { ListDnsZonesResponseInput as _swarm_v1_ListDnsZonesResponseInput, ListDnsZonesResponse as _swarm_v1_ListDnsZonesResponse } from '../../swarm/v1/ListDnsZonesResponse.js';
 import type { ListGrantsRequestInput as _swarm_v1_ListGrantsRequestInput, ListGrantsRequest as _swarm_v1_ListGrantsRequest } from '../../swarm/v1/ListGrantsRequest.js';
 import type { ListNetworksResponseInput as _swarm_v1_ListNetworksResponseInput, ListNetworksResponse as _swarm_v1_ListNetworksResponse } from '../../swarm/v1/ListNetworksResponse.js';
 import type { ListNodesResponseInput as _swarm_v1_ListNodesResponseInput, ListNodesResponse as _swarm_v1_ListNodesResponse } from '../../swarm/v1/ListNodesResponse.js';
@@ -90,6 +94,7 @@ import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelRes
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from '../../swarm/v1/RemoveBackupTargetResponse.js';
 import type { RemoveConfigRequestInput as _swarm_v1_RemoveConfigRequestInput, RemoveConfigRequest as _swarm_v1_RemoveConfigRequest } from '../../swarm/v1/RemoveConfigRequest.js';
 import type { RemoveConfigResponseInput as _swarm_v1_RemoveConfigResponseInput, RemoveConfigResponse as _swarm_v1_RemoveConfigResponse } from '../../swarm/v1/RemoveConfigResponse.js';
+import type { RemoveDnsZoneResponseInput as _swarm_v1_RemoveDnsZoneResponseInput, RemoveDnsZoneResponse as _swarm_v1_RemoveDnsZoneResponse } from '../../swarm/v1/RemoveDnsZoneResponse.js';
 import type { RemoveNetworkRequestInput as _swarm_v1_RemoveNetworkRequestInput, RemoveNetworkRequest as _swarm_v1_RemoveNetworkRequest } from '../../swarm/v1/RemoveNetworkRequest.js';
 import type { RemoveNetworkResponseInput as _swarm_v1_RemoveNetworkResponseInput, RemoveNetworkResponse as _swarm_v1_RemoveNetworkResponse } from '../../swarm/v1/RemoveNetworkResponse.js';
 import type { RemoveNodeRequestInput as _swarm_v1_RemoveNodeRequestInput, RemoveNodeRequest as _swarm_v1_RemoveNodeRequest } from '../../swarm/v1/RemoveNodeRequest.js';
@@ -117,6 +122,8 @@ import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSil
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
+import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, TakeDnsNameRequest as _swarm_v1_TakeDnsNameRequest } from '../../swarm/v1/TakeDnsNameRequest.js';
+import type { TakeDnsNameResponseInput as _swarm_v1_TakeDnsNameResponseInput, TakeDnsNameResponse as _swarm_v1_TakeDnsNameResponse } from '../../swarm/v1/TakeDnsNameResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
 import type { TestAlertChannelResponseInput as _swarm_v1_TestAlertChannelResponseInput, TestAlertChannelResponse as _swarm_v1_TestAlertChannelResponse } from '../../swarm/v1/TestAlertChannelResponse.js';
 import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from '../../swarm/v1/TimelineRequest.js';
@@ -124,6 +131,7 @@ import type { TimelineResponseInput as _swarm_v1_TimelineResponseInput, Timeline
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from '../../swarm/v1/UpdateBackupTargetRequest.js';
 import type { UpdateClusterRequestInput as _swarm_v1_UpdateClusterRequestInput, UpdateClusterRequest as _swarm_v1_UpdateClusterRequest } from '../../swarm/v1/UpdateClusterRequest.js';
 import type { UpdateConfigRequestInput as _swarm_v1_UpdateConfigRequestInput, UpdateConfigRequest as _swarm_v1_UpdateConfigRequest } from '../../swarm/v1/UpdateConfigRequest.js';
+import type { UpdateDnsZoneRequestInput as _swarm_v1_UpdateDnsZoneRequestInput, UpdateDnsZoneRequest as _swarm_v1_UpdateDnsZoneRequest } from '../../swarm/v1/UpdateDnsZoneRequest.js';
 import type { UpdateNodeRequestInput as _swarm_v1_UpdateNodeRequestInput, UpdateNodeRequest as _swarm_v1_UpdateNodeRequest } from '../../swarm/v1/UpdateNodeRequest.js';
 import type { UpdateSecretRequestInput as _swarm_v1_UpdateSecretRequestInput, UpdateSecretRequest as _swarm_v1_UpdateSecretRequest } from '../../swarm/v1/UpdateSecretRequest.js';
 import type { UpdateServiceRequestInput as _swarm_v1_UpdateServiceRequestInput, UpdateServiceRequest as _swarm_v1_UpdateServiceRequest } from '../../swarm/v1/UpdateServiceRequest.js';
@@ -153,6 +161,15 @@ export interface ControlClient extends grpc.Client {
   addCertificate(argument: _swarm_v1_AddCertificateRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
   addCertificate(argument: _swarm_v1_AddCertificateRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
   addCertificate(argument: _swarm_v1_AddCertificateRequestInput, callback: grpc.requestCallback<_swarm_v1_AddCertificateResponse>): grpc.ClientUnaryCall;
+  
+  AddDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  AddDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  AddDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  AddDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  addDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  addDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  addDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  addDnsZone(argument: _swarm_v1_AddDnsZoneRequestInput, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
   
   AddGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
   AddGrant(argument: _swarm_v1_AddGrantRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
@@ -460,6 +477,15 @@ export interface ControlClient extends grpc.Client {
   listConfigs(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListConfigsResponse>): grpc.ClientUnaryCall;
   listConfigs(argument: _swarm_v1_ListRequestInput, callback: grpc.requestCallback<_swarm_v1_ListConfigsResponse>): grpc.ClientUnaryCall;
   
+  ListDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  ListDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  ListDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  ListDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  listDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  listDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  listDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  listDnsZones(argument: _swarm_v1_ListDnsZonesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListDnsZonesResponse>): grpc.ClientUnaryCall;
+  
   ListGrants(argument: _swarm_v1_ListGrantsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
   ListGrants(argument: _swarm_v1_ListGrantsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
   ListGrants(argument: _swarm_v1_ListGrantsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Grants>): grpc.ClientUnaryCall;
@@ -694,6 +720,15 @@ export interface ControlClient extends grpc.Client {
   removeConfig(argument: _swarm_v1_RemoveConfigRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveConfigResponse>): grpc.ClientUnaryCall;
   removeConfig(argument: _swarm_v1_RemoveConfigRequestInput, callback: grpc.requestCallback<_swarm_v1_RemoveConfigResponse>): grpc.ClientUnaryCall;
   
+  RemoveDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  RemoveDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  RemoveDnsZone(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  RemoveDnsZone(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  removeDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  removeDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  removeDnsZone(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  removeDnsZone(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_RemoveDnsZoneResponse>): grpc.ClientUnaryCall;
+  
   RemoveNetwork(argument: _swarm_v1_RemoveNetworkRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveNetworkResponse>): grpc.ClientUnaryCall;
   RemoveNetwork(argument: _swarm_v1_RemoveNetworkRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveNetworkResponse>): grpc.ClientUnaryCall;
   RemoveNetwork(argument: _swarm_v1_RemoveNetworkRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveNetworkResponse>): grpc.ClientUnaryCall;
@@ -833,6 +868,15 @@ export interface ControlClient extends grpc.Client {
   streamTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
   streamTasks(argument: _swarm_v1_ListRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_ListTasksResponse>;
   
+  TakeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  TakeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  TakeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  TakeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  takeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  takeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  takeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  takeDnsName(argument: _swarm_v1_TakeDnsNameRequestInput, callback: grpc.requestCallback<_swarm_v1_TakeDnsNameResponse>): grpc.ClientUnaryCall;
+  
   TestAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
   TestAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
   TestAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
@@ -873,6 +917,15 @@ export interface ControlClient extends grpc.Client {
   updateConfig(argument: _swarm_v1_UpdateConfigRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   updateConfig(argument: _swarm_v1_UpdateConfigRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   updateConfig(argument: _swarm_v1_UpdateConfigRequestInput, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
+  
+  UpdateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  UpdateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  UpdateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  UpdateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  updateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  updateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  updateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  updateDnsZone(argument: _swarm_v1_UpdateDnsZoneRequestInput, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
   
   UpdateNode(argument: _swarm_v1_UpdateNodeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Node>): grpc.ClientUnaryCall;
   UpdateNode(argument: _swarm_v1_UpdateNodeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Node>): grpc.ClientUnaryCall;
@@ -930,6 +983,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   AddAlertChannel: grpc.handleUnaryCall<_swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponseInput>;
   
   AddCertificate: grpc.handleUnaryCall<_swarm_v1_AddCertificateRequest, _swarm_v1_AddCertificateResponseInput>;
+  
+  AddDnsZone: grpc.handleUnaryCall<_swarm_v1_AddDnsZoneRequest, _swarm_v1_DnsZoneInput>;
   
   AddGrant: grpc.handleUnaryCall<_swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponseInput>;
   
@@ -999,6 +1054,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListConfigs: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListConfigsResponseInput>;
   
+  ListDnsZones: grpc.handleUnaryCall<_swarm_v1_ListDnsZonesRequest, _swarm_v1_ListDnsZonesResponseInput>;
+  
   ListGrants: grpc.handleUnaryCall<_swarm_v1_ListGrantsRequest, _swarm_v1_GrantsInput>;
   
   ListNetworks: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListNetworksResponseInput>;
@@ -1051,6 +1108,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RemoveConfig: grpc.handleUnaryCall<_swarm_v1_RemoveConfigRequest, _swarm_v1_RemoveConfigResponseInput>;
   
+  RemoveDnsZone: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_RemoveDnsZoneResponseInput>;
+  
   RemoveNetwork: grpc.handleUnaryCall<_swarm_v1_RemoveNetworkRequest, _swarm_v1_RemoveNetworkResponseInput>;
   
   RemoveNode: grpc.handleUnaryCall<_swarm_v1_RemoveNodeRequest, _swarm_v1_RemoveNodeResponseInput>;
@@ -1089,6 +1148,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   StreamTasks: grpc.handleServerStreamingCall<_swarm_v1_ListRequest, _swarm_v1_ListTasksResponseInput>;
   
+  TakeDnsName: grpc.handleUnaryCall<_swarm_v1_TakeDnsNameRequest, _swarm_v1_TakeDnsNameResponseInput>;
+  
   TestAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_TestAlertChannelResponseInput>;
   
   Timeline: grpc.handleServerStreamingCall<_swarm_v1_TimelineRequest, _swarm_v1_TimelineResponseInput>;
@@ -1098,6 +1159,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   UpdateCluster: grpc.handleUnaryCall<_swarm_v1_UpdateClusterRequest, _swarm_v1_ClusterInput>;
   
   UpdateConfig: grpc.handleUnaryCall<_swarm_v1_UpdateConfigRequest, _swarm_v1_ConfigInput>;
+  
+  UpdateDnsZone: grpc.handleUnaryCall<_swarm_v1_UpdateDnsZoneRequest, _swarm_v1_DnsZoneInput>;
   
   UpdateNode: grpc.handleUnaryCall<_swarm_v1_UpdateNodeRequest, _swarm_v1_NodeInput>;
   
@@ -1116,6 +1179,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 export interface ControlDefinition extends grpc.ServiceDefinition {
   AddAlertChannel: MethodDefinition<_swarm_v1_AddAlertChannelRequestInput, _swarm_v1_AddAlertChannelResponseInput, _swarm_v1_AddAlertChannelRequest, _swarm_v1_AddAlertChannelResponse>
   AddCertificate: MethodDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateRequest, _swarm_v1_AddCertificateResponse>
+  AddDnsZone: MethodDefinition<_swarm_v1_AddDnsZoneRequestInput, _swarm_v1_DnsZoneInput, _swarm_v1_AddDnsZoneRequest, _swarm_v1_DnsZone>
   AddGrant: MethodDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponse>
   BackupVolume: MethodDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_BackupVolumeRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
@@ -1150,6 +1214,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListBackupTargets: MethodDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsResponseInput, _swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponse>
   ListBackups: MethodDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponse>
   ListConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
+  ListDnsZones: MethodDefinition<_swarm_v1_ListDnsZonesRequestInput, _swarm_v1_ListDnsZonesResponseInput, _swarm_v1_ListDnsZonesRequest, _swarm_v1_ListDnsZonesResponse>
   ListGrants: MethodDefinition<_swarm_v1_ListGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_ListGrantsRequest, _swarm_v1_Grants>
   ListNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>
   ListNodes: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNodesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNodesResponse>
@@ -1176,6 +1241,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>
   RemoveBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponse>
   RemoveConfig: MethodDefinition<_swarm_v1_RemoveConfigRequestInput, _swarm_v1_RemoveConfigResponseInput, _swarm_v1_RemoveConfigRequest, _swarm_v1_RemoveConfigResponse>
+  RemoveDnsZone: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveDnsZoneResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveDnsZoneResponse>
   RemoveNetwork: MethodDefinition<_swarm_v1_RemoveNetworkRequestInput, _swarm_v1_RemoveNetworkResponseInput, _swarm_v1_RemoveNetworkRequest, _swarm_v1_RemoveNetworkResponse>
   RemoveNode: MethodDefinition<_swarm_v1_RemoveNodeRequestInput, _swarm_v1_RemoveNodeResponseInput, _swarm_v1_RemoveNodeRequest, _swarm_v1_RemoveNodeResponse>
   RemoveSecret: MethodDefinition<_swarm_v1_RemoveSecretRequestInput, _swarm_v1_RemoveSecretResponseInput, _swarm_v1_RemoveSecretRequest, _swarm_v1_RemoveSecretResponse>
@@ -1195,11 +1261,13 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   StreamSecrets: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListSecretsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListSecretsResponse>
   StreamServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
   StreamTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
+  TakeDnsName: MethodDefinition<_swarm_v1_TakeDnsNameRequestInput, _swarm_v1_TakeDnsNameResponseInput, _swarm_v1_TakeDnsNameRequest, _swarm_v1_TakeDnsNameResponse>
   TestAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_TestAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_TestAlertChannelResponse>
   Timeline: MethodDefinition<_swarm_v1_TimelineRequestInput, _swarm_v1_TimelineResponseInput, _swarm_v1_TimelineRequest, _swarm_v1_TimelineResponse>
   UpdateBackupTarget: MethodDefinition<_swarm_v1_UpdateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   UpdateCluster: MethodDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_UpdateClusterRequest, _swarm_v1_Cluster>
   UpdateConfig: MethodDefinition<_swarm_v1_UpdateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_UpdateConfigRequest, _swarm_v1_Config>
+  UpdateDnsZone: MethodDefinition<_swarm_v1_UpdateDnsZoneRequestInput, _swarm_v1_DnsZoneInput, _swarm_v1_UpdateDnsZoneRequest, _swarm_v1_DnsZone>
   UpdateNode: MethodDefinition<_swarm_v1_UpdateNodeRequestInput, _swarm_v1_NodeInput, _swarm_v1_UpdateNodeRequest, _swarm_v1_Node>
   UpdateSecret: MethodDefinition<_swarm_v1_UpdateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_UpdateSecretRequest, _swarm_v1_Secret>
   UpdateService: MethodDefinition<_swarm_v1_UpdateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_UpdateServiceRequest, _swarm_v1_Service>

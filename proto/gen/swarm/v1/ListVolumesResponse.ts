@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/volume.proto
 
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from '../../swarm/v1/Volume.js';
 

@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/volume.proto
 
 import type { VolumeOnNodeInput as _swarm_v1_VolumeOnNodeInput, VolumeOnNode as _swarm_v1_VolumeOnNode } from '../../swarm/v1/VolumeOnNode.js';
 

@@ -13,6 +13,7 @@ export interface RouteReportInput {
   'certificate'?: (_swarm_v1_CertificateReportInput | null);
   'closed'?: (string);
   'closed_on'?: (string)[];
+  'dns_advice'?: (string);
 }
 
 export interface RouteReport {
@@ -25,4 +26,5 @@ export interface RouteReport {
   'certificate': (_swarm_v1_CertificateReport | null);
   'closed': (string);
   'closed_on': (string)[];
+  'dns_advice': (string);
 }

@@ -18,6 +18,7 @@ import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as 
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from '../../swarm/v1/Grant.js';
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from '../../swarm/v1/SiteCertificate.js';
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
+import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -40,6 +41,7 @@ export interface StoreSnapshotInput {
   'grants'?: (_swarm_v1_GrantInput)[];
   'certificates'?: (_swarm_v1_SiteCertificateInput)[];
   'issuers'?: (_swarm_v1_IssuerInput)[];
+  'dns_zones'?: (_swarm_v1_DnsZoneInput)[];
 }
 
 export interface StoreSnapshot {
@@ -62,4 +64,5 @@ export interface StoreSnapshot {
   'grants': (_swarm_v1_Grant)[];
   'certificates': (_swarm_v1_SiteCertificate)[];
   'issuers': (_swarm_v1_Issuer)[];
+  'dns_zones': (_swarm_v1_DnsZone)[];
 }

@@ -1,0 +1,60 @@
+import { swarmError } from '../../../lib/errors.js';
+import { zoneOf } from '../../../model/dns/names.js';
+import { makeDnsZone } from '../../../proto/dns-objects.js';
+import type { DnsZone } from '../../../proto/types.js';
+import { contextOf } from '../../cluster-client.js';
+import { addFlags, applyFlags } from '../../flags/define.js';
+import { zoneNotes } from '../../render/dns.js';
+import type { AddCommand } from '../shared.js';
+import { adding, readCredential, ZONE_FLAGS, type Draft } from './options.js';
+import { zonesWhen } from './zones.js';
+
+const FLAGS = [
+  ...ZONE_FLAGS,
+  adding('--name <list>', 'Keep this name, for sites to point at. Then the default of --keep is names', 'names'),
+  adding(
+    '--allow-deploy <list>',
+    'Let the role deploy take a name, or all below one: *.test.example.com',
+    'deploy_names',
+  ),
+];
+
+export const addCommand: AddCommand = (command, app) => {
+  addFlags(command.argument('<zone>', 'such as example.com'), FLAGS)
+    .addHelpText(
+      'after',
+      `
+From then on, the leader keeps the hosts of routes in this zone on the nodes whose proxies work. Records that exist
+stay until you use "swarm dns take". The credential is kept like a secret, and no command shows it again. Without
+--credential-file, the command asks for it.
+
+Examples:
+  swarm dns add example.com --provider cloudflare
+  swarm dns add example.com --provider rfc2136 --server ns1.example.com --credential-file swarm.key
+  swarm dns add example.com --provider webhook --server https://hook.example.com/dns --name swarm.example.com`,
+    )
+    .action(
+      app.action<{ provider?: string; name?: string[] }>(async ([name = ''], options) => {
+        const { io } = app;
+        if (!options.provider) throw swarmError('USAGE', { why: 'give --provider cloudflare, rfc2136 or webhook' });
+        const draft: Draft = {
+          io,
+          spec: makeDnsZone({ spec: { name, keeps: options.name ? 'names' : 'routes' } }).spec,
+        };
+        applyFlags(command, FLAGS, draft);
+        draft.spec.access.secret = await readCredential(draft);
+        const { cluster, call } = contextOf(app);
+        const { id, spec } = await cluster.addDnsZone({ spec: draft.spec }, call);
+        io.out(`${spec.name}\n`);
+        io.err('The credential can read and write the zone.\n');
+
+        const { routes } = await cluster.listRoutes({}, call);
+        const hosts = [...spec.names, ...(spec.keeps === 'routes' ? routes.map(({ route }) => route.host) : [])];
+        const isAwaited = ({ status, ...zone }: DnsZone, all: DnsZone[]): boolean =>
+          zone.id === id && !status.failure && !status.names.length && hosts.some((one) => zoneOf(one, all)?.id === id);
+        const { zones, nodes } = await zonesWhen(app, ({ zones: all }) => !all.some((one) => isAwaited(one, all)));
+        const added = zones.filter((zone) => zone.id === id);
+        for (const note of zoneNotes({ zones: added, nodes }, io.clock.now())) io.err(`${note}\n`);
+      }),
+    );
+};

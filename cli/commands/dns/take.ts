@@ -1,0 +1,54 @@
+import { swarmError } from '../../../lib/errors.js';
+import { zoneOf } from '../../../model/dns/names.js';
+import { normalHost } from '../../../model/route/syntax.js';
+import type { App } from '../../app.js';
+import { contextOf } from '../../cluster-client.js';
+import { takeoverPlan } from '../../render/dns.js';
+import { confirm, forEach, type AddCommand } from '../shared.js';
+import { zonesWhen, type Zones } from './zones.js';
+
+interface Options {
+  dryRun?: boolean;
+  force?: boolean;
+}
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<name...>', 'the host of a route, or a --name of its zone')
+    .option('--dry-run', 'Only show the plan')
+    .option('-f, --force', 'Do not prompt for confirmation')
+    .addHelpText(
+      'after',
+      `
+The leader replaces exactly the records in the plan, and keeps the name from then on. Other types, such as MX and TXT,
+stay. This also allows a name that only the role deploy asks for.`,
+    )
+    .action(
+      app.action<Options>((names, options) => forEach(app, names, (name) => take(app, normalHost(name), options))),
+    );
+};
+
+async function take(app: App, name: string, { dryRun, force }: Options): Promise<void> {
+  const { io } = app;
+  const { cluster, call } = contextOf(app);
+  const planned = await cluster.takeDnsName({ name, plan: '' }, call);
+  if (planned.remove.length + planned.add.length === 0) return io.err(`The swarm already keeps ${name}.\n`);
+  io.out(takeoverPlan(planned));
+  if (dryRun) return;
+  if (!force && !(await confirm(app, `Take over ${name}?`)))
+    throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --force' });
+  await cluster.takeDnsName({ name, plan: planned.plan }, call);
+
+  const stateIn = ({ zones }: Zones) => {
+    const zone = zoneOf(name, zones);
+    const { state, detail = '' } = zone?.status.names.find((one) => one.name === name) ?? {};
+    const isOpen = zone?.takeovers.some((one) => one.name === name);
+    return { isOpen, state, problem: zone?.status.failure || (state === 'failed' ? detail : '') };
+  };
+  const { isOpen, state, problem } = stateIn(await zonesWhen(app, (listed) => !stateIn(listed).isOpen));
+  if (!isOpen && state === 'kept') return io.err(`The swarm now keeps ${name}.\n`);
+  const why = isOpen
+    ? `${problem || 'the provider is slow'}. The leader goes on trying: see "swarm dns ls"`
+    : 'its records or its route have changed meanwhile';
+  throw swarmError('DNS_NOT_TAKEN', { name, why });
+}

@@ -1,0 +1,36 @@
+import { swarmError } from '../../../lib/errors.js';
+import { nameSuggestion } from '../../../lib/suggestion.js';
+import { normalHost } from '../../../model/route/syntax.js';
+import { contextOf } from '../../cluster-client.js';
+import { addFlags, applyFlags, isAnyGiven } from '../../flags/define.js';
+import type { AddCommand } from '../shared.js';
+import { adding, readCredential, removing, ZONE_FLAGS, type Draft } from './options.js';
+
+const FLAGS = [
+  ...ZONE_FLAGS,
+  removing('--name-rm <list>', 'No longer keep this name. Its records are removed', 'names'),
+  adding('--name-add <list>', 'Keep this name, for sites to point at', 'names'),
+  removing('--allow-deploy-rm <list>', 'Undo --allow-deploy-add. Names that were taken stay', 'deploy_names'),
+  adding('--allow-deploy-add <list>', 'Let the role deploy take a name, or all below one', 'deploy_names'),
+];
+
+export const addCommand: AddCommand = (command, app) => {
+  addFlags(command.argument('<zone>'), FLAGS).action(
+    app.action(async ([ref = '']) => {
+      const { io } = app;
+      if (!isAnyGiven(command, FLAGS)) throw swarmError('USAGE', { why: 'give a flag that says what to change' });
+      const { cluster, call } = contextOf(app);
+      const specs = (await cluster.listDnsZones({}, call)).zones.map((zone) => zone.spec);
+      const spec = specs.find(({ name }) => name === normalHost(ref));
+      if (!spec) {
+        const names = specs.map(({ name }) => name);
+        throw swarmError('NOT_FOUND', { kind: 'DNS zone', ref }, { suggestion: nameSuggestion(ref, names) });
+      }
+      const draft: Draft = { io, spec };
+      applyFlags(command, FLAGS, draft);
+      if (draft.credentialFile !== undefined) spec.access.secret = await readCredential(draft);
+      await cluster.updateDnsZone({ spec }, call);
+      io.out(`${spec.name}\n`);
+    }),
+  );
+};

@@ -1,0 +1,33 @@
+/**
+ * The TXT record that says which addresses of a name are a swarm's. It changes in one request with them. It has a name
+ * of its own, so that it stands in the way of no CNAME and no SPF record.
+ */
+import { txt, type DnsRecord } from './provider.js';
+
+const PREFIX = '_swarm-ts.';
+/** An asterisk may only begin a name. */
+const WILDCARD_PREFIX = '_swarm-ts-wildcard.';
+const VALUE = /^swarm=(\S+) addresses=(\S*)$/;
+
+export interface Mark {
+  /** The name that it is about. */
+  name: string;
+  /** The id of the cluster. */
+  owner: string;
+  addresses: string[];
+  record: DnsRecord;
+}
+
+export const markRecord = (name: string, owner: string, addresses: readonly string[]): DnsRecord =>
+  txt(
+    name.startsWith('*.') ? WILDCARD_PREFIX + name.slice(2) : PREFIX + name,
+    `swarm=${owner} addresses=${addresses.join(',')}`,
+  );
+
+export function markOf(record: DnsRecord): Mark | undefined {
+  const prefix = [PREFIX, WILDCARD_PREFIX].find((one) => record.name.startsWith(one));
+  const [, owner, addresses = ''] = (prefix && record.type === 'TXT' && VALUE.exec(record.value)) || [];
+  if (!prefix || owner === undefined) return undefined;
+  const name = (prefix === PREFIX ? '' : '*.') + record.name.slice(prefix.length);
+  return { name, owner, addresses: addresses.split(','), record };
+}

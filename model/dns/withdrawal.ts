@@ -1,0 +1,29 @@
+/** When a node that leaves on purpose may stop without visitors being led to it. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatWait } from '../../lib/format.js';
+import type { DnsZone, Node } from '../../proto/types.js';
+import { addressesOf, standingsOf } from './addresses.js';
+
+interface View {
+  nodes: { values(): Iterable<Node> };
+  dnsZones: { values(): Iterable<DnsZone> };
+}
+
+/** Returns why the node must not stop yet. It need not wait for an address that stays: a shared one, or the last. */
+export function dnsWait(view: View, node: Node, now: Millis): string | undefined {
+  const zones = [...view.dnsZones.values()].filter(({ status }) => status.addresses.length > 0);
+  if (zones.length === 0) return undefined;
+  const standings = standingsOf(view.nodes.values());
+  const own = addressesOf(node).filter((address) => standings.get(address) !== 'working');
+  const hasSuccessor = [...standings.values()].includes('working');
+  for (const { spec, status } of zones) {
+    for (const { address, is_published, cached_until } of status.addresses) {
+      if (!own.includes(address) || (is_published && !hasSuccessor)) continue;
+      if (cached_until === '')
+        return `its address is still in the zone ${spec.name}${status.failure && `: ${status.failure}`}`;
+      const left = parseTime(cached_until) - now;
+      if (left > 0) return `resolvers may have its address for ${formatWait(left)} more`;
+    }
+  }
+  return undefined;
+}

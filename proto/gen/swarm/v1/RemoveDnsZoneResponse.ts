@@ -1,0 +1,8 @@
+// Original file: proto/dns.proto
+
+
+export interface RemoveDnsZoneResponseInput {
+}
+
+export interface RemoveDnsZoneResponse {
+}
