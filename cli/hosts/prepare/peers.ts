@@ -37,8 +37,8 @@ export function addressesOfNewcomer({ addresses, source }: Facts, manager: strin
     const { host } = split(flag);
     return [host, ...usable.filter((each) => host !== '' && each.interface === host).map(({ address }) => address)];
   });
-  // A host without the program ip cannot tell its route.
-  return addressesAmong([...(source === undefined ? usable.map(({ address }) => address) : [source]), ...chosen]);
+  // A host without the program ip cannot tell its route. Its later addresses may be those of the engine's bridges.
+  return addressesAmong([source ?? usable[0]?.address ?? '', ...chosen]);
 }
 
 /** Leaves out names of interfaces, and what stands for every address. */

@@ -93,7 +93,7 @@ test("a newcomer is let in at the address of its route, and at those of the user
   assert.deepEqual(of(routed, { listen_addr: '0.0.0.0:2377' }), ['10.0.0.5']);
   assert.deepEqual(of(routed, { data_path_addr: 'eth0' }), ['10.0.0.5', '203.0.113.5']);
   assert.deepEqual(of(routed, { advertise_addr: '[2001:DB8::0:7]:2377' }), ['10.0.0.5', '2001:db8::7']);
-  assert.deepEqual(of({ address: ['10.0.0.5', '2001:db8::5'], source: 'any' }), ['10.0.0.5']);
+  assert.deepEqual(of({ address: ['2001:db8::5', '10.0.0.5', '172.17.0.1'], source: 'any' }), ['10.0.0.5']);
 });
 
 test("the ports and the nodes' addresses are those of the swarm", () => {

@@ -21,6 +21,8 @@ interface Outcome {
 }
 
 const PAUSE_MS: Millis = 2_000;
+/** A package manager that has not given up by then has begun its work. */
+const BEGUN_MS: Millis = 5_000;
 /** Programs end with their errors. */
 const LINES_SHOWN = 12;
 
@@ -84,12 +86,13 @@ async function whenFree(
   const deadline = site.clock.monotonic() + limits.package_manager_wait_ms;
   site.say(doing);
   for (;;) {
-    const outcome = await run(site, script, args);
+    const cancel = site.clock.after(BEGUN_MS, () => site.say(doing));
+    const outcome = await run(site, script, args).finally(cancel);
     const [line] = (outcome.ok ? null : busy.exec(outcome.output)) ?? [];
     if (line === undefined) return outcome;
     if (site.clock.monotonic() >= deadline)
       throw failure(site, `${name} is still in use after ${formatSpan(limits.package_manager_wait_ms)}: ${line}`);
-    site.say(`${doing}, as soon as ${name} is free: ${line}`);
+    site.say(`waiting until ${name} is free: ${line}`);
     await sleep(site.clock, PAUSE_MS);
   }
 }
