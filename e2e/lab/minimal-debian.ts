@@ -15,9 +15,10 @@ export interface MinimalDebian {
 
 const INSTALLED = ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo'];
 /** Patterns, because not every release has all. */
-const OFFERED = 'docker.io docker-cli apparmor ca-certificates nftables conntrack iptables iproute2 ufw firewalld'
-  .split(' ')
-  .map((name) => `?exact-name(${name})`);
+const OFFERED = [
+  ...['docker.io', 'docker-cli', 'apparmor', 'ca-certificates', 'nftables', 'conntrack', 'iptables', 'iproute2'],
+  ...['ufw', 'firewalld', 'netbase'],
+].map((name) => `?exact-name(${name})`);
 
 /** Throws SoftwareUnavailable. */
 export async function minimalDebian(release = 'bookworm'): Promise<MinimalDebian> {
