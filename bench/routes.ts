@@ -5,7 +5,7 @@ import { Cluster } from '../e2e/scenarios/cluster.js';
 import { messageOf } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
 import { measureLosses } from './routes/losses.js';
-import { addGuardedRoute, createBackend } from './routes/site.js';
+import { addRuleRoutes, createBackend } from './routes/site.js';
 import { Throughput } from './routes/throughput.js';
 
 /*
@@ -31,7 +31,7 @@ try {
   await createBackend(cluster);
   const throughput = await Throughput.beside(cluster);
   if (values.rules) {
-    await addGuardedRoute(cluster);
+    await addRuleRoutes(cluster);
     console.log('Requests a second');
     await throughput.measureRules(rounds);
     console.log('Losses');

@@ -65,6 +65,8 @@ const limiting = ({ requests, seconds }: RateLimit, route: string): Part => ({
 const tooMany = (what: string, seconds: number): string =>
   `${text(429, `Too many ${what}. Try again later.`)} hdr retry-after ${seconds}`;
 
+/** Of several such headers, HAProxy checks the first. */
+const LOGIN = 'req.fhdr(authorization,1),sha2(256)';
 const WRONG_PASSWORDS = 'wrong_passwords';
 
 /**
@@ -95,19 +97,17 @@ function admitting(users: readonly SiteUser[]): Part {
         .filter(isSha)
         .map(({ name, hash }) => escaped(`${name}:${hash.slice(SHA_PREFIX.length)}`))
         .map((pair) => `acl matches var(txn.user),concat(:,txn.sha) -m str -- ${pair}`),
-      'http-request set-var(txn.user) http_auth_user',
-      `http-request ${asking} unless { var(txn.user) -m found }`,
-      // Of several such headers, HAProxy checks the first.
-      'http-request set-var(txn.login) req.fhdr(authorization,1),sha2(256)',
-      `http-request set-var(txn.new) bool(1) unless { var(txn.login),in_table(${list}) -m bool }`,
+      `http-request set-var(txn.new) bool(1) unless { ${LOGIN},in_table(${list}) -m bool }`,
+      'http-request set-var(txn.user) http_auth_user if is_new',
+      `http-request ${asking} if is_new !{ var(txn.user) -m found }`,
       `http-request track-sc1 ${VISITOR},concat(/,txn.user),sha1 table ${WRONG_PASSWORDS} if is_new`,
       `http-request ${tooMany('wrong passwords', 60)} if is_new { sc_gpc0_rate(1) ge ${limits.route_wrong_passwords_max} }`,
       'http-request set-var(txn.sha) http_auth_pass,sha1,base64 if is_new',
-      `http-request track-sc2 var(txn.login) table ${list} if is_new matches`,
+      `http-request track-sc2 ${LOGIN} table ${list} if is_new matches`,
       'http-request sc-inc-gpc0(1) if is_new !has_passed',
       `http-request ${asking} if is_new !has_passed`,
+      'http-request set-header x-forwarded-user %[http_auth_user]',
       'http-request del-header authorization',
-      'http-request set-header x-forwarded-user %[var(txn.user)]',
     ],
   };
 }

@@ -221,7 +221,12 @@ const ANSWER_RULES: Record<Answer, string[]> = {
   uncertified: [`http-request ${text(503, 'This site has no certificate yet. Try again in a minute.')}`],
   closed: [`http-request ${text(503, UNAVAILABLE)}`],
   maintenance: [
-    `http-request return status 503 content-type "text/html; charset=utf-8" lf-string %[var(txn.to),field(2,|),b64dec] hdr cache-control no-store hdr retry-after 60`,
+    'http-request set-var(txn.page) var(txn.to),field(2,|),b64dec',
+    // Older versions may send "%0A" for a line end.
+    '.if !version_atleast(3.2)',
+    `http-request set-var(txn.page) 'var(txn.page),regsub("[[:cntrl:]]"," ",g)'`,
+    '.endif',
+    `http-request return status 503 content-type "text/html; charset=utf-8" lf-string %[var(txn.page)] hdr cache-control no-store hdr retry-after 60`,
   ],
   to_https: [`http-request redirect prefix https://%[${HOST}] code 308`],
   redirect: [`http-request redirect prefix ${ARGUMENT} code 308`],

@@ -7,10 +7,11 @@ export const SITE = 'h1';
 export const PORT = 8080;
 
 export const GUARDED = 'guarded.internal';
+export const RETRYING = 'retrying.internal';
 /** The hash is bcrypt, as `htpasswd -B` makes it. */
 const USERS = 'alice:$2y$05$abcdefghijklmnopqrstuuZD2BnU8TXlR5uXL404CgxIaYfmDG98m';
 export const LOGIN = `Basic ${Buffer.from('alice:bcrypt pw').toString('base64')}`;
-const RULES = 'allow=192.0.2.0/24,10.0.0.0/8,users=users,rate=1000000/s,strip=true,retry=true';
+const RULES = 'allow=192.0.2.0/24,10.0.0.0/8,users=users,rate=1000000/s,strip=true';
 
 const CONFIG = `
 global
@@ -37,7 +38,8 @@ export async function createBackend(cluster: Cluster): Promise<void> {
   await cluster.swarm(...backendArgs('site', [SITE]));
 }
 
-export async function addGuardedRoute(cluster: Cluster): Promise<void> {
+export async function addRuleRoutes(cluster: Cluster): Promise<void> {
   await cluster.lab.swarm('h1', ['secret', 'create', 'users', '-'], { input: USERS });
-  await cluster.swarm('service', 'update', '--detach', '--route-add', `${GUARDED}:${PORT}/app,${RULES}`, 'site');
+  const routes = [`${GUARDED}:${PORT}/app,${RULES}`, `${RETRYING}:${PORT},retry=true`];
+  await cluster.swarm('service', 'update', '--detach', ...routes.flatMap((route) => ['--route-add', route]), 'site');
 }

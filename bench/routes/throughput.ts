@@ -13,7 +13,7 @@ import { SystemRandom } from '../../lib/random.js';
 import { createRoot } from '../../manager/ca/issue.js';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { median } from '../network-tables.js';
-import { GUARDED, LOGIN, PORT, SITE } from './site.js';
+import { GUARDED, LOGIN, PORT, RETRYING, SITE } from './site.js';
 
 const BY_HAND = 8443;
 const SECONDS = 5;
@@ -72,11 +72,12 @@ export class Throughput {
     return this.#compare(rounds, ['requests a second', OURS], ['by hand', THEIRS]);
   }
 
-  /** Compares a route that has every rule with one that has none. Both lead to the same task. */
+  /** Compares a route that has all four rules, and one that retries, with a plain one. All lead to the same task. */
   async measureRules(rounds: number): Promise<void> {
     const guarded = ['-H', `Host: ${GUARDED}`, '-H', `Authorization: ${LOGIN}`, `https://${SITE}/app/`];
     await this.#awaitServing(guarded);
     await this.#compare(rounds, ['with all rules', guarded], ['without', OURS]);
+    await this.#compare(rounds, ['with retry', ['-H', `Host: ${RETRYING}`, ...OURS]], ['without', OURS]);
   }
 
   async #compare(rounds: number, [name, target]: Side, [otherName, otherTarget]: Side): Promise<void> {

@@ -24,7 +24,8 @@ const DETOURS = [
   ...['/%2561dmin', '/admin/open/../users', '/%zz/../admin', `${'/'.repeat(20_000)}admin`, '/v1/admin', '/v1//admin'],
 ];
 
-export async function ruleTests(t: TestContext, it: ProxyStage): Promise<void> {
+/** `keepsLineEnds`: whether this HAProxy can send those of a maintenance page. */
+export async function ruleTests(t: TestContext, it: ProxyStage, { keepsLineEnds = true }): Promise<void> {
   const { visitor, visitor6, stage } = it;
   const serve = (routes: readonly string[], file = USERS_FILE): void => {
     const read = readUsers(Buffer.from(file));
@@ -170,13 +171,14 @@ export async function ruleTests(t: TestContext, it: ProxyStage): Promise<void> {
 
   await t.test('maintenance needs no reload, outlasts one, and counts as no error of the service', async () => {
     const page = '<p>%[src] "$HOME" | ü\\n\n'.padEnd(limits.maintenance_page_bytes_max - 1, '.');
+    const body = keepsLineEnds ? page : page.replace('\n', ' ');
     await it.sample('app');
     const newest = (await it.workers()).at(-1);
     it.proxy = { ...it.proxy, maintenance: [{ host: 'staging.test', page }, { host: 'late.test' }] };
     await it.tell();
     assert.equal(await it.problem(), '');
     for (const path of ['/', '/api/x'])
-      assert.deepEqual(await visitor.get(`https://staging.test${path}`), { status: 503, location: '', body: page });
+      assert.deepEqual(await visitor.get(`https://staging.test${path}`), { status: 503, location: '', body });
     assert.match((await visitor.get('http://late.test/')).body, /down for maintenance/);
     assert.equal(await visitor.status('http://staging.test/.well-known/acme-challenge/token'), 200);
     assert.equal((await it.workers()).at(-1), newest);
@@ -185,7 +187,7 @@ export async function ruleTests(t: TestContext, it: ProxyStage): Promise<void> {
     stage.startNode('h1');
     it.route('more', ['more.test:8080,tls=none']);
     await it.tellUntil('http://more.test/', 503);
-    assert.equal((await visitor.get('https://staging.test/')).body, page);
+    assert.equal((await visitor.get('https://staging.test/')).body, body);
     it.proxy = { ...it.proxy, maintenance: [] };
     await it.tell();
     assert.equal((await visitor.seen('https://staging.test/api')).port, 8082);

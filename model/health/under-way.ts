@@ -9,6 +9,7 @@ import { nodeName } from '../node/name.js';
 import { rebootText } from '../node/reboot.js';
 import { nodeReason } from '../reasons.js';
 import { isUnderWay } from '../revision/stack-history.js';
+import { hostsInMaintenance } from '../route/maintenance.js';
 import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { isPutOff, isRollingBack, isUpdating } from '../service/update-state.js';
@@ -23,12 +24,14 @@ export function underWay({ services, stacks }: Survey, facts: Facts): string[] {
   const stopped = [...services.values()]
     .filter(({ service }) => service.stopped)
     .map(({ service }) => service.spec.name);
+  const inMaintenance = [...hostsInMaintenance(facts.view.cluster())];
   return [
     ...[...stacks.values()].map((stack) => ofStack(stack, facts)),
     ...[...nodes.values()].map((node) => ofNode(node, facts)),
     ...[...volumes.values()].map(ofVolume),
     ...[...services.values()].map(ofService),
     stopped.length > 0 ? `stopped by a user: ${someOf(stopped.sort())}` : undefined,
+    inMaintenance.length > 0 ? `in maintenance: ${someOf(inMaintenance)}` : undefined,
   ].filter((line) => line !== undefined);
 }
 

@@ -21,7 +21,7 @@ export const knowsRules = ({ description }: Node): boolean => (description?.feat
 
 /** Returns a page that shows the text as it is. */
 export function maintenancePage(message = 'This site is down for maintenance. Please try again soon.'): string {
-  const text = message.replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  const text = message.replace(/[&<>\n]/g, (character) => `&#${character.charCodeAt(0)};`);
   return `<!doctype html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">

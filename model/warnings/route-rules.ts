@@ -1,5 +1,6 @@
 /** Warnings about the rules of routes: the ways around them, and the changes that end them. */
 import { groupBy } from '../../lib/group-by.js';
+import { naturalOrder } from '../../lib/human.js';
 import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
 import type { PortConfig, Route, ServiceSpec } from '../../proto/types.js';
@@ -74,7 +75,10 @@ export async function oldProxyWarnings(
   const names = services.filter(({ spec }) => spec.routes.some(hasRules)).map(({ spec }) => spec.name);
   if (names.length === 0) return [];
   const nodes = await collect((await cluster.listNodes({ filters: {} }, call)).nodes);
-  const old = nodes.filter((node) => runsProxy(node) && !knowsRules(node)).map(nodeName);
+  const old = nodes
+    .filter((node) => runsProxy(node) && !knowsRules(node))
+    .map(nodeName)
+    .sort(naturalOrder);
   const text = `swarm-ts is too old for rules on ${someOf(old)}, so all its routes answer 503 there. Use "swarm upgrade"`;
   return old.length > 0 ? names.map((name) => `${name}: ${text}`) : [];
 }

@@ -72,6 +72,7 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
     const { code, stderr } = await deployed;
     assert.equal(code, 0, stderr);
     assert.match(stderr, /staging\.example\.com has been in maintenance for/);
+    assert.match(await cluster.swarm('status'), /in maintenance: staging\.example\.com/);
     await shell(off);
     await curl.until(200, SITE, ...login);
     assert.match((await curl.get(SITE, ...login)).body, /"version":"2"/);

@@ -13,6 +13,6 @@ for (const release of ['sid', 'bookworm'] as const)
     if (!image) return;
     const it = await ProxyStage.up(image);
     t.after(() => it.down());
-    await ruleTests(t, it);
+    await ruleTests(t, it, { keepsLineEnds: release !== 'bookworm' });
     await lossTests(t, it);
   });

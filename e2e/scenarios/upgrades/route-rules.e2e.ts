@@ -37,7 +37,7 @@ test('route rules: older nodes and commands never open a closed site', async (t)
   write('users.txt', '\uFEFFalice:wonderland\r');
   const fileWith = (...shop: string[]): string => {
     const service = (routes: string[]): string =>
-      `{image: ${PROBE_IMAGE}, x-route: ${JSON.stringify(routes)}, deploy: {placement: {constraints: [node.hostname==h1]}, update_config: {monitor: 1s}}}`;
+      `{image: ${PROBE_IMAGE}, deploy: {x-route: ${JSON.stringify(routes)}, placement: {constraints: [node.hostname==h1]}, update_config: {monitor: 1s}}}`;
     const plain = (host: string, rest = ''): string => `${host}:${HTTP}${rest},tls=none`;
     return write(
       'stack.yml',
@@ -61,7 +61,7 @@ test('route rules: older nodes and commands never open a closed site', async (t)
   const refusals = async (...args: string[]): Promise<void> => {
     for (const release of [level7, level9]) {
       const { code, stderr } = await lab.exec('h1', [process.execPath, mainFile('cli', release), ...args]);
-      assert.match(stderr, /the rules of a route/, args.join(' '));
+      assert.match(stderr, /the rules of a route/);
       assert.notEqual(code, 0);
     }
   };
@@ -69,14 +69,14 @@ test('route rules: older nodes and commands never open a closed site', async (t)
   await chapter('older nodes answer 503 for a service with rules, and serve the others', async () => {
     await deploy('');
     for (const curl of older) await curl.until(200, SHOP);
-    assert.match(await deploy('', '/admin,users=team'), /too old for rules on h[23] and h[23]/);
+    assert.match(await deploy('', '/admin,users=team'), /too old for rules on h2, h3/);
     await present.until(200, `${SHOP}admin`, ...LOGIN);
     for (const curl of older) {
       await curl.until(503, SHOP);
       for (const path of ['admin', '/admin']) assert.equal(await curl.status(SHOP + path), 503);
       assert.equal(await curl.status(BLOG), 200);
     }
-    assert.match((await cluster.trySwarm('route', 'ls')).stderr, /On h2 and h3, all routes of s_web answer 503/);
+    assert.match((await cluster.trySwarm('route', 'ls')).stderr, /On h2, h3, all routes of s_web answer 503/);
   });
 
   await chapter('older commands can neither change that service, nor return to it without its rules', async () => {
