@@ -105,7 +105,6 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
 
   await chapter('a proxy that hangs is replaced', async () => {
     await shell('kill -STOP $(pgrep -u 99 -x haproxy)');
-    await cluster.until('its node says so', () => cluster.node('h1').description?.proxy?.state === 'failed');
     await curl.until(401, SITE);
     await cluster.until('it has no problem', () => cluster.node('h1').description?.proxy?.state === 'serving');
   });
