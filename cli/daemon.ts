@@ -17,8 +17,8 @@ import {
   logCommand,
   NOTICE_MS,
   restartService,
+  restartsOf,
   serviceAt,
-  serviceFailure,
   START_MS,
   startService,
   unitOf,
@@ -176,11 +176,14 @@ async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Prom
 async function untilServes(io: DaemonIo, unit: Unit, host: string): Promise<void> {
   const path = socketPath(host);
   const deadline = io.clock.monotonic() + START_MS;
+  let atFirst: number | undefined;
   for (let probes = 1; !(await answers(path)); probes++) {
     await sleep(io.clock, PROBE_MS);
     if (probes % PROBES_PER_QUESTION !== 0) continue;
     const late = io.clock.monotonic() > deadline ? silent(host) : undefined;
-    const why = (await serviceFailure(io, unit)) ?? late;
+    const restarts = await restartsOf(io, unit);
+    atFirst ??= restarts;
+    const why = restarts === atFirst ? late : 'it ends as soon as it is started';
     if (why !== undefined) {
       const lines = `\n${await lastWords(io, unit)}`;
       throw swarmError('DAEMON_FAILED', { why, log: logCommand(unit), lines });

@@ -23,6 +23,7 @@ afterEach(() => fake.stop());
 async function ensureOn(
   options: Partial<DaemonOptions>,
   daemon: () => void,
+  /** How often the daemon ends between two questions. */
   restarts = 0,
   startTime: Millis = 0,
 ): Promise<string[]> {
@@ -33,7 +34,7 @@ async function ensureOn(
       if (startTime > timeout) return Promise.resolve({ code: undefined, output: 'too late' });
       daemon();
     }
-    const output = { show: `${restarts}\n`, '--unit': 'the disk is full\n' }[args[0] ?? ''] ?? '';
+    const output = { show: `${restarts * ran.length}\n`, '--unit': 'the disk is full\n' }[args[0] ?? ''] ?? '';
     return Promise.resolve({ code: 0, output });
   };
   const io = fake.io({ runHelper, unitFolder: units, swarmd: ['/usr/bin/node', '--flag=32', '/opt/100% $x/main.js'] });
@@ -72,13 +73,13 @@ test('service: a unit that ends at once is removed, and its last log lines are s
   assert.deepEqual(await readdir(units), []);
 });
 
-test('service: while the daemon starts, systemd is asked about it once a second', async (t) => {
+test('service: while the daemon starts, systemd is asked once a second, and earlier restarts do not count', async (t) => {
   const { host, listen } = listener(t);
   const clock = new HurriedClock();
   const askedAt: Millis[] = [];
   const runHelper: Io['runHelper'] = (_, [verb]) => {
     if (verb === 'show' && askedAt.push(clock.monotonic()) === 3) listen();
-    return Promise.resolve({ code: 0, output: '' });
+    return Promise.resolve({ code: 0, output: '4\n' });
   };
   const options = { host, stateDir: '/var/lib/swarm', allow: [], service: true };
   await ensureDaemon(fake.io({ clock, runHelper, unitFolder: units }), options);

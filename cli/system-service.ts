@@ -120,10 +120,13 @@ export async function restartService(
   await systemctl(io, unit, ['restart', unit.name]);
 }
 
-/** Returns why the daemon does not run, or undefined if it has not ended. */
-export async function serviceFailure(io: DaemonIo, { name }: Unit): Promise<string | undefined> {
+/**
+ * Returns how often systemd has started the daemon again. Only a rise means that it ends: after a version that kept
+ * ending, `systemctl restart` may leave the count as it is.
+ */
+export async function restartsOf(io: DaemonIo, { name }: Unit): Promise<number> {
   const { output } = await io.runHelper('systemctl', ['show', '--property=NRestarts', '--value', name], '');
-  return /^0?$/.test(output.trim()) ? undefined : 'it ends as soon as it is started';
+  return Number(output);
 }
 
 /** Returns the command with which users read the daemon's log. */
