@@ -65,7 +65,11 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
   return Hosts.during(app, async (pool) => {
     const skipped = await idsOf(app, options.skip);
     const nodes = first.nodes.filter(({ id }) => !skipped.includes(id));
-    const { hosts, visits, view } = await visitNodes(app, pool, nodes, (host) => host.survey());
+    const isDone = nodes.every(({ description }) => description?.swarm_version === target.build);
+    const { hosts, visits, view } = await visitNodes(app, pool, nodes, async (host) => ({
+      ...(await host.survey()),
+      runtime: isDone ? undefined : await host.runtimeNeeded(),
+    }));
     const plan = planUpgrade({ view: await view(), visits, target, bytes });
     if (plan.obstacles.length > 0) throw refused(plan.obstacles);
     if (plan.steps.length > 0) {

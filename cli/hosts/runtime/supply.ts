@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { isOurRuntime } from '../../../host/runtime-file.js';
 import type { Io } from '../../app.js';
 import {
   archivesAt,
@@ -68,7 +69,7 @@ export class Supply {
     const { pinned, origin, own } = this.#sources;
     const archive = newestFor(platform, new Mirror(origin, this.#io).archives(pinned));
     // The command of a release needs no download for hosts of its own platform.
-    if (own?.platform === platform && (!archive || archive.version === own.version))
+    if (own?.platform === platform && (!archive || archive.version === own.version || isOurRuntime(own.path)))
       return offerOf({ version: own.version, from: 'this machine' }, false, () => readFile(own.path));
     return archive && offerOf(archive, false, () => readFrom(archive, 'bin/node'));
   }

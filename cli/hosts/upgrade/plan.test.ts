@@ -48,6 +48,17 @@ test('it does not begin if one more missing manager would cost the majority', as
   assert.match(await obstacles('m1 m2 m3 m4 m5', ['m3', 'm5']), /^Without m3, m5, /);
 });
 
+test('a host that gets a Node.js needs room for it', async () => {
+  const withRuntime = (runtime: string | undefined): Promise<string> =>
+    obstaclesOf(async (fleet) => {
+      const host = fleet.host('w1');
+      host.freeBytes = 200e6;
+      return { survey: { ...(await host.survey()), runtime }, status: await host.status() };
+    });
+  assert.equal(await withRuntime(undefined), '');
+  assert.match(await withRuntime('Node.js 24.1.0'), /^w1: only .* are free/);
+});
+
 test('every node that is unwell or lacks room is named', async () => {
   const fleet = new FakeFleet('m1 w1 w2');
   fleet.host('w1').runs = undefined;

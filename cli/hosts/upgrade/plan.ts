@@ -9,12 +9,15 @@ import { foundOn, pauseWarning, planTurns, type Turn, type Turns, type Visit as 
 import { managersOf, type SwarmView } from '../view.js';
 import { troubleSeen, troubleTold } from '../well.js';
 
-export type Visit = VisitWith<Survey>;
+/** `runtime`: the Node.js that the host would get, in words. */
+type Found = Survey & { runtime?: string | undefined };
+export type Visit = VisitWith<Found>;
 
 export interface Step extends Turn {
   from: Release;
   /** The id of the node that has the files of `from`: this one, or else a manager. Undefined: there is no way back. */
   oldFilesOn: string | undefined;
+  runtime: string | undefined;
 }
 
 export interface Plan extends Turns<Step> {
@@ -72,12 +75,12 @@ function stepFor(node: Node, visit: Visit, { view, target, bytes, visits }: Find
   };
   // A worker must never supply the programs of another host.
   const oldFilesOn = [node, ...managersOf(view)].map(({ id }) => id).find(hasOld);
-  return { node, from, isBegun: begunFrom !== undefined, oldFilesOn };
+  return { node, from, isBegun: begunFrom !== undefined, oldFilesOn, runtime: survey.runtime };
 }
 
-function lackOfRoom({ room }: Survey, bytes: number): string | undefined {
+function lackOfRoom({ room, runtime }: Found, bytes: number): string | undefined {
   // Both may be on one disk.
-  const needed = limits.disk_free_least_bytes + 2 * bytes;
+  const needed = limits.disk_free_least_bytes + 2 * bytes + (runtime === undefined ? 0 : limits.nodejs_bytes_max);
   const short = Object.values(room).find((place) => place.bytes < needed);
   return short && `only ${bytesSize(short.bytes)} are free for ${short.folder}, and ${bytesSize(needed)} are needed.`;
 }
@@ -93,7 +96,8 @@ function warningsOf(steps: readonly Step[], { view, target }: Findings): string[
       `With the last manager, the feature level rises from ${view.level} to ${target.level}. From then on, only the backup leads back.`,
     );
   }
-  for (const { node, from, oldFilesOn } of steps) {
+  for (const { node, from, oldFilesOn, runtime } of steps) {
+    if (runtime !== undefined) warnings.push(`${nodeName(node)} gets ${runtime}.`);
     if (oldFilesOn !== undefined) continue;
     warnings.push(`${nodeName(node)} cannot go back to ${from.build}: neither it nor a manager has those files.`);
   }
