@@ -20,6 +20,8 @@ interface Packages {
    * it also starts itself by its own file. It uses the machine's libraries.
    */
   withLibraries: boolean;
+  /** Default: the machine's processor. */
+  arch?: string;
 }
 
 const PACKAGES: Record<Kind, Packages> = {
@@ -74,6 +76,13 @@ export async function rootOf(name: string, release: string): Promise<string> {
   return join(await cached(`${name}-${release}-root`, (draft) => fetch(name, packages, release, draft)), 'root');
 }
 
+/** Like `rootOf`, for several packages and another processor, such as "arm64". */
+export async function foreignRootOf(names: readonly string[], release: string, arch: string): Promise<string> {
+  const name = `${names.join('_')}-${release}-${arch}`;
+  const packages = { names, more: [], withLibraries: true, arch };
+  return join(await cached(name, (draft) => fetch(name, packages, release, draft)), 'root');
+}
+
 /** Returns the start of a command line that runs a program with the libraries below `root`. */
 export function loaderOf(root: string): [loader: string, ...options: string[]] {
   const libraries = ['lib', 'usr/lib']
@@ -92,7 +101,7 @@ async function fetch(
   release: string,
   folder: string,
 ): Promise<void> {
-  const { names, more, withLibraries } = packages;
+  const { names, more, withLibraries, arch } = packages;
   const archives = join(folder, 'archives');
   for (const each of ['sources', 'lists/partial', 'archives/partial'])
     mkdirSync(join(folder, each), { recursive: true });
@@ -110,6 +119,7 @@ async function fetch(
       'Dir::State::status': join(folder, 'status'),
       'Dir::State::extended_states': join(folder, 'extended'),
       'Debug::NoLocking': '1',
+      ...(arch !== undefined && { 'APT::Architecture': arch, 'APT::Architectures': arch }),
     }).flatMap(([name, value]) => ['-o', `${name}=${value}`]),
   ];
   try {
