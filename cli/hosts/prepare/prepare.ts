@@ -29,9 +29,11 @@ export async function prepare(app: App, jobs: readonly Job[], yes: boolean): Pro
     );
   }
   const planned = jobs.filter(({ steps }) => steps.length > 0);
-  if (planned.length === 0 || (await agrees(app, planned, yes))) return sideBySide(app.io, jobs);
-
   const unfit = planned.filter(({ steps }) => steps.some(isNeeded));
+  const question = `Make these changes?${unfit.length > 0 ? '' : ' If not, the command goes on without them.'}`;
+  show(app.io, planned);
+  if (planned.length === 0 || yes || (await agrees(app, question))) return sideBySide(app.io, jobs);
+
   if (unfit.length > 0) throw lacks(unfit, ['To carry out the plan without the question, add --yes.']);
   app.io.err('Warning: going on without these changes. To make them without the question, add --yes.\n');
   const installs = jobs.filter(({ install }) => install).map((job) => ({ ...job, steps: [] }));
@@ -44,12 +46,14 @@ const lacks = (jobs: readonly Job[], lines: readonly string[]): SwarmError =>
     lines: lines.map((line) => `\n${line}`).join(''),
   });
 
-/** Only a person is asked. The input of a script may be the rest of that script. */
-async function agrees(app: App, plans: readonly HostPlan[], yes: boolean): Promise<boolean> {
+function show(io: Io, plans: readonly HostPlan[]): void {
   for (const { host, distribution, steps } of plans)
-    app.io.err(asLines([`On ${host.name}, ${distribution}:`, ...steps.map((step) => `  ${inWords(step)}`)]));
-  return yes || ((await app.io.terminal()).isTyped && confirm(app, 'Make these changes?'));
+    io.err(asLines([`On ${host.name}, ${distribution}:`, ...steps.map((step) => `  ${inWords(step)}`)]));
 }
+
+/** Only a person is asked. The input of a script may be the rest of that script. */
+const agrees = async (app: App, question: string): Promise<boolean> =>
+  (await app.io.terminal()).isTyped && confirm(app, question);
 
 /** A host that fails stops no other, so that the next run has less to do. */
 async function sideBySide(io: Io, jobs: readonly Job[]): Promise<void> {
