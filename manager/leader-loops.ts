@@ -12,6 +12,7 @@ import { CpuUse } from './autoscale/cpu-use.js';
 import { RootRotationLoop } from './ca/root-rotation.js';
 import { connectByAcme } from './certificates/acme/connect.js';
 import { CertificateLoop } from './certificates/certificate-loop.js';
+import { connectNameServers } from './certificates/dns/connect.js';
 import { NetworkProbe } from './certificates/probe.js';
 import { Deliverer } from './channels/deliverer.js';
 import { sender } from './channels/send.js';
@@ -67,7 +68,13 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new RevisionCopier({ ...asLeader, engines, measured: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
-    new CertificateLoop({ ...asLeader, connect: connectByAcme(clock), probe: new NetworkProbe(clock) }),
+    new CertificateLoop({
+      ...asLeader,
+      connect: connectByAcme(clock),
+      probe: new NetworkProbe(clock),
+      connectDns: connectDns(clock),
+      nameServers: connectNameServers(clock),
+    }),
     new RecordLoop({ ...asLeader, connect: connectDns(clock), confirmLead: () => raft.readBarrier() }),
     new Deliverer({ ...asLeader, send: sender(clock), confirmLead: () => raft.readBarrier() }),
     new IncidentLoop({ ...asLeader, measured: recentUse, seen }),

@@ -4,7 +4,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { humanDuration } from '../../lib/human.js';
 import { someOf } from '../../lib/some-of.js';
 import type { RouteList, RouteState } from '../../model/cluster-api.js';
-import { routeKey, routeUrl } from '../../model/route/hosts.js';
+import { isWildcard, routeKey, routeUrl } from '../../model/route/hosts.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import { reportedTrouble } from '../../model/route/proxy-trouble.js';
 import { rulesInWords } from '../../model/route/rules.js';
@@ -138,7 +138,8 @@ export function servedNotes({ routes, proxies, maintenance }: RouteList, now: Mi
 function certificateNote({ route: { host, tls }, certificate }: RouteState): string[] {
   if (!certificate || certificate.state === 'valid') return [];
   const { state, problem } = certificate;
-  const usual = state === 'pending' && tls === 'acme' ? 'it comes once DNS leads this name to the nodes' : '';
+  const need = isWildcard(host) ? 'the swarm has a DNS credential for it' : 'DNS leads this name to the nodes';
+  const usual = state === 'pending' && tls === 'acme' ? `it comes once ${need}` : '';
   const why = problem || usual;
   return [`The certificate of ${host} is ${state}${why && `: ${why}`}`];
 }

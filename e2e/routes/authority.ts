@@ -14,7 +14,7 @@ import { programOf } from '../lab/debian.js';
 import { hasErrno } from '../lab/processes.js';
 import { until } from '../lab/run.js';
 import { AcmeFront } from './acme-front.js';
-import { serveNames } from './name-server.js';
+import { serveNames, type Names } from './name-server.js';
 
 /** That of Debian 12 has neither ARI nor profiles. Throws SoftwareUnavailable. */
 export const pebbleOf = async (release: 'installed' | 'sid'): Promise<string> =>
@@ -38,6 +38,8 @@ export interface TestAuthority {
   /** PEM: the root of the certificates that it issues. */
   root: string;
   names: Map<string, readonly string[]>;
+  /** See Names.publicServer. */
+  setPublicServer: (address: string) => void;
   front: AcmeFront;
   /** Calls pebble's interface for tests. */
   manage(path: string, body?: object): Promise<string>;
@@ -65,7 +67,8 @@ export async function startAuthority(options: AuthorityOptions): Promise<TestAut
     ...options.config,
   };
   const names = new Map<string, readonly string[]>();
-  const stopNames = await serveNames(names, { host: address, port: ports.dns });
+  const served: Names = { own: names };
+  const stopNames = await serveNames(served, { host: address, port: ports.dns });
   const flags = ['-config', file('pebble.json', JSON.stringify({ pebble })), '-dnsserver', `${address}:${ports.dns}`];
   const env = { PEBBLE_VA_NOSLEEP: '1', PEBBLE_AUTHZREUSE: '0', PEBBLE_WFE_NONCEREJECT: '20' };
   const child = spawn(program, flags, { env, stdio: ['ignore', 'ignore', 'inherit'] });
@@ -93,7 +96,8 @@ export async function startAuthority(options: AuthorityOptions): Promise<TestAut
     const answers = () => Promise.all([ask(port, '/dir'), manage('/roots/0')]).then(Boolean, unlessStarting);
     await until('pebble answers', answers, { everyMs: 50 });
     const directory = `https://${address}:${ports.acme}/dir`;
-    return { directory, ca: tls.ca, root: await manage('/roots/0'), names, front, manage, stop };
+    const setPublicServer = (server: string): void => void (served.publicServer = server);
+    return { directory, ca: tls.ca, root: await manage('/roots/0'), names, setPublicServer, front, manage, stop };
   } catch (error) {
     stop();
     throw error;

@@ -5,13 +5,14 @@ import type { Loss } from './acme-front.js';
 import { startAuthority, type AuthorityOptions } from './authority.js';
 
 const options = JSON.parse(process.argv[2] ?? '') as AuthorityOptions;
-const { directory, ca, root, names, front } = await startAuthority(options);
+const { directory, ca, root, names, setPublicServer, front } = await startAuthority(options);
 let lost = Promise.resolve();
 
 const calls = {
   describe: () => ({ directory, ca, root }),
   counts: () => front.counts,
   setName: (name: string, addresses: readonly string[]) => void names.set(name, addresses),
+  setPublicServer,
   lose: (loss: Loss) => void (lost = front.lose(loss)),
   lost: () => lost,
 };

@@ -31,6 +31,8 @@ export interface Pebble {
   root: string;
   /** Without addresses, the name does not exist. */
   setName(name: string, addresses: readonly string[]): Promise<void>;
+  /** From now on, the authority finds only the TXT records of this name server. Hosts still get the names of `setName`. */
+  setPublicServer(address: string): Promise<void>;
   /** Waits until a host serves a certificate of this authority for the name. Returns its fingerprint. */
   certificateAt(server: string, name: string): Promise<string>;
   /** How many requests of each kind pebble has accepted, such as `orders` and `validations`. */
@@ -66,6 +68,7 @@ export async function startPebble(
     flags: ['--acme-directory', directory, '--acme-ca', `${FOLDER}/pebble-ca.pem`],
     root,
     setName: (name, addresses) => call('setName', name, addresses),
+    setPublicServer: (server) => call('setPublicServer', server),
     certificateAt: async (server, name) => {
       const argv = [process.execPath, '-e', HANDSHAKE, lab.address(server), name, `${FOLDER}/pebble-root.pem`];
       let fingerprint = '';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -308,4 +309,24 @@ test('services of one stack that are broken by hand after its deploy give a mess
     world.notices.map(({ kind, labels }) => `${kind} ${labels['service']}`),
     ['firing a', 'firing b'],
   );
+});
+
+test('a planned reboot gives no message, also while its services start, unless it is given up', async () => {
+  const world = await fiveOnOneNode();
+  const services = Object.fromEntries([...world.store.view.services.values()].map(({ id }) => [id, 1]));
+  const reboot = { state: 'prepared', until: rfc3339(world.clock.now() + 60 * MINUTE), services } as const;
+  await world.setNode('n1', { reboot });
+  await world.lose('n1');
+  await world.pass(10 * MINUTE);
+  await world.bringBack('n1');
+  await world.pass(10_000);
+  await world.setNode('n1', { reboot: null });
+  await world.pass(20 * MINUTE);
+  assert.deepEqual(world.messages, []);
+  await world.setNode('n1', { reboot });
+  await world.lose('n1');
+  await world.pass(10 * MINUTE);
+  await world.setNode('n1', { reboot: null });
+  await world.pass(10_000);
+  assert.deepEqual(world.messages, ['firing: node n1 is down']);
 });

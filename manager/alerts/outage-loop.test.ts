@@ -116,3 +116,12 @@ test('outage: under a silence of the whole swarm, it is only recorded', async ()
   await first.follow('n1', MINUTE);
   assert.deepEqual([spans, world.messages], [[MINUTE], []]);
 });
+
+test('the planned reboot of the only manager is recorded, and not told', async () => {
+  const { world, spans, boot, first } = await start();
+  const reboot = { state: 'prepared', until: rfc3339(world.clock.now() + 15 * MINUTE) } as const;
+  await world.setNode('n1', { reboot, manager_status: { addr: 'n1:2377' } });
+  await first.cutPower(10 * MINUTE);
+  await boot().follow('n1', MINUTE);
+  assert.deepEqual([spans.length, world.messages], [1, []]);
+});

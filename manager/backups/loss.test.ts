@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HOUR, MINUTE } from '../../lib/clock.js';
 import { stale, withTrueCopy } from '../../model/volume/copies.js';
+import type { RebootInput } from '../../proto/gen/swarm/v1/Reboot.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
+import { makeNode } from '../../proto/objects.js';
 import { awaitsVolume } from '../volumes/waits.js';
 import { BackupWorld } from './testing/backup-world.js';
 
@@ -141,4 +143,23 @@ test('loss: a user can go back to the old copies one by one, and none is restore
   await world.cluster.putVolume(withTrueCopy(world.cluster.volume(), { nodeId: 'h1', leaves: stale(''), now: '' }));
   await world.pass(HOUR);
   assert.deepEqual(world.cluster.records(), ['data on h1 for db; stale on h2', 'logs on h2 for db; split on h1']);
+});
+
+test('loss: the time of a planned reboot does not count', async () => {
+  const world = await BackupWorld.withDatabase({ method: 'live' }, { on_loss: 'restore' });
+  await world.backUp();
+  const plan = (reboot: RebootInput | null): Promise<void> =>
+    world.cluster.write({
+      action: 'update',
+      kind: 'node',
+      object: makeNode({ ...world.cluster.view.nodes.get('h1'), reboot }),
+    });
+  await plan({ state: 'prepared' });
+  await world.cluster.setNode('h1', 'down');
+  await world.pass(HOUR);
+  await plan(null);
+  await world.pass(9 * MINUTE);
+  assert.deepEqual(world.cluster.records(), ['data on h1 for db']);
+  await world.pass(3 * MINUTE);
+  assert.equal(world.runsOn, 'h2');
 });

@@ -5,9 +5,13 @@ import type { Issuer } from '../../proto/types.js';
 
 export type Account = Pick<Issuer, 'key' | 'account_url'>;
 
+export type ChallengeType = 'http-01' | 'dns-01';
+
 /** `url` is where the next request goes. */
 export type OrderState =
-  | { is: 'challenged' | 'ready' | 'valid'; url: string }
+  | { is: 'challenged'; url: string; token: string }
+  | { is: 'ready'; url: string }
+  | { is: 'valid'; url: string }
   | { is: 'busy'; pollAt: Millis | undefined }
   | { is: 'invalid'; problem: string };
 
@@ -24,7 +28,7 @@ export interface Authority {
   register(account: Account): Promise<string>;
   /** Returns the URL of a new order. */
   place(account: Account, order: { host: string; profile: string; replaces: string }): Promise<string>;
-  read(account: Account, url: string): Promise<OrderState>;
+  read(account: Account, url: string, type: ChallengeType): Promise<OrderState>;
   /** Both return the time before which the authority wants no question about the order. */
   validate(account: Account, url: string): Promise<Millis | undefined>;
   finalize(account: Account, url: string, csr: Uint8Array): Promise<Millis | undefined>;

@@ -1,7 +1,7 @@
 /**
  * Gets one certificate for each routed host, and renews it. Its keys are the hosts.
  *
- * - Owns: certificates of sites, and issuers.
+ * - Owns: certificates of sites, issuers, and the TXT records of their challenges.
  * - Watches: the routes of services, and the cluster's settings for ACME.
  * - Never: contacts an authority for which no route asks; sends a request whose step is not stored.
  */
@@ -15,6 +15,7 @@ import type { Issuer, Service, SiteCertificate } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { AuthorityFailure, type Authority, type Connect } from './authority.js';
+import { Proofs, type ProofOptions } from './dns/proofs.js';
 import { askingAgain, withAdvice, withIssued } from './issued.js';
 import { issuerConfigFor, type IssuerConfig } from './issuer-config.js';
 import { keysOfIssuer, newKey, signOwn } from './issuers.js';
@@ -25,7 +26,7 @@ import type { Probe } from './probe.js';
 import { SelfChecks } from './self-checks.js';
 import { write, type Writes } from './write.js';
 
-interface Options extends LoopOptions {
+interface Options extends LoopOptions, ProofOptions {
   connect: Connect;
   probe: Probe;
 }
@@ -38,7 +39,8 @@ export class CertificateLoop extends KeyedLoop<Options> {
   readonly name = 'certificates';
   /** Most hosts only wait for the network. The client sends one request at a time to the authority. */
   protected override readonly width = 64;
-  readonly #selfChecks = new SelfChecks(this.options.probe, this.options.store, this.options.clock);
+  readonly #proofs = new Proofs(this.options);
+  readonly #selfChecks = new SelfChecks(this.options, this.#proofs);
   /** By directory. */
   readonly #turns = new Map<string, Turns>();
   #authority: { digest: string; client: Promise<Authority> } | undefined;
@@ -121,10 +123,12 @@ export class CertificateLoop extends KeyedLoop<Options> {
         return { record: step.record };
       case 'remove':
         return { removed: step.record };
+      case 'remove_proof':
+        return { record: await this.#withoutProof(step) };
       case 'resolve':
         return { record: await this.#selfChecks.resolve(step.record, signal) };
       case 'look':
-        await this.#selfChecks.look(step.record.host, step.issuer.thumbprint, signal);
+        await this.#selfChecks.look(step.record, step.issuer.thumbprint, signal);
         return {};
       case 'create_issuer': {
         const keys = await keysOfIssuer(step.config, store.view.cluster()?.id ?? '', clock.now(), random);
@@ -157,8 +161,24 @@ export class CertificateLoop extends KeyedLoop<Options> {
 
   async #continue(step: StepOf<'continue'>): Promise<Outcome> {
     const { clock } = this.options;
-    const record = await new OrderRun(step, step.order, await this.#authorityOf(step.config), clock).advance();
+    const { signal } = this.jobs;
+    const authority = await this.#authorityOf(step.config);
+    const record = await new OrderRun(step, step.order, { authority, proofs: this.#proofs, clock, signal }).advance();
     return record ? { record } : { pause: pauseAfter(clock.now() - parseTime(step.order.since)) };
+  }
+
+  /** A record that stays behind does no harm, so it holds up nothing. */
+  async #withoutProof({ record, proof }: StepOf<'remove_proof'>): Promise<SiteCertificate> {
+    const failure = await this.#proofs.remove(proof, this.jobs.signal);
+    if (failure && proof.is_written)
+      this.options.log.warn(
+        { name: proof.name, reason: failure.message },
+        'cannot remove the TXT record of a challenge',
+      );
+    // An order that outlasts its route continues if that returns, and then needs its record again.
+    const { order } = record;
+    const isNeeded = order?.step === 'publishing' || (order?.step === 'validating' && !order.is_accepted);
+    return { ...record, proof: null, order: isNeeded ? { ...order, step: 'placed' } : order };
   }
 
   /** Of the names that meet the same outage, only the first counts it. */

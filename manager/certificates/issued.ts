@@ -16,7 +16,17 @@ export function issuedFrom(
 ): IssuedCertificate {
   const times = { not_before: rfc3339(site.notBefore), not_after: rfc3339(site.notAfter) };
   const renew_at = rfc3339(renewalByLifetime(site));
-  return { chain: site.chain, key, issuer_id, profile, ...times, renew_at, renewal_id: '', advice_at: '' };
+  return {
+    chain: site.chain,
+    key,
+    issuer_id,
+    profile,
+    ...times,
+    renew_at,
+    renewal_id: '',
+    advice_at: '',
+    by_dns: false,
+  };
 }
 
 /** No issuer has signed it, so it is due at once. */

@@ -4,6 +4,7 @@ import { DAY, HOUR, parseTime, type Millis } from '../../lib/clock.js';
 import type { SitePem } from '../../model/route/certificate-pem.js';
 import { isStaging } from '../../model/route/settings.js';
 import type { CertificateOrder } from '../../proto/gen/swarm/v1/CertificateOrder.js';
+import type { DnsProof } from '../../proto/gen/swarm/v1/DnsProof.js';
 import type { IssuedCertificate, Issuer, SiteCertificate } from '../../proto/types.js';
 import { inherited } from './issued.js';
 import { isInternal, type IssuerConfig } from './issuer-config.js';
@@ -49,6 +50,7 @@ export type Step =
   | { do: 'rest' }
   | { do: 'wait'; until: Millis }
   | { do: 'store' | 'remove' | 'resolve'; record: SiteCertificate }
+  | { do: 'remove_proof'; record: SiteCertificate; proof: DnsProof }
   | { do: 'create_issuer'; config: IssuerConfig; issuer: Issuer | undefined }
   | ({ do: 'sign' | 'register' | 'look' } & Job)
   | ({ do: 'begin'; check: SelfCheck } & Job)
@@ -61,8 +63,9 @@ const EARLY_TRIES_MAX = 10;
 const wait = (until: Millis): Step => ({ do: 'wait', until });
 
 export function nextStep({ record, config, issuer, former, seen, now }: Situation): Step {
+  const { issued, order, proof } = record;
+  if (proof && !(config && order)) return { do: 'remove_proof', record, proof };
   if (!config) return whenUnused(record, now);
-  const { issued, order } = record;
   const fits = (made: { issuer_id: string; profile: string }): boolean =>
     made.issuer_id === issuer?.id && made.profile === config.profile;
   if (former && now < former.notAfter) return { do: 'store', record: { ...record, issued: inherited(former) } };
@@ -116,7 +119,9 @@ function whenDue(job: Job, { look }: Seen, now: Millis): Step {
   const pollAt = order?.poll_at ? parseTime(order.poll_at) : 0;
   const quietUntil = Math.max(pollAt, isAboutAddresses ? 0 : retryAtOf(setback, config.digest));
   if (now < quietUntil) return wait(quietUntil);
-  if (order?.step === 'validating' || order?.step === 'finalizing') return { do: 'continue', ...job, order };
+  // An order by DNS-01 does not depend on what the leader sees of the name.
+  if (order && (order.proof_name !== '' || order.step === 'validating' || order.step === 'finalizing'))
+    return { do: 'continue', ...job, order };
 
   if (look?.thumbprint !== issuer.thumbprint || now >= look.staleAt) return { do: 'look', ...job };
   const { check, staleAt } = look;
@@ -136,8 +141,11 @@ function holdsOf({ record, config, issuer }: Job, { check, since }: Look): Hold[
     holds.push({ until: Math.max(since + HOUR, lastValidation(record, issuer) + DAY), why: '' });
   if (record.order) return holds;
   const { setback } = record;
-  const hasChanged =
-    check.digest !== setback?.sight && (check.digest === CLEAR || (setback?.count ?? 0) < EARLY_TRIES_MAX);
+  // After a failure by DNS, HTTP waits. Otherwise the two would take turns without a pause.
+  const mayBeEarly =
+    check.proofName !== undefined ||
+    (!setback?.by_dns && (check.digest === CLEAR || (setback?.count ?? 0) < EARLY_TRIES_MAX));
+  const hasChanged = mayBeEarly && check.digest !== setback?.sight;
   if (!hasChanged) holds.push({ until: retryAtOf(setback, config.digest), why: '' });
   return [...holds, holdOf(record, issuer)];
 }

@@ -3,11 +3,14 @@
  * request that changes something there is sent only once the store has its step.
  */
 import { HOUR, MINUTE, parseTime, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { someOf } from '../../lib/some-of.js';
 import { covers, readSitePem } from '../../model/route/certificate-pem.js';
 import type { CertificateOrder } from '../../proto/gen/swarm/v1/CertificateOrder.js';
+import type { DnsProof } from '../../proto/gen/swarm/v1/DnsProof.js';
 import type { SiteCertificate } from '../../proto/types.js';
 import { requestForHost } from '../../proto/x509.js';
 import { AuthorityFailure, type Authority } from './authority.js';
+import { proofValue, type Proofs } from './dns/proofs.js';
 import { expectingAdvice, issuedFrom, withIssued } from './issued.js';
 import type { Job } from './next-step.js';
 import { pauseOfName, setbackAfter, withExpense, type Failure } from './pace.js';
@@ -17,6 +20,15 @@ import type { SelfCheck } from './self-check.js';
 const PATIENCE: Millis = HOUR;
 /** Some authorities ask for a day's pause, and have the certificate within minutes. */
 const POLL_MOST: Millis = 10 * MINUTE;
+/** How long a TXT record is awaited at a name server that lacks it, and if none answers. Then the authority judges. */
+const SPREAD = { seen: 10 * MINUTE, unseen: 2 * MINUTE };
+
+export interface Means {
+  authority: Authority;
+  proofs: Proofs;
+  clock: Clock;
+  signal: AbortSignal;
+}
 
 export function withNewOrder(
   { record, config, issuer }: Job,
@@ -29,7 +41,15 @@ export function withNewOrder(
   const order = { step: 'placing', since: rfc3339(now), url: '', poll_at: '', sight: check.digest } as const;
   return {
     ...record,
-    order: { ...order, issuer_id: issuer.id, profile: config.profile, key, replaces, is_accepted: false },
+    order: {
+      ...order,
+      issuer_id: issuer.id,
+      profile: config.profile,
+      key,
+      replaces,
+      is_accepted: false,
+      proof_name: check.proofName ?? '',
+    },
     obstacle: check.obstacle,
     node_addresses: check.nodeAddresses,
   };
@@ -39,9 +59,13 @@ export class OrderRun {
   readonly #job: Job;
   readonly #order: CertificateOrder;
   readonly #authority: Authority;
+  readonly #proofs: Proofs;
   readonly #clock: Clock;
+  readonly #signal: AbortSignal;
 
-  constructor(job: Job, order: CertificateOrder, authority: Authority, clock: Clock) {
+  constructor(job: Job, order: CertificateOrder, { authority, proofs, clock, signal }: Means) {
+    this.#proofs = proofs;
+    this.#signal = signal;
     this.#job = job;
     this.#order = order;
     this.#authority = authority;
@@ -54,6 +78,8 @@ export class OrderRun {
    */
   async advance(): Promise<SiteCertificate | undefined> {
     try {
+      const { proof } = this.#job.record;
+      if (this.#order.step === 'publishing' && proof) return await this.#publish(proof);
       return await (this.#order.step === 'placing' ? this.#place() : this.#follow());
     } catch (error) {
       if (!isAboutName(error)) throw error;
@@ -76,12 +102,12 @@ export class OrderRun {
 
   async #follow(): Promise<SiteCertificate | undefined> {
     const { record, issuer } = this.#job;
-    const { step, url, key, sight } = this.#order;
-    const state = await this.#authority.read(issuer, url);
+    const { step, url, key, sight, proof_name: name } = this.#order;
+    const state = await this.#authority.read(issuer, url, name === '' ? 'http-01' : 'dns-01');
     const now = this.#clock.now();
     if (state.is === 'valid') return this.#take(await this.#authority.download(issuer, state.url));
     if (state.is === 'invalid')
-      return this.#failed({ problem: state.problem, sight: step === 'validating' ? sight : '' });
+      return this.#failed({ problem: state.problem, sight: step === 'validating' || name !== '' ? sight : '' });
     if ((step !== 'placed' || state.is === 'busy') && now > parseTime(this.#order.since) + PATIENCE)
       return this.#failed({
         problem: record.setback?.problem ?? 'the authority has not finished the order in an hour',
@@ -94,8 +120,35 @@ export class OrderRun {
     // Let's Encrypt calls a challenge pending until its result is known, and each request may count as a validation.
     if (this.#order.is_accepted) return undefined;
     if (step === 'validating') return this.#ask(this.#authority.validate(issuer, state.url), { is_accepted: true });
+    if (name === '') return this.#validating();
+    const proof = { name, value: proofValue(state.token, issuer.thumbprint), is_written: false };
+    return this.#with({ step: 'publishing', since: rfc3339(now) }, { proof });
+  }
+
+  /** Writes the TXT record, and waits until the name servers have it: the authority looks only once. */
+  async #publish(proof: DnsProof): Promise<SiteCertificate | undefined> {
+    if (!proof.is_written) {
+      const failure = await this.#proofs.add(proof, this.#signal);
+      const now = this.#clock.now();
+      if (!failure) return this.#with({ since: rfc3339(now) }, { proof: { ...proof, is_written: true } });
+      const problem = `cannot write the TXT record ${proof.name}: ${failure.message}`;
+      return this.#failed({ problem, retryAt: now + failure.pause, sight: this.#order.sight });
+    }
+    const lacking = await this.#proofs.lacking(proof, this.#signal);
+    const waited = this.#clock.now() - parseTime(this.#order.since);
+    if (lacking?.length === 0) return this.#validating({ obstacle: '' });
+    if (waited >= SPREAD[lacking ? 'seen' : 'unseen']) return this.#validating();
+    const obstacle = lacking
+      ? `the TXT record ${proof.name} has not arrived at ${someOf(lacking)}`
+      : `no name server of ${proof.name} answers the leader on TCP port 53`;
+    return obstacle === this.#job.record.obstacle ? undefined : this.#with({}, { obstacle });
+  }
+
+  #validating(rest: Partial<SiteCertificate> = {}): SiteCertificate {
+    const { record, issuer } = this.#job;
+    const now = this.#clock.now();
     const validations = withExpense(record.validations, issuer.id, now);
-    return this.#with({ step: 'validating', since: rfc3339(now) }, { validations });
+    return this.#with({ step: 'validating', since: rfc3339(now) }, { validations, ...rest });
   }
 
   /** A validation that has succeeded counts against no limit. */
@@ -124,7 +177,8 @@ export class OrderRun {
     if ('fault' in site) return unusable(site.why);
     if (!covers(site.leaf, record.host)) return unusable('its certificate is for another name');
     if (now >= site.notAfter) return unusable("its certificate has expired. Check the leader's clock");
-    return withIssued(record, expectingAdvice(issuedFrom(site, this.#order), site, now), now);
+    const issued = { ...issuedFrom(site, this.#order), by_dns: this.#order.proof_name !== '' };
+    return withIssued(record, expectingAdvice(issued, site, now), now);
   }
 
   #polling(at: Millis | undefined, done?: Partial<CertificateOrder>): SiteCertificate | undefined {
@@ -140,7 +194,7 @@ export class OrderRun {
     const { record, config } = this.#job;
     const setback = setbackAfter(
       record.setback,
-      { ...failure, settings: config.digest },
+      { ...failure, settings: config.digest, byDns: this.#order.proof_name !== '' },
       pauseOfName,
       this.#clock.now(),
     );

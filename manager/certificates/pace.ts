@@ -85,17 +85,18 @@ export interface Failure {
   retryAt?: Millis | undefined;
   /** The digest of the self-check before the validation that has failed. */
   sight?: string;
+  byDns?: boolean;
 }
 
 export function setbackAfter(
   last: Setback | null,
-  { problem, settings, retryAt = 0, sight = '' }: Failure,
+  { problem, settings, retryAt = 0, sight = '', byDns = false }: Failure,
   pauseOf: (count: number) => Millis,
   now: Millis,
 ): Setback {
   const count = last?.settings === settings ? last.count + 1 : 1;
   const retry_at = rfc3339(Math.max(now + pauseOf(count), retryAt));
-  return { problem, count, at: rfc3339(now), retry_at, settings, sight };
+  return { problem, count, at: rfc3339(now), retry_at, settings, sight, by_dns: byDns };
 }
 
 /** Returns the end of the wait. Other settings end it at once. */

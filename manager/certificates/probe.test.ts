@@ -14,10 +14,14 @@ const { signal } = new AbortController();
 test('probe: tells a name without addresses from a name server that fails', async () => {
   const port = await freePort();
   const probe = new NetworkProbe(new SimClock(), { nameServer: `${HERE}:${port}` });
-  const stop = await serveNames(new Map([['shop.test', ['2001:db8::1', '192.0.2.2', '192.0.2.1']]]), {
-    host: HERE,
-    port,
-  });
+  const own = new Map([['shop.test', ['2001:db8::1', '192.0.2.2', '192.0.2.1']]]);
+  const stop = await serveNames(
+    { own },
+    {
+      host: HERE,
+      port,
+    },
+  );
   try {
     assert.deepEqual(await probe.resolve('shop.test', signal), ['192.0.2.1', '192.0.2.2', '2001:db8::1']);
     assert.deepEqual(await probe.resolve('blog.test', signal), []);

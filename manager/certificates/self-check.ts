@@ -1,5 +1,6 @@
 /** The leader's own check of a name, which it makes before it spends a validation. */
 import { someOf } from '../../lib/some-of.js';
+import { addressesOf } from '../../model/dns/addresses.js';
 import { nodeName } from '../../model/node/name.js';
 import { runsProxy } from '../../model/route/settings.js';
 import type { NodeAddress } from '../../proto/gen/swarm/v1/NodeAddress.js';
@@ -23,6 +24,8 @@ export interface SelfCheck {
   /** Changes when a validation that has failed may succeed. */
   digest: string;
   nodeAddresses: NodeAddress[];
+  /** Where the TXT record for DNS-01 goes. Unset: the challenge is HTTP-01. */
+  proofName?: string;
 }
 
 export interface Question {
@@ -44,7 +47,9 @@ const serves = (node: Node): boolean => runsProxy(node) && node.description?.pro
 const isRight = ({ answer }: Finding): boolean => answer.is === 'right';
 const nodeAt = (address: string, nodes: readonly Node[]): Node | undefined => {
   // A host that has joined again is also listed as the node that it was before.
-  const found = nodes.filter((node) => node.status.addr === address || node.description?.data_path_addr === address);
+  const found = nodes.filter((node) =>
+    [node.status.addr, node.description?.data_path_addr, ...addressesOf(node)].includes(address),
+  );
   return found.find(isUp) ?? found[0];
 };
 

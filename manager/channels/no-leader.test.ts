@@ -2,15 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { OUTAGES_LEVEL } from '../../model/features/table.js';
-import { makeCluster } from '../../proto/objects.js';
+import { makeCluster, makeNode } from '../../proto/objects.js';
 import type { Cluster } from '../../proto/types.js';
 import { Announced } from '../../raft/announced.js';
 import { NoLeaderAlert } from './no-leader.js';
 import { ChannelWorld } from './testing/world.js';
 
 /** Five managers, a to e, of which these have just lost their leader. `cut`: those that reach no other. */
-async function outage(alive: string, cut = '') {
-  const world = new ChannelWorld();
+async function outage(alive: string, cut = '', world = new ChannelWorld()) {
   await world.add('ops');
   await world.add('ping', 'deadman');
   const leader = new Announced<string | undefined>(undefined);
@@ -116,4 +115,14 @@ test('no leader: the all-clear has the span that the new leader has recorded', a
   await store({ last_outage: { from, to: rfc3339(world.clock.now()), is_told: false } });
   await world.pass(10_000);
   assert.match(world.attemptsAt('ops').at(-1)?.message.text ?? '', /again\. The swarm was down from .* 12 minutes\.$/);
+});
+
+test('no leader: the planned reboot of one of two managers is told only when its time is over', async () => {
+  const planned = new ChannelWorld();
+  const reboot = { state: 'prepared', until: rfc3339(planned.clock.now() + 900_000) } as const;
+  const object = makeNode({ id: 'b', manager_status: { addr: 'b:2377' }, reboot });
+  await planned.store.update(() => [{ action: 'create', kind: 'node', object }]);
+  const { world, sent } = await outage('a', '', planned);
+  await world.pass(1_000_000);
+  assert.deepEqual(sent(), ['900 ops a']);
 });

@@ -7,6 +7,7 @@ import type { Node, Task } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { nodeReason } from '../reasons.js';
 import { FULL } from '../usage/disks.js';
+import { recordAdvice } from './dead-records.js';
 import type { Facts, Finding } from './problem.js';
 import { wasLostWith } from './slots.js';
 
@@ -35,7 +36,7 @@ export function nodeDown(node: Node, facts: Facts): Finding | undefined {
     title,
     text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It had tasks of ${someOf(services, 8)}` : ''}`,
     since: parseTime(down_since || node.updated_at),
-    advice: `Check its host, its swarmd and its network. If it is gone for good, use ${removal}`,
+    advice: `${recordAdvice(node, facts.view)}Check its host, its swarmd and its network. If it is gone for good, use ${removal}`,
   };
 }
 

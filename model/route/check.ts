@@ -97,8 +97,6 @@ function tlsProblem({ host, tls, secret_id, secret_name }: Route): string | unde
   if (tls === 'secret') return secret_name === '' ? 'the secret with its certificate is missing' : undefined;
   if (!TLS_WORDS.includes(tls)) return `"tls" is one of ${TLS_WORDS.join(', ')}`;
   if (secret_id + secret_name !== '') return '"certificate" and "tls" exclude each other';
-  if (tls === 'acme' && isWildcard(host))
-    return 'certificates for wildcards cannot be ordered. Name a secret with your own as "certificate", or set "tls" to internal';
   return undefined;
 }
 

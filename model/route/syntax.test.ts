@@ -58,7 +58,6 @@ test('routes: a refusal says what to write', () => {
     'a.example:80,tls=off': /one of acme, internal, none/,
     'a.example:80,tls=none,certificate=x': /exclude each other/,
     'http://a.example:80': /leave out "http:\/\/"/,
-    '*.example.com:80': /wildcards cannot be ordered/,
     'a*.example.com:80': /whole first part/,
     '[::1]:80': /IPv6/,
     '10.0.0.1:80': /an address cannot have HTTPS/,

@@ -1787,6 +1787,26 @@ export const schema: object = {
          "rule": "repeated",
          "type": "Expense",
          "id": 12
+        },
+        "proof": {
+         "type": "DnsProof",
+         "id": 13
+        }
+       }
+      },
+      "DnsProof": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "value": {
+         "type": "string",
+         "id": 2
+        },
+        "is_written": {
+         "type": "bool",
+         "id": 3
         }
        }
       },
@@ -1827,6 +1847,10 @@ export const schema: object = {
         "advice_at": {
          "type": "string",
          "id": 9
+        },
+        "by_dns": {
+         "type": "bool",
+         "id": 10
         }
        }
       },
@@ -1871,6 +1895,10 @@ export const schema: object = {
         "is_accepted": {
          "type": "bool",
          "id": 10
+        },
+        "proof_name": {
+         "type": "string",
+         "id": 11
         }
        },
        "nested": {
@@ -1879,7 +1907,8 @@ export const schema: object = {
           "placing": 0,
           "placed": 1,
           "validating": 2,
-          "finalizing": 3
+          "finalizing": 3,
+          "publishing": 4
          }
         }
        }
@@ -1909,6 +1938,10 @@ export const schema: object = {
         "sight": {
          "type": "string",
          "id": 6
+        },
+        "by_dns": {
+         "type": "bool",
+         "id": 7
         }
        }
       },

@@ -47,6 +47,7 @@ import type { DnsAddressInput as _swarm_v1_DnsAddressInput, DnsAddress as _swarm
 import type { DnsConfigInput as _swarm_v1_DnsConfigInput, DnsConfig as _swarm_v1_DnsConfig } from './swarm/v1/DnsConfig.js';
 import type { DnsNameInput as _swarm_v1_DnsNameInput, DnsName as _swarm_v1_DnsName } from './swarm/v1/DnsName.js';
 import type { DnsNodeReportInput as _swarm_v1_DnsNodeReportInput, DnsNodeReport as _swarm_v1_DnsNodeReport } from './swarm/v1/DnsNodeReport.js';
+import type { DnsProofInput as _swarm_v1_DnsProofInput, DnsProof as _swarm_v1_DnsProof } from './swarm/v1/DnsProof.js';
 import type { DnsRecordInput as _swarm_v1_DnsRecordInput, DnsRecord as _swarm_v1_DnsRecord } from './swarm/v1/DnsRecord.js';
 import type { DnsTakeoverInput as _swarm_v1_DnsTakeoverInput, DnsTakeover as _swarm_v1_DnsTakeover } from './swarm/v1/DnsTakeover.js';
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from './swarm/v1/DnsZone.js';
@@ -259,6 +260,7 @@ export interface ProtoGrpcType {
       DnsConfig: MessageTypeDefinition<_swarm_v1_DnsConfigInput, _swarm_v1_DnsConfig>
       DnsName: MessageTypeDefinition<_swarm_v1_DnsNameInput, _swarm_v1_DnsName>
       DnsNodeReport: MessageTypeDefinition<_swarm_v1_DnsNodeReportInput, _swarm_v1_DnsNodeReport>
+      DnsProof: MessageTypeDefinition<_swarm_v1_DnsProofInput, _swarm_v1_DnsProof>
       DnsRecord: MessageTypeDefinition<_swarm_v1_DnsRecordInput, _swarm_v1_DnsRecord>
       DnsTakeover: MessageTypeDefinition<_swarm_v1_DnsTakeoverInput, _swarm_v1_DnsTakeover>
       DnsZone: MessageTypeDefinition<_swarm_v1_DnsZoneInput, _swarm_v1_DnsZone>

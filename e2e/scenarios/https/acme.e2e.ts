@@ -50,10 +50,17 @@ async function stage(t: TestContext, program: string, config: object = {}) {
   await once(proxy.listen(ports.http, HERE), 'listening');
   const probe = new NetworkProbe(clock, { port: ports.http, nameServer: `${HERE}:${ports.dns}` });
   const basics = { store: sites.store, clock, random: new SystemRandom(), log: silentLog, onFatal: assert.ifError };
+  const noZone = (): never => assert.fail('the swarm has no zone');
   let loop: CertificateLoop | undefined;
   const changeLeader = async (): Promise<void> => {
     await loop?.stop();
-    loop = new CertificateLoop({ ...basics, connect: connectByAcme(clock), probe });
+    loop = new CertificateLoop({
+      ...basics,
+      connect: connectByAcme(clock),
+      probe,
+      connectDns: noZone,
+      nameServers: noZone,
+    });
     loop.start();
   };
   t.after(async () => {

@@ -76,7 +76,12 @@ test('reboot: hosts reboot one after the other, while a site and a database stay
 
   await chapter('all of a locked swarm, through a manager that reboots: no request fails', async () => {
     // The server's queue holds nine connections.
-    const load = await Load.start(lab, LAPTOP, { url: `http://${lab.address(LAPTOP)}:8080/`, ...PATIENT, rate: 20, most: 4 });
+    const load = await Load.start(lab, LAPTOP, {
+      url: `http://${lab.address(LAPTOP)}:8080/`,
+      ...PATIENT,
+      rate: 20,
+      most: 4,
+    });
     const said = await rebootAll(HOSTS, '--all', '--skip', LAPTOP);
     const summary = await load.stop();
     t.diagnostic(`${summary.failed} of ${summary.sent} requests failed`);
@@ -91,7 +96,9 @@ test('reboot: hosts reboot one after the other, while a site and a database stay
   await chapter('a run is interrupted, the next stops at the host that is missing, and a third finishes', async () => {
     const before = await bootOf('h1');
     const first = reboot('h3');
-    await until('h3 is down', async () => /h3 reboots, and is awaited/.test((await lab.exec(LAPTOP, [...remote, 'status'], { env })).stdout));
+    await until('h3 is down', async () =>
+      /h3 reboots, and is awaited/.test((await lab.exec(LAPTOP, [...remote, 'status'], { env })).stdout),
+    );
     await lab.must(LAPTOP, ['sh', '-c', 'kill -INT "$(cat /run/reboot.pid)"']);
     assert.match((await first).stderr, /stopped at h3: the command was interrupted\nIt is not drained/);
 

@@ -35,6 +35,7 @@ export const Order = v.object({
 const Challenge = v.object({
   type: v.string(),
   url: Url,
+  token: v.nullish(v.string(), ''),
   status: v.string(),
   error: v.nullish(Problem),
   validationRecord: v.nullish(v.array(v.object({ addressUsed: v.nullish(v.string(), '') })), []),

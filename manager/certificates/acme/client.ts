@@ -1,7 +1,14 @@
-/** A client of ACME (RFC 8555) with HTTP-01, renewal information (RFC 9773) and profiles. It keeps no state of orders. */
+/** A client of ACME (RFC 8555) with renewal information (RFC 9773) and profiles. It keeps no state of orders. */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
-import { AuthorityFailure, type Account, type Advice, type Authority, type OrderState } from '../authority.js';
+import {
+  AuthorityFailure,
+  type Account,
+  type Advice,
+  type Authority,
+  type ChallengeType,
+  type OrderState,
+} from '../authority.js';
 import { Authorization, contentOf, locationOf, Order, problemText, RenewalInfo, retryAtOf } from './answers.js';
 import { externalBinding } from './jws.js';
 import { Session } from './session.js';
@@ -50,27 +57,28 @@ export class AcmeClient implements Authority {
     return locationOf(await this.#session.post(account, newOrder, content));
   }
 
-  async read(account: Account, url: string): Promise<OrderState> {
+  async read(account: Account, url: string, type: ChallengeType): Promise<OrderState> {
     const reply = await this.#session.post(account, url);
     const { status, authorizations, finalize, certificate, error } = contentOf(Order, reply);
     if (status === 'valid' && certificate) return { is: 'valid', url: certificate };
     if (status === 'ready' && finalize) return { is: 'ready', url: finalize };
     if (status === 'processing') return { is: 'busy', pollAt: retryAtOf(reply, this.#clock.now()) };
     const [authorization] = authorizations;
-    const state = authorization === undefined ? undefined : await this.#readAuthorization(account, authorization);
+    const state = authorization === undefined ? undefined : await this.#readAuthorization(account, authorization, type);
     if (state && (status === 'pending' || state.is === 'invalid')) return state;
     return { is: 'invalid', problem: `the authority has ended the order${error ? `: ${problemText(error)}` : ''}` };
   }
 
-  async #readAuthorization(account: Account, url: string): Promise<OrderState> {
+  async #readAuthorization(account: Account, url: string, wanted: ChallengeType): Promise<OrderState> {
     const reply = await this.#session.post(account, url);
     const { status, challenges } = contentOf(Authorization, reply);
-    const challenge = challenges.find(({ type }) => type === 'http-01');
+    const challenge = challenges.find(({ type }) => type === wanted);
     const busy = { is: 'busy', pollAt: retryAtOf(reply, this.#clock.now()) } as const;
     if (status === 'valid') return busy;
     if (status === 'pending') {
-      if (!challenge) return { is: 'invalid', problem: 'the authority does not validate this name by HTTP' };
-      return challenge.status === 'pending' ? { is: 'challenged', url: challenge.url } : busy;
+      const way = wanted === 'dns-01' ? 'DNS' : 'HTTP';
+      if (!challenge) return { is: 'invalid', problem: `the authority does not validate this name by ${way}` };
+      return challenge.status === 'pending' ? { is: 'challenged', url: challenge.url, token: challenge.token } : busy;
     }
     const address = challenge?.validationRecord.at(-1)?.addressUsed;
     const why = challenge?.error ? problemText(challenge.error) : 'it has given no reason';

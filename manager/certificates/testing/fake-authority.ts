@@ -4,7 +4,7 @@ import { DAY, HOUR, type Clock, type Millis } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { Pkcs10CertificateRequest } from '../../../proto/x509.js';
 import { createRoot, issueForApi } from '../../ca/issue.js';
-import { AuthorityFailure, type Advice, type Authority, type OrderState } from '../authority.js';
+import { AuthorityFailure, type Advice, type Authority, type ChallengeType, type OrderState } from '../authority.js';
 
 const ROOT = await createRoot('fake', 0, new SeededRandom(1));
 
@@ -16,9 +16,13 @@ interface Order {
   replaces: string;
   state: 'challenged' | 'ready' | 'valid' | 'invalid';
   chain?: string;
+  /** Of the challenge that was read last. */
+  type?: ChallengeType;
   /** Until then, it seems as if nobody had asked for a validation. */
   validatedAt?: Millis;
 }
+
+type Validates = (host: string, type: ChallengeType | undefined, token: string) => boolean;
 
 export class FakeAuthority {
   readonly calls: { call: Call; at: Millis; directory: string }[] = [];
@@ -32,10 +36,10 @@ export class FakeAuthority {
   /** Runs before and after each call, and may throw. */
   intercept: (call: Call, moment: 'before' | 'after') => void = () => undefined;
   readonly #clock: Clock;
-  readonly #validates: (host: string) => boolean;
+  readonly #validates: Validates;
   readonly #random = new SeededRandom(7);
 
-  constructor(clock: Clock, validates: (host: string) => boolean) {
+  constructor(clock: Clock, validates: Validates) {
     this.#clock = clock;
     this.#validates = validates;
   }
@@ -64,8 +68,8 @@ export class FakeAuthority {
     return {
       register: () => answer('register', () => `${directory}/account`),
       place: (_, order) => answer('place', () => String(this.orders.push({ ...order, state: 'challenged' }) - 1)),
-      read: (_, url) => answer('read', () => this.#read(url)),
-      validate: (_, url) => answer('validate', () => this.#validate(this.#order(url))),
+      read: (_, url, type) => answer('read', () => this.#read(url, type)),
+      validate: (_, url) => answer('validate', () => this.#validate(this.#order(url), url)),
       finalize: (_, url, csr) => answer('finalize', () => this.#finalize(this.#order(url), csr)),
       download: (_, url) => answer('download', () => must(this.#order(url).chain, 'a certificate')),
       advise: () => answer('advise', () => this.advice),
@@ -78,16 +82,18 @@ export class FakeAuthority {
     return order;
   }
 
-  #read(url: string): OrderState {
+  /** The token of an order is its URL. */
+  #read(url: string, type: ChallengeType): OrderState {
+    this.#order(url).type = type;
     const { state, validatedAt = 0 } = this.#order(url);
-    if (this.#clock.now() < validatedAt) return { is: 'challenged', url };
+    if (state === 'challenged' || this.#clock.now() < validatedAt) return { is: 'challenged', url, token: url };
     return state === 'invalid'
       ? { is: state, problem: 'the authority could not validate the name' }
       : { is: state, url };
   }
 
-  #validate(order: Order): Millis | undefined {
-    order.state = this.#validates(order.host) ? 'ready' : 'invalid';
+  #validate(order: Order, token: string): Millis | undefined {
+    order.state = this.#validates(order.host, order.type, token) ? 'ready' : 'invalid';
     order.validatedAt ??= this.#clock.now() + this.validationTakes;
     if (order.state === 'invalid') this.failedValidations.push(this.#clock.now());
     return this.pollAt;

@@ -4,8 +4,10 @@ import type { Clock } from '../../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { certificateReport } from '../../../model/route/certificate-report.js';
 import { routesAt } from '../../../model/route/hosts.js';
+import { makeDnsZone } from '../../../proto/dns-objects.js';
 import type { AcmeSettingsInput } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
 import type { CertificateReport } from '../../../proto/gen/swarm/v1/CertificateReport.js';
+import type { DnsZoneSpecInput } from '../../../proto/gen/swarm/v1/DnsZoneSpec.js';
 import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
 import { makeCluster, makeNetwork, makeNode, makeService } from '../../../proto/objects.js';
 import type { Node, SiteCertificate } from '../../../proto/types.js';
@@ -53,6 +55,15 @@ export class Sites {
       const old = must(view.cluster(), 'the cluster');
       const object = makeCluster({ ...old, spec: { acme: { ...old.spec.acme, ...settings } } });
       return [{ action: 'update', kind: 'cluster', object }];
+    });
+  }
+
+  /** Adds a zone, or changes it. */
+  setZone(spec: DnsZoneSpecInput & { name: string }): Promise<void> {
+    return this.store.update(({ dnsZones }) => {
+      const old = dnsZones.get(spec.name);
+      const object = makeDnsZone({ ...old, id: spec.name, spec });
+      return [{ action: old ? 'update' : 'create', kind: 'dns_zone', object }];
     });
   }
 

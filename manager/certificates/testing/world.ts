@@ -3,8 +3,10 @@ import { nextTurn, SimClock, type Millis } from '../../../lib/clock.js';
 import { createLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { CertificateLoop } from '../certificate-loop.js';
+import { proofValue } from '../dns/proofs.js';
 import type { Answer, Probe } from '../probe.js';
 import { FakeAuthority } from './fake-authority.js';
+import { FakeZones } from './fake-zones.js';
 import { Sites } from './sites.js';
 
 export const DIRECTORY = 'https://ca.test/directory';
@@ -32,6 +34,7 @@ export class World extends Sites {
   /** The addresses at which the authority gets the right answer. It tries the first of a name. */
   readonly reachable = new Set<string>(NODES);
   readonly authority: FakeAuthority;
+  readonly zones = new FakeZones();
   logged = '';
   lookups = 0;
   #loop: WatchedLoop | undefined;
@@ -41,7 +44,13 @@ export class World extends Sites {
   private constructor(clock: SimClock) {
     super(clock);
     this.clock = clock;
-    this.authority = new FakeAuthority(clock, (host) => this.reachable.has(this.#addressesOf(host)[0] ?? ''));
+    this.authority = new FakeAuthority(clock, (host, type, token) => {
+      if (type === 'http-01') return this.reachable.has(this.#addressesOf(host)[0] ?? '');
+      const [issuer] = this.store.view.issuers.values();
+      return this.zones
+        .resolve(`_acme-challenge.${host.replace('*.', '')}`)
+        .includes(proofValue(token, issuer?.thumbprint ?? ''));
+    });
   }
 
   static async create(): Promise<World> {
@@ -106,6 +115,8 @@ export class World extends Sites {
       onFatal: (error) => (this.#fatal = new Error('the loop has failed', { cause: error })),
       connect: ({ directory }) => Promise.resolve(this.authority.at(directory)),
       probe,
+      connectDns: () => Promise.resolve(this.zones.provider),
+      nameServers: () => Promise.resolve(this.zones),
     });
   }
 }

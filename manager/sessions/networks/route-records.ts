@@ -1,7 +1,7 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
 import { STACK_LABEL } from '../../../model/labels.js';
 import { formerSite, siteInSecret } from '../../../model/route/former-certificate.js';
-import { routesAt } from '../../../model/route/hosts.js';
+import { isWildcard, routesAt } from '../../../model/route/hosts.js';
 import { hostsInMaintenance, needsRules } from '../../../model/route/maintenance.js';
 import { formerPort, leadsToTasks } from '../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../model/route/settings.js';
@@ -34,9 +34,21 @@ export function routeRecords(service: Service, view: StoreView): ProjectedRecord
   const ids = needsRules(routes, hostsInMaintenance(view.cluster()))
     ? { key: `${service.id}.guarded`, guarded_id: service.id }
     : { key: service.id, guarded_id: '' };
-  const value = { ...ids, name, stack, routes, sticky, ...share, user_lists: userLists(routes, view) };
+  const value = {
+    ...ids,
+    name,
+    stack,
+    routes: routes.map(forProxies),
+    sticky,
+    ...share,
+    user_lists: userLists(routes, view),
+  };
   return [{ group: PROXY, kind: 'routes', value }];
 }
+
+/** Nodes before 0.11.0 refuse a wildcard with `acme`. To a proxy, all sources of certificates are the same. */
+const forProxies = (route: Route): Route =>
+  route.tls === 'acme' && isWildcard(route.host) ? { ...route, tls: 'internal' } : route;
 
 function userLists(routes: readonly Route[], view: StoreView): UserList[] {
   return [...new Set(routes.flatMap(({ users }) => users?.secret_id ?? []))].flatMap((secret_id) => {

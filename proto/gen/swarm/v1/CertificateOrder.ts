@@ -8,6 +8,7 @@ export const _swarm_v1_CertificateOrder_Step = {
   placed: 'placed',
   validating: 'validating',
   finalizing: 'finalizing',
+  publishing: 'publishing',
 } as const;
 
 export type _swarm_v1_CertificateOrder_StepInput =
@@ -19,6 +20,8 @@ export type _swarm_v1_CertificateOrder_StepInput =
   | 2
   | 'finalizing'
   | 3
+  | 'publishing'
+  | 4
 
 export type _swarm_v1_CertificateOrder_Step = typeof _swarm_v1_CertificateOrder_Step[keyof typeof _swarm_v1_CertificateOrder_Step]
 
@@ -33,6 +36,7 @@ export interface CertificateOrderInput {
   'poll_at'?: (string);
   'sight'?: (string);
   'is_accepted'?: (boolean);
+  'proof_name'?: (string);
 }
 
 export interface CertificateOrder {
@@ -46,4 +50,5 @@ export interface CertificateOrder {
   'poll_at': (string);
   'sight': (string);
   'is_accepted': (boolean);
+  'proof_name': (string);
 }

@@ -11,6 +11,7 @@ export interface IssuedCertificateInput {
   'renew_at'?: (string);
   'renewal_id'?: (string);
   'advice_at'?: (string);
+  'by_dns'?: (boolean);
 }
 
 export interface IssuedCertificate {
@@ -23,4 +24,5 @@ export interface IssuedCertificate {
   'renew_at': (string);
   'renewal_id': (string);
   'advice_at': (string);
+  'by_dns': (boolean);
 }

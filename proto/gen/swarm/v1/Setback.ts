@@ -8,6 +8,7 @@ export interface SetbackInput {
   'retry_at'?: (string);
   'settings'?: (string);
   'sight'?: (string);
+  'by_dns'?: (boolean);
 }
 
 export interface Setback {
@@ -17,4 +18,5 @@ export interface Setback {
   'retry_at': (string);
   'settings': (string);
   'sight': (string);
+  'by_dns': (boolean);
 }

@@ -6,6 +6,7 @@ import type { CertificateOrderInput as _swarm_v1_CertificateOrderInput, Certific
 import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from '../../swarm/v1/Setback.js';
 import type { NodeAddressInput as _swarm_v1_NodeAddressInput, NodeAddress as _swarm_v1_NodeAddress } from '../../swarm/v1/NodeAddress.js';
 import type { ExpenseInput as _swarm_v1_ExpenseInput, Expense as _swarm_v1_Expense } from '../../swarm/v1/Expense.js';
+import type { DnsProofInput as _swarm_v1_DnsProofInput, DnsProof as _swarm_v1_DnsProof } from '../../swarm/v1/DnsProof.js';
 
 export interface SiteCertificateInput {
   'id'?: (string);
@@ -20,6 +21,7 @@ export interface SiteCertificateInput {
   'node_addresses'?: (_swarm_v1_NodeAddressInput)[];
   'validations'?: (_swarm_v1_ExpenseInput)[];
   'issuances'?: (_swarm_v1_ExpenseInput)[];
+  'proof'?: (_swarm_v1_DnsProofInput | null);
 }
 
 export interface SiteCertificate {
@@ -35,4 +37,5 @@ export interface SiteCertificate {
   'node_addresses': (_swarm_v1_NodeAddress)[];
   'validations': (_swarm_v1_Expense)[];
   'issuances': (_swarm_v1_Expense)[];
+  'proof': (_swarm_v1_DnsProof | null);
 }

@@ -1,0 +1,38 @@
+/** The records of DNS that still send visitors to a node that is down. */
+import { groupBy } from '../../lib/group-by.js';
+import { someOf } from '../../lib/some-of.js';
+import { parseAddress } from '../../lib/ip.js';
+import type { Node, Route } from '../../proto/types.js';
+import { addressesOf } from '../dns/addresses.js';
+import { isKept } from '../dns/names.js';
+import { runsProxy } from '../route/settings.js';
+import type { HealthView } from './problem.js';
+
+const recordOf = (address: string): string => `${address.includes(':') ? 'AAAA' : 'A'} ${address}`;
+
+/** Returns sentences that name the records to remove by hand, each with a space after it. */
+export function recordAdvice(node: Node, view: HealthView): string {
+  if (!runsProxy(node)) return '';
+  const routes = [...view.services.values()].flatMap(({ spec }) => spec.routes);
+  const [seen, unknown] = [new Map<string, string[]>(), new Set<string>()];
+  for (const { host, tls } of routes) {
+    if (parseAddress(host) || isKept(host, view.dnsZones.values())) continue;
+    const found = lookedUp({ host, tls }, view);
+    const own = found?.flatMap(({ address, node_id }) => (node_id === node.id ? address : []));
+    if (!own) unknown.add(host);
+    else if (own.length > 0) seen.set(host, own);
+  }
+  const sentences = [...groupBy(seen, ([, addresses]) => addresses.map(recordOf).join(' and '))].map(
+    ([records, hosts]) =>
+      `DNS still sends visitors there: remove the record ${records} of ${someOf(hosts.map(([host]) => host).sort())}. `,
+  );
+  const records = addressesOf(node).map(recordOf).join(' or ');
+  if (unknown.size > 0 && records !== '')
+    sentences.push(`If DNS has the record ${records} for ${someOf([...unknown].sort())}, remove it. `);
+  return sentences.join('');
+}
+
+/** The leader looks up only the names whose certificates it orders. */
+function lookedUp({ host, tls }: Pick<Route, 'host' | 'tls'>, { certificates }: HealthView) {
+  return tls === 'acme' && !host.startsWith('*.') ? certificates.byHost(host)?.node_addresses : undefined;
+}
