@@ -14,11 +14,12 @@ const CONNECTED = 'connected';
 
 /**
  * Prints CONNECTED and then copies both ways, or else prints the code of the error. Arguments: as for `SshHost.open`. It
- * uses sudo only for a socket that is closed to the user.
+ * uses sudo only for a socket that is closed to the user. A new host needs no Node.js that works.
  */
 export const RELAY = `for socket; do [ -d "\${socket%/*}" ] && break; done
 ${FIND_RUNTIME}
 [ -x "$ours" ] || ours=$(command -v node) || exit ${NO_SUCH_PROGRAM}
+[ -d "\${socket%/*}" ] || { printf ENOENT; exit; }
 sudo=; [ -w "$socket" ] || [ ! -e "$socket" ] || ${TRY_SUDO}
 exec $sudo "$ours" -e '
 const socket = require("net").connect(process.argv[1]);

@@ -59,11 +59,12 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
 
   await chapter('an upload that breaks installs nothing, and the next run installs all', async () => {
     await sh(LAPTOP, 'tc qdisc add dev eth0 root tbf rate 8mbit burst 256k latency 100ms');
-    const first = swarm(['init', '--yes']);
-    await until(
-      'the upload has begun',
-      async () => (await sh('h1', `find ${SHELF} -name 'draft.*' -size +1 || true`)) !== '',
-    );
+    let early: Result | undefined;
+    const first = swarm(['init', '--yes']).then((result) => (early = result));
+    await until('the upload has begun', async () => {
+      assert.ifError(early?.stderr);
+      return (await sh('h1', `find ${SHELF} -name 'draft.*' -size +1 || true`)) !== '';
+    });
     await sh(
       LAPTOP,
       `kill -9 $(ss -Htnp 'dport = :22' | sed -n 's/.*pid=\\([0-9]*\\).*/\\1/p'); tc qdisc del dev eth0 root`,
