@@ -5,8 +5,12 @@
 import { output, type Commands } from '../network/commands.js';
 import type { Server } from './setup.js';
 
-/** Throws COMMAND_FAILED. A kernel without CONFIG_INET_DIAG_DESTROY leaves the connections as they are. */
-export async function abortConnections(commands: Commands, servers: readonly Server[]): Promise<void> {
-  const places = new Set(servers.map(({ address, port }) => `dst ${address}:${port}`));
-  if (places.size > 0) await output(commands, ['ss', '--kill', '--tcp', '--numeric', [...places].join(' or ')]);
+/**
+ * `source`: the node's address in the ingress network. A network of the host may have the same addresses as the tasks.
+ * Throws COMMAND_FAILED. A kernel without CONFIG_INET_DIAG_DESTROY leaves the connections as they are.
+ */
+export async function abortConnections(commands: Commands, source: string, servers: readonly Server[]): Promise<void> {
+  const places = [...new Set(servers.map(({ address, port }) => `dst ${address}:${port}`))];
+  if (source === '' || places.length === 0) return;
+  await output(commands, ['ss', '--kill', '--tcp', '--numeric', `src ${source} and ( ${places.join(' or ')} )`]);
 }

@@ -170,7 +170,7 @@ export class Steering implements Processes {
   async #abortLost(): Promise<void> {
     const { records, commands, log } = this.#options;
     const servers = this.#workers.all.flatMap((worker) => worker.giveUp(records.lost));
-    await abortConnections(commands, servers).catch((error: unknown) =>
+    await abortConnections(commands, records.source, servers).catch((error: unknown) =>
       log.warn({ err: messageOf(error) }, 'cannot reset the connections to lost tasks'),
     );
   }

@@ -49,7 +49,11 @@ export class Watchdog {
       return [socket.number, isWell ? 0 : (this.#misses.get(socket.number) ?? 0) + 1];
     });
     this.#misses = new Map(await Promise.all(asked));
-    for (const [number, misses] of this.#misses) if (misses >= MISSES) onHang(number);
+    for (const [number, misses] of this.#misses) {
+      if (misses < MISSES) continue;
+      this.#misses.set(number, 0); // its successor may get the same number
+      onHang(number);
+    }
     return sockets.length === 0 ? undefined : Math.max(0, began + ASK_EVERY - clock.monotonic());
   }
 
