@@ -8,6 +8,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { serveWebhook } from '../manager/dns/testing/webhook.js';
 import { ResticContainer } from '../agent/backups/container.js';
 import { admit } from '../agent/engine/admission.js';
 import { newId } from '../lib/id.js';
@@ -95,6 +96,7 @@ async function createOthers(t: TestContext, { control }: Host, port: number) {
   const config = await unary(control, 'CreateConfig', { spec: { ...payload, templating: { name: 'golang' } } });
   await unary(control, 'CreateNetwork', { spec: { name: `${STACK}_net`, labels: LABELS } });
   await unary(control, 'AddAlertChannel', { name: 'chat', kind: 'webhook', url: `http://127.0.0.1:${port}/${MARKER}` });
+  await unary(control, 'AddDnsZone', { spec: { name: 'example.com', access: (await serveWebhook(t, MARKER)).access } });
   // Only restic could test the target.
   t.mock.method(ResticContainer, 'use', () => Promise.resolve({ warnings: [] }), { times: 1 });
   await unary(control, 'CreateBackupTarget', {

@@ -112,8 +112,9 @@ export class RecordLoop extends KeyedLoop<Options> {
       const given = { zone, wishes, owner: store.view.cluster()?.id ?? '' };
       const round = await this.jobs.run((signal) => runRound(contact.provider, given, { clock, signal }));
       await this.#write(zone.id, (present) => afterRound(present, zone, round));
-      contact.failures = round.isDone ? 0 : contact.failures + 1;
-      if (!round.isDone) return delayAfter(contact.failures, 10 * SECOND, limits.dns_check_ms);
+      contact.failures = round.rest === 'refused' ? contact.failures + 1 : 0;
+      if (round.rest === 'untried') return 30 * SECOND;
+      if (round.rest === 'refused') return delayAfter(contact.failures, 10 * SECOND, limits.dns_check_ms);
       const ends = round.names.filter((one) => one.state === 'unused').map((one) => parseTime(one.unused_since));
       return Math.min(limits.dns_check_ms, ...ends.map((since) => since + limits.dns_unused_ms - clock.now()));
     } catch (error) {

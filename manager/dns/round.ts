@@ -13,8 +13,8 @@ export interface Round {
   names: DnsName[];
   /** The addresses that the swarm's records may still have although they have left, because a change was not made. */
   listed: Set<string>;
-  /** Whether all changes were made. */
-  isDone: boolean;
+  /** What is left to do: names that have not had their turn, or only those that were refused. */
+  rest: 'untried' | 'refused' | undefined;
   /** Until when resolvers may have what was removed. */
   cachedUntil: Millis;
 }
@@ -52,5 +52,7 @@ export async function runRound(
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const left = plans.filter(({ name }) => undone.has(name)).flatMap(({ name }) => contents.of(name).own);
   const cachedUntil = clock.now() + spec.ttl * 1000 + limits.dns_spread_ms;
-  return { names, listed: new Set(left.map(({ value }) => value)), isDone: undone.size === 0, cachedUntil };
+  const isUntried = [...undone].some(([name, why]) => why === undefined && !refused.has(name));
+  const rest = isUntried ? 'untried' : undone.size > 0 ? 'refused' : undefined;
+  return { names, listed: new Set(left.map(({ value }) => value)), rest, cachedUntil };
 }

@@ -6,6 +6,7 @@ const TARGETS: Readonly<Record<string, () => Promise<Target>>> = {
   json: async () => (await import('./targets/json.js')).json,
   query: async () => (await import('./targets/query.js')).query,
   dns: async () => (await import('./targets/dns.js')).dns,
+  zone: async () => (await import('./targets/zone.js')).zone,
   logs: async () => (await import('./targets/logs.js')).logs,
   template: async () => (await import('./targets/template.js')).template,
 };

@@ -84,7 +84,8 @@ async function* framesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> 
   }
 }
 
-function recordOf({ name, type, ttl, data, dataAt }: WireRecord, message: Buffer): DnsRecord[] {
+/** Returns none if its type does not matter. */
+export function recordOf({ name, type, ttl, data, dataAt }: WireRecord, message: Buffer): DnsRecord[] {
   const as = (kind: string, value: string) => normalRecord({ name, type: kind, value, ttl, proxied: false });
   if (type === TYPES.CNAME || type === TYPES.NS)
     return as(type === TYPES.NS ? 'NS' : 'CNAME', new Reader(message, dataAt).name());
