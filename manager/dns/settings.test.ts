@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { ADDRESS_LABEL } from '../../model/dns/addresses.js';
 import { makeDnsZone } from '../../proto/dns-objects.js';
 import type { DnsAccessInput } from '../../proto/gen/swarm/v1/DnsAccess.js';
 import type { DnsZoneSpecInput } from '../../proto/gen/swarm/v1/DnsZoneSpec.js';
+import { makeNode } from '../../proto/objects.js';
+import { validateNodeSpec } from '../control/validate/node-spec.js';
 import { checkedSpec } from './settings.js';
 import { DnsWorld } from './testing/world.js';
 
@@ -56,4 +59,10 @@ test('settings: the stored credential is never sent to another server', async (t
   const access = { provider: 'cloudflare', server: 'http://127.0.0.1:9', secret: '', ca_certificate: '' } as const;
   await assert.rejects(world.update({ access }), /needs the credential again/);
   await assert.rejects(world.addZone({ name: 'Example.com' }), { code: 'DNS_ZONE_EXISTS' });
+});
+
+test('settings: a mistyped public address is refused, since it would take its node out of DNS', () => {
+  const check = (value: string) => validateNodeSpec(makeNode({ spec: { labels: { [ADDRESS_LABEL]: value } } }).spec);
+  for (const value of ['', 'none', '203.0.113.7, 2001:db8::7']) check(value);
+  for (const value of ['my-router', '203.0.113.7/24', '0.0.0.0']) assert.throws(() => check(value), /IP addresses/);
 });

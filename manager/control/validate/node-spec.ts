@@ -1,6 +1,7 @@
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { NodeSpec } from '../../../proto/types.js';
+import { ADDRESS_LABEL, parseAddresses } from '../../../model/dns/addresses.js';
 import { allowsReads, READER_LABEL, READER_VALUE } from '../../../model/node/readers.js';
 import { checkLabels } from './labels.js';
 import { invalid, problem } from './problem.js';
@@ -13,6 +14,9 @@ export function validateNodeSpec(spec: NodeSpec): void {
   checkWord('Availability', spec.availability);
   checkLabels(spec.labels, 'node label');
   checkReaderLabel(spec.labels);
+  const addresses = spec.labels[ADDRESS_LABEL] ?? '';
+  if (!parseAddresses(addresses))
+    throw invalid('node label', `${ADDRESS_LABEL}=${addresses}`, 'IP addresses with commas between them, or none');
   if (spec.name.length > limits.name_length_max)
     throw problem(`name must be ${limits.name_length_max} characters or fewer`);
   const { drain_deadline: deadline } = spec;
