@@ -86,6 +86,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
 
   listRoutes: asItIs, // every role sees all services, and a route has no value that could be a password
   setMaintenance: asItIs,
+  getDnsZone: asItIs,
   listDnsZones: asItIs,
 
   listAlertChannels: asItIs,

@@ -230,6 +230,7 @@ function handlers(options: Options): Handlers {
 
     addDnsZone: (request, call) => zones.add(request, call),
     updateDnsZone: (request, call) => zones.update(request, call),
+    getDnsZone: ({ ref }) => zones.get(ref),
     listDnsZones: () => zones.list(),
     removeDnsZone: ({ ref }, call) => zones.remove(ref, call),
     takeDnsName: (request, call) => zones.take(request, call),

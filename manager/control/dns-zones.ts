@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { naturalOrder } from '../../lib/human.js';
@@ -59,6 +58,10 @@ export class DnsZoneApi {
     };
   }
 
+  get(ref: string): DnsZone {
+    return shownZone(resolveDnsZone(this.#options.store.view, normalHost(ref)));
+  }
+
   async add(request: AddDnsZoneRequest, { signal, author = '' }: Call): Promise<DnsZone> {
     const { store, random } = this.#options;
     const object = makeDnsZone({ id: newId(random), spec: checkedSpec(makeDnsZone(request).spec) });
@@ -76,13 +79,13 @@ export class DnsZoneApi {
       },
       { author },
     );
-    return shownZone(resolveDnsZone(store.view, object.id));
+    return this.get(object.id);
   }
 
   async update(request: UpdateDnsZoneRequest, { signal, author = '' }: Call): Promise<DnsZone> {
     const { store } = this.#options;
-    const given = makeDnsZone(request).spec;
-    const before = resolveDnsZone(store.view, given.name);
+    const given = makeDnsZone({ spec: request.spec }).spec;
+    const before = resolveDnsZone(store.view, request.ref);
     const { access: old } = before.spec;
     const { provider, server, secret, ca_certificate } = given.access;
     // Otherwise, the stored one could be sent to any server, and read there.
@@ -95,15 +98,19 @@ export class DnsZoneApi {
     await store.update(
       (view) => {
         const zone = resolveDnsZone(view, before.id);
-        // The leader's writes to the status are no conflict.
-        if (!isDeepStrictEqual(zone.spec, before.spec)) assertVersion(zone, before.version.index, 'dns_zone');
+        assertVersion(zone, request.version, 'dns_zone');
         const cleared = secret !== '' && { failure: '', failing_since: '', is_denied: false };
-        const object = { ...zone, spec, status: { ...zone.status, ...cleared } };
+        const object = {
+          ...zone,
+          spec,
+          spec_version: { index: zone.version.index + 1 },
+          status: { ...zone.status, ...cleared },
+        };
         return [{ action: 'update', kind: 'dns_zone', object }];
       },
       { author },
     );
-    return shownZone(resolveDnsZone(store.view, before.id));
+    return this.get(before.id);
   }
 
   remove(ref: string, { author = '' }: Call): Promise<void> {

@@ -6,6 +6,7 @@ import type { DnsAccessInput } from '../../proto/gen/swarm/v1/DnsAccess.js';
 import type { DnsZoneSpecInput } from '../../proto/gen/swarm/v1/DnsZoneSpec.js';
 import { makeNode } from '../../proto/objects.js';
 import { validateNodeSpec } from '../control/validate/node-spec.js';
+import { callAs } from '../testing/roles.js';
 import { checkedSpec } from './settings.js';
 import { DnsWorld } from './testing/world.js';
 
@@ -65,4 +66,14 @@ test('settings: a mistyped public address is refused, since it would take its no
   const check = (value: string) => validateNodeSpec(makeNode({ spec: { labels: { [ADDRESS_LABEL]: value } } }).spec);
   for (const value of ['', 'none', '203.0.113.7, 2001:db8::7']) check(value);
   for (const value of ['my-router', '203.0.113.7/24', '0.0.0.0']) assert.throws(() => check(value), /IP addresses/);
+});
+
+test("settings: another user's update is a conflict, and the leader's writes are none", async (t) => {
+  const world = await DnsWorld.start(t);
+  const { id, version, spec } = world.api.get('Example.com.');
+  const update = (ttl: number) =>
+    world.api.update({ ref: id, version: version.index, spec: { ...spec, ttl } }, callAs('admin'));
+  await world.route('web', 'shop.example.com');
+  await update(120);
+  await assert.rejects(update(300), { code: 'OUT_OF_DATE' });
 });

@@ -3,7 +3,14 @@ import { must } from '../../lib/assert.js';
 import type { Call } from '../../model/cluster-api.js';
 import type { Features } from '../../model/features/features.js';
 import { methodsOf } from '../../proto/messages.js';
-import { resolveBackupTarget, resolveConfig, resolveNode, resolveSecret, resolveService } from '../resolve.js';
+import {
+  resolveBackupTarget,
+  resolveConfig,
+  resolveDnsZone,
+  resolveNode,
+  resolveSecret,
+  resolveService,
+} from '../resolve.js';
 import type { WriteCheck } from '../store/memory-store.js';
 import type { StoreView } from '../store/types.js';
 import { checkAvailable, checkCallerKnows, nameOf, type StoredSpec } from './levels.js';
@@ -60,6 +67,7 @@ export const REPLACED: Readonly<Record<string, (view: StoreView, request: Replac
   UpdateBackupTarget: (view, { ref = '' }) => [
     named('backup target', 'BackupTargetSpec', resolveBackupTarget(view, ref)),
   ],
+  UpdateDnsZone: (view, { ref = '' }) => [named('DNS zone', 'DnsZoneSpec', resolveDnsZone(view, ref))],
   UpdateNode: (view, { ref = '' }) => {
     const node = resolveNode(view, ref);
     return [{ what: `node ${nameOf(node)}`, type: 'NodeSpec', spec: node.spec }];

@@ -72,6 +72,7 @@ export const CLUSTER_CALLS = {
 
   addDnsZone: 'admin',
   updateDnsZone: 'admin',
+  getDnsZone: 'view',
   listDnsZones: 'view',
   removeDnsZone: 'admin',
   takeDnsName: 'admin',

@@ -52,6 +52,7 @@ export interface ControlCalls {
   SetMaintenance: { request: import("./swarm/v1/SetMaintenanceRequest.js").SetMaintenanceRequest; answer: import("./swarm/v1/SetMaintenanceResponse.js").SetMaintenanceResponse; answerName: "SetMaintenanceResponse"; isStream: false };
   AddDnsZone: { request: import("./swarm/v1/AddDnsZoneRequest.js").AddDnsZoneRequest; answer: import("./swarm/v1/DnsZone.js").DnsZone; answerName: "DnsZone"; isStream: false };
   UpdateDnsZone: { request: import("./swarm/v1/UpdateDnsZoneRequest.js").UpdateDnsZoneRequest; answer: import("./swarm/v1/DnsZone.js").DnsZone; answerName: "DnsZone"; isStream: false };
+  GetDnsZone: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/DnsZone.js").DnsZone; answerName: "DnsZone"; isStream: false };
   ListDnsZones: { request: import("./swarm/v1/ListDnsZonesRequest.js").ListDnsZonesRequest; answer: import("./swarm/v1/ListDnsZonesResponse.js").ListDnsZonesResponse; answerName: "ListDnsZonesResponse"; isStream: false };
   RemoveDnsZone: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/RemoveDnsZoneResponse.js").RemoveDnsZoneResponse; answerName: "RemoveDnsZoneResponse"; isStream: false };
   TakeDnsName: { request: import("./swarm/v1/TakeDnsNameRequest.js").TakeDnsNameRequest; answer: import("./swarm/v1/TakeDnsNameResponse.js").TakeDnsNameResponse; answerName: "TakeDnsNameResponse"; isStream: false };

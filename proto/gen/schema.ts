@@ -6615,6 +6615,10 @@ export const schema: object = {
          "requestType": "UpdateDnsZoneRequest",
          "responseType": "DnsZone"
         },
+        "GetDnsZone": {
+         "requestType": "GetRequest",
+         "responseType": "DnsZone"
+        },
         "ListDnsZones": {
          "requestType": "ListDnsZonesRequest",
          "responseType": "ListDnsZonesResponse"
@@ -9059,6 +9063,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "DnsTakeover",
          "id": 7
+        },
+        "spec_version": {
+         "type": "Version",
+         "id": 8
         }
        }
       },
@@ -9267,9 +9275,17 @@ export const schema: object = {
       },
       "UpdateDnsZoneRequest": {
        "fields": {
+        "ref": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "uint64",
+         "id": 2
+        },
         "spec": {
          "type": "DnsZoneSpec",
-         "id": 1
+         "id": 3
         }
        }
       },

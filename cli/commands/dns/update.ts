@@ -1,6 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
-import { normalHost } from '../../../model/route/syntax.js';
 import { contextOf } from '../../cluster-client.js';
 import { addFlags, applyFlags, isAnyGiven } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';
@@ -20,16 +18,11 @@ export const addCommand: AddCommand = (command, app) => {
       const { io } = app;
       if (!isAnyGiven(command, FLAGS)) throw swarmError('USAGE', { why: 'give a flag that says what to change' });
       const { cluster, call } = contextOf(app);
-      const specs = (await cluster.listDnsZones({}, call)).zones.map((zone) => zone.spec);
-      const spec = specs.find(({ name }) => name === normalHost(ref));
-      if (!spec) {
-        const names = specs.map(({ name }) => name);
-        throw swarmError('NOT_FOUND', { kind: 'DNS zone', ref }, { suggestion: nameSuggestion(ref, names) });
-      }
+      const { id, version, spec } = await cluster.getDnsZone({ ref }, call);
       const draft: Draft = { io, spec };
       applyFlags(command, FLAGS, draft);
       if (draft.credentialFile !== undefined) spec.access.secret = await readCredential(draft);
-      await cluster.updateDnsZone({ spec }, call);
+      await cluster.updateDnsZone({ ref: id, version: version.index, spec }, call);
       io.out(`${spec.name}\n`);
     }),
   );

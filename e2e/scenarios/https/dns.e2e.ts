@@ -27,6 +27,7 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
   const asPrinted = (mark: string, input = ''): Promise<string> =>
     lab.must('h1', ['bash', '-ec', `cd /run/lab; exec 2>&1\n${printedIn('dns.md', mark)}`], { input });
   const chapter = chapters(t);
+  const losses: string[] = [];
 
   await chapter('one command, and a route has its records. Those of others stay until they are taken', async () => {
     await cluster.swarm(...createSite(SHOP, WWW));
@@ -41,7 +42,6 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
     assert.match(plan, /- www\.example\.com A 192\.0\.2\.80[^]*\+ www\.example\.com A 10\.77\.0\.1[^]*now keeps/);
     await site.leadsTo(WWW, all);
     assert.deepEqual(await knot.lookUp(WWW, 'MX'), ['10 mail.example.com.']);
-    t.diagnostic(said + plan);
   });
 
   await chapter('each host loses its power, the leader first, and the visitor is led to the others', async () => {
@@ -59,7 +59,7 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
       assert.ok(failed.length > 0, 'the visitor has met the dead address');
       const astray = visits.filter(({ resolvedAt, address }) => resolvedAt > goneAt && address === lab.address(host));
       assert.deepEqual(astray, []);
-      t.diagnostic(
+      losses.push(
         `${host}, ${role}: out of DNS after ${seconds(goneAt - lostAt)} s. With a TTL of ${TTL} s, ` +
           `${failed.length} requests failed within ${seconds((failed.at(-1)?.at ?? 0) - lostAt)} s`,
       );
@@ -69,13 +69,15 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
     assert.deepEqual(await knot.lookUp('mail.example.com'), ['192.0.2.25']);
   });
 
+  // The runner prints the names of tests, and nothing else of those that pass.
+  for (const loss of losses) await t.test(loss);
+
   await chapter('a revoked key is reported and replaced. Then a node behind NAT gets its public address', async () => {
     const keys = [knot.key, await knot.replaceKey()];
     await asPrinted('in a label, with commas between them:');
     const status = async (): Promise<string> => (await cluster.trySwarm('status')).stdout;
     await until('the status says so', async () => /example\.com[^]*swarm dns/.test(await status()), { everyMs: 500 });
     const shown = [await status(), await lab.must('h1', ['sh', '-c', 'swarm dns ls 2>&1'])];
-    t.diagnostic(shown.join(''));
     await cluster.swarm('dns', 'update', ZONE, '--credential-file', '/run/lab/dns.key');
     await site.leadsTo(SHOP, ['203.0.113.7']);
     assert.deepEqual(await knot.lookUp(SHOP, 'AAAA'), ['2001:db8::7']);

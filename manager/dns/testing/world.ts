@@ -57,7 +57,8 @@ export class DnsWorld {
     await this.api.add({ spec: makeDnsZone({ spec: given }).spec }, callAs('admin'));
   }
   async update(change: Partial<DnsZone['spec']>): Promise<void> {
-    await this.api.update({ spec: { ...must(this.api.list().zones[0], 'a zone').spec, ...change } }, callAs('admin'));
+    const { id, version, spec } = this.api.get('example.com');
+    await this.api.update({ ref: id, version: version.index, spec: { ...spec, ...change } }, callAs('admin'));
     await this.pass();
   }
   async newLeader(): Promise<void> {

@@ -342,6 +342,15 @@ export interface ControlClient extends grpc.Client {
   getConfig(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   getConfig(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Config>): grpc.ClientUnaryCall;
   
+  GetDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  GetDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  GetDnsZone(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  GetDnsZone(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  getDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  getDnsZone(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  getDnsZone(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  getDnsZone(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DnsZone>): grpc.ClientUnaryCall;
+  
   GetHealth(argument: _swarm_v1_GetHealthRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
   GetHealth(argument: _swarm_v1_GetHealthRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
   GetHealth(argument: _swarm_v1_GetHealthRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Health>): grpc.ClientUnaryCall;
@@ -1024,6 +1033,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetConfig: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ConfigInput>;
   
+  GetDnsZone: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_DnsZoneInput>;
+  
   GetHealth: grpc.handleUnaryCall<_swarm_v1_GetHealthRequest, _swarm_v1_HealthInput>;
   
   GetNetwork: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_GetNetworkResponseInput>;
@@ -1199,6 +1210,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
   GetCluster: MethodDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_GetClusterRequest, _swarm_v1_Cluster>
   GetConfig: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ConfigInput, _swarm_v1_GetRequest, _swarm_v1_Config>
+  GetDnsZone: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DnsZoneInput, _swarm_v1_GetRequest, _swarm_v1_DnsZone>
   GetHealth: MethodDefinition<_swarm_v1_GetHealthRequestInput, _swarm_v1_HealthInput, _swarm_v1_GetHealthRequest, _swarm_v1_Health>
   GetNetwork: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_GetNetworkResponseInput, _swarm_v1_GetRequest, _swarm_v1_GetNetworkResponse>
   GetNode: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_NodeInput, _swarm_v1_GetRequest, _swarm_v1_Node>

@@ -13,6 +13,7 @@ export interface DnsZoneInput {
   'spec'?: (_swarm_v1_DnsZoneSpecInput | null);
   'status'?: (_swarm_v1_DnsZoneStatusInput | null);
   'takeovers'?: (_swarm_v1_DnsTakeoverInput)[];
+  'spec_version'?: (_swarm_v1_VersionInput | null);
 }
 
 export interface DnsZone {
@@ -23,4 +24,5 @@ export interface DnsZone {
   'spec': (_swarm_v1_DnsZoneSpec | null);
   'status': (_swarm_v1_DnsZoneStatus | null);
   'takeovers': (_swarm_v1_DnsTakeover)[];
+  'spec_version': (_swarm_v1_Version | null);
 }
