@@ -121,3 +121,11 @@ test('reboot: one node at a time, and none that cannot tell its boots', async ()
   await assert.rejects(ask('begin', 'h3'), { code: 'NODE_TOO_OLD' });
   await ask('begin', 'h2');
 });
+
+test('reboot: the preview names the sites whose DNS keeps leading to the node', async () => {
+  const { cluster, ask, describe } = await setUp();
+  await cluster.deploy('web', web(0, { routes: [{ host: 'shop.example.com', port: 80 }] }));
+  assert.deepEqual(await ask('preview', 'h1'), []);
+  await describe('h1', { proxy: { state: 'serving' } });
+  assert.match((await ask('preview', 'h1')).join(), /does not keep the DNS records of shop.example.com/);
+});

@@ -12,7 +12,7 @@ import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../proto/types.js';
 import { resolveNode } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
-import { interruptions, servedBy, servingTasks } from './services.js';
+import { interruptions, servedBy, servingTasks, strandedVisitors } from './services.js';
 
 export interface RebootOptions {
   store: Store;
@@ -24,7 +24,10 @@ export async function servePlanReboot(
   { store, clock }: RebootOptions,
   { ref, action, time }: PlanRebootRequest,
 ): Promise<PlanRebootResponse> {
-  if (action === 'preview') return { warnings: interruptions(store.view, resolveNode(store.view, ref)) };
+  if (action === 'preview') {
+    const node = resolveNode(store.view, ref);
+    return { warnings: [...interruptions(store.view, node), ...strandedVisitors(store.view, node)] };
+  }
   if (action === 'begin' && (time <= 0 || nanosToMillis(time) > limits.reboot_ms_max)) {
     const expected = `at most ${limits.reboot_ms_max / 3_600_000}h`;
     throw swarmError('INVALID_FIELD', { field: 'the time of a reboot', value: formatDuration(time), expected });

@@ -1,4 +1,6 @@
 /** What the reboot of a node means for the services that have tasks there. Pure. */
+import { someOf } from '../../lib/some-of.js';
+import { isKept } from '../../model/dns/names.js';
 import { nodeName } from '../../model/node/name.js';
 import { isUp } from '../../model/service/canary.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
@@ -56,4 +58,15 @@ export function interruptions(view: StoreView, node: Node): string[] {
     if (tasks.length > 1 || isStartFirst(service, moving, view)) return [];
     return `${name} is down while its only task moves: the old one stops first. The update order start-first avoids that.`;
   });
+}
+
+/** Returns a sentence if DNS may keep sending visitors to the node. It is the same for all nodes. */
+export function strandedVisitors(view: StoreView, node: Node): string[] {
+  if (node.description?.proxy?.state !== 'serving') return [];
+  const hosts = new Set([...view.services.values()].flatMap(({ spec }) => spec.routes.map(({ host }) => host)));
+  const unkept = [...hosts].filter((host) => !isKept(host, view.dnsZones.values())).sort();
+  if (unkept.length === 0) return [];
+  return [
+    `The swarm does not keep the DNS records of ${someOf(unkept)}. Visitors who are sent to a host that reboots get no answer.`,
+  ];
 }

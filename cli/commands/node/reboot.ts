@@ -83,7 +83,10 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
       begin: (ref, time) => ask({ ref, action: 'begin', time: millisToNanos(time) }),
       cancel: (ref) => ask({ ref, action: 'cancel' }),
       say: (line) => io.err(`${line}\n`),
-      ...{ view, unlockKey, timeout, clock: io.clock },
+      clock: io.clock,
+      view,
+      unlockKey,
+      timeout,
     });
   });
 }

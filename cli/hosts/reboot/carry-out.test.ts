@@ -53,7 +53,8 @@ class Site {
     const { steps, obstacles } = await this.plan(names);
     assert.deepEqual(obstacles, []);
     const rebootable = (host: FakeHost): Rebootable => ({
-      ...host,
+      status: host.status,
+      unlock: host.unlock,
       reboot: () =>
         this.fleet.call(() => {
           this.onReboot(host);
