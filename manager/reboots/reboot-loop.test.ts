@@ -5,7 +5,7 @@ import { FEATURE_LEVEL } from '../../lib/version.js';
 import { isWanted } from '../../model/task/state.js';
 import type { NodeDescriptionInput } from '../../proto/gen/swarm/v1/NodeDescription.js';
 import type { PlanRebootRequest } from '../../proto/gen/swarm/v1/PlanRebootRequest.js';
-import { makeNode } from '../../proto/objects.js';
+import { makeNetwork, makeNode } from '../../proto/objects.js';
 import type { OnLoss } from '../../proto/types.js';
 import { JOB, VolumeCluster, type Wish } from '../testing/volume-cluster.js';
 import { RebootLoop } from './reboot-loop.js';
@@ -124,6 +124,8 @@ test('reboot: one node at a time, and none that cannot tell its boots', async ()
 
 test('reboot: the preview names the sites whose DNS keeps leading to the node', async () => {
   const { cluster, ask, describe } = await setUp();
+  const ingress = makeNetwork({ id: 'ingress', spec: { name: 'ingress', ingress: true } });
+  await cluster.change({ action: 'create', kind: 'network', object: ingress });
   await cluster.deploy('web', web(0, { routes: [{ host: 'shop.example.com', port: 80 }] }));
   assert.deepEqual(await ask('preview', 'h1'), []);
   await describe('h1', { proxy: { state: 'serving' } });
