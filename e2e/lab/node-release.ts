@@ -26,14 +26,17 @@ export async function nodeOf(release: string, arch: string = process.arch): Prom
   return join(folder, 'bin');
 }
 
-/** Returns an archive with this program, in the form and with the name that nodejs.org gives its own. */
-export async function nodeArchiveOf(program: string, version: string, arch: string = process.arch): Promise<string> {
+/** Writes an archive with this program into `folder`, in the form of nodejs.org. Returns its name. */
+export async function nodeArchiveOf(
+  program: string,
+  version: string,
+  folder: string,
+  arch: string = process.arch,
+): Promise<string> {
   const top = `node-v${version}-linux-${arch}`;
-  const folder = await cached(top, async (draft) => {
-    mkdirSync(join(draft, top, 'bin'), { recursive: true });
-    copyFileSync(program, join(draft, top, 'bin/node'));
-    writeFileSync(join(draft, top, 'LICENSE'), 'For tests only.\n');
-    await must(['tar', '-c', '-I', 'gzip -1', '-f', `${top}.tar.gz`, '--remove-files', top], { cwd: draft });
-  });
-  return join(folder, `${top}.tar.gz`);
+  mkdirSync(join(folder, top, 'bin'), { recursive: true });
+  copyFileSync(program, join(folder, top, 'bin/node'));
+  writeFileSync(join(folder, top, 'LICENSE'), 'For tests only.\n');
+  await must(['tar', '-c', '-I', 'gzip -1', '-f', `${top}.tar.gz`, '--remove-files', top], { cwd: folder });
+  return `${top}.tar.gz`;
 }

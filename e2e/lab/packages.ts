@@ -42,7 +42,7 @@ export async function nextPackage(code?: string): Promise<{ build: string; archi
 
 /** Runs the script of `npm run release` with the Node.js of this process. Returns the name of its archive in `out`. */
 export async function releaseInto(out: string): Promise<string> {
-  const runtime = await nodeArchiveOf(process.execPath, process.versions.node);
+  const runtime = join(out, await nodeArchiveOf(process.execPath, process.versions.node, out));
   await must([process.execPath, join(CHECKOUT, 'dist/scripts/release/main.js'), '--out', out, runtime]);
   return `swarm-ts-${VERSION}-linux-${process.arch}.tar.gz`;
 }

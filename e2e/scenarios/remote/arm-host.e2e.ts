@@ -7,6 +7,7 @@ import { Lab } from '../../lab/lab.js';
 import { nodeArchiveOf, nodeOf } from '../../lab/node-release.js';
 import type { Result } from '../../lab/run.js';
 import { LabSsh } from '../../lab/ssh.js';
+import { hostDir } from '../../lab/state.js';
 import { available } from '../available.js';
 
 const LAPTOP = 'h2';
@@ -22,14 +23,17 @@ test('arm host: an x64 laptop makes it a manager, with the Node.js for its proce
   await makeBare(lab, 'h1');
   await ssh.serve('h1', await makeArm(lab, 'h1', files));
   const env = await ssh.client(LAPTOP);
-  const swarm = (SWARM_NODEJS: string, ...args: string[]): Promise<Result> =>
-    lab.exec(LAPTOP, ['swarm', '-H', 'ssh://root@h1', ...args], { env: { ...env, SWARM_NODEJS } });
+  const swarm = (archive: string, ...args: string[]): Promise<Result> =>
+    lab.exec(LAPTOP, ['swarm', '-H', 'ssh://root@h1', ...args], {
+      env: { ...env, SWARM_NODEJS: `/run/lab/${archive}` },
+    });
 
-  const wrong = await swarm(await nodeArchiveOf(process.execPath, process.versions.node), 'init', '--yes');
+  const folder = hostDir(lab.name, LAPTOP);
+  const wrong = await swarm(await nodeArchiveOf(process.execPath, process.versions.node, folder), 'init', '--yes');
   assert.match(wrong.stderr, /it has none for linux-arm64/);
   assert.notEqual((await lab.exec('h1', ['test', '-e', '/usr/local/lib/swarm-ts'])).code, 0);
 
-  const init = await swarm(await nodeArchiveOf(`${node}/node`, NODE, 'arm64'), 'init', '--yes');
+  const init = await swarm(await nodeArchiveOf(`${node}/node`, NODE, folder, 'arm64'), 'init', '--yes');
   assert.equal(init.code, 0, init.stderr);
   const create = await swarm('', 'service', 'create', '--name', 'web', '--no-resolve-image', 'busybox', 'sleep', '1d');
   assert.equal(create.code, 0, create.stderr);

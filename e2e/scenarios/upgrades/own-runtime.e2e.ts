@@ -1,30 +1,29 @@
 // Tier: promises
 // Promise: Work from a laptop or a pipeline
-// Failure: the upload of Node.js breaks, and the daemon of a version with a newer Node.js ends at its start
+// Failure: the upload of Node.js breaks, and the daemon of a version with another Node.js ends at its start
 import assert from 'node:assert/strict';
+import { appendFileSync, copyFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
-import { nodeArchiveOf, nodeOf } from '../../lab/node-release.js';
+import { nodeArchiveOf } from '../../lab/node-release.js';
 import { nextPackage, ownBuild, releaseInto } from '../../lab/packages.js';
 import { until, type Result } from '../../lab/run.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { hostDir } from '../../lab/state.js';
-import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 
 /** h1 has a Node.js that is too old, h2 one that fits, and the laptop none. */
 const LAPTOP = 'h3';
-const NEWER = '24.1.0';
+const NODE = process.versions.node;
 const SHELF = '/usr/local/lib/swarm-ts';
 const TOO_OLD = '#!/bin/sh\n[ "$1" = --version ] && echo v18.20.4\n';
 /** Enough for a busy machine. */
 const UPGRADE = ['upgrade', '--yes', '--timeout', '5m', '/run/p.tgz'];
 
 test('own runtime: the archive of a release installs and upgrades hosts, with their Node.js', async (t) => {
-  const newer = await available(t, nodeOf(NEWER));
-  if (newer === undefined) return;
   const build = await ownBuild();
   const lab = await Lab.up({ name: `own-runtime-${process.pid}`, hosts: 3, owned: true });
   t.after(() => lab.down());
@@ -51,10 +50,11 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     assert.equal(code, 0, stderr);
     return stdout;
   };
-  /** Asks the kernel which program the daemon is, and that program for its version. */
+  /** Asks the kernel which program the daemon is, and the disk for its size. */
   const daemonOf = (host: string): Promise<string> =>
-    sh(host, `exe=/proc/$(pgrep -f 'node/main[.]js --state-dir')/exe; echo "$(readlink $exe) $($exe --version)"`);
-  const ours = (version: string, node: string): string => `${SHELF}/${version}/runtime/bin/node v${node}`;
+    sh(host, `exe=/proc/$(pgrep -f 'node/main[.]js --state-dir')/exe; echo "$(readlink $exe) $(stat -Lc %s $exe)"`);
+  const ours = (version: string, program: string): string =>
+    `${SHELF}/${version}/runtime/bin/node ${statSync(program).size}`;
   const chapter = chapters(t);
 
   await chapter('an upload that breaks installs nothing, and the next run installs all', async () => {
@@ -73,7 +73,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     await until('the host has removed the part', async () => (await sh('h1', `find ${SHELF} -type f`)) === '');
 
     await succeeds(swarm(['init', '--yes']));
-    assert.equal(await daemonOf('h1'), ours(build, process.versions.node));
+    assert.equal(await daemonOf('h1'), ours(build, process.execPath));
     assert.match(await sh('h1', 'swarm node ls'), /h1 .*Leader/);
   });
   const cluster = await Cluster.open(t, lab.name);
@@ -84,23 +84,28 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
   );
   const containers = () => Promise.all(['h1', 'h2'].map((host) => cluster.containers(host)));
   const [atFirst, ofH2] = [await containers(), await daemonOf('h2')];
-  const archive = await nodeArchiveOf(`${newer}/node`, NEWER);
+  // Another build of Node.js: this one, with some bytes after its end.
+  const other = join(hostDir(lab.name, LAPTOP), 'other-node');
+  copyFileSync(process.execPath, other);
+  appendFileSync(other, 'another build');
+  const archive = `/run/lab/${await nodeArchiveOf(other, NODE, hostDir(lab.name, LAPTOP))}`;
 
   await chapter('a version whose daemon ends goes back with its Node.js', async () => {
-    const next = await nextPackage('throw new Error(`broken on ${process.version}`);');
+    const next = await nextPackage('throw new Error(`broken in ${process.execPath}`);');
     await sh(LAPTOP, 'cat >/run/p.tgz', next.archive);
     const { stderr } = await swarm(UPGRADE, archive);
-    assert.match(stderr, new RegExp(`broken on v${NEWER}[^]*It is back on .*, and well`));
-    assert.equal(await daemonOf('h1'), ours(build, process.versions.node));
+    assert.match(stderr, /It is back on .*, and well/);
+    assert.ok(stderr.includes(`broken in ${SHELF}/${next.build}/runtime/bin/node`), stderr);
+    assert.equal(await daemonOf('h1'), ours(build, process.execPath));
   });
   await chapter('an upgrade replaces our Node.js, and none of a host', async () => {
     const next = await nextPackage();
     await sh(LAPTOP, 'cat >/run/p.tgz', next.archive);
     assert.match(
       await succeeds(swarm(UPGRADE, archive)),
-      new RegExp(`^h1 gets Node.js ${NEWER} [^]*All nodes run`, 'm'),
+      new RegExp(`^h1 gets Node.js ${NODE} [^]*All nodes run`, 'm'),
     );
-    assert.equal(await daemonOf('h1'), ours(next.build, NEWER));
+    assert.equal(await daemonOf('h1'), ours(next.build, other));
     assert.ok((await sh('h1', 'swarm --version')).includes(next.build));
     assert.equal(await sh('h1', 'cat /usr/bin/node'), TOO_OLD.trim());
     assert.equal(await daemonOf('h2'), ofH2);
