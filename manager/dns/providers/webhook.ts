@@ -1,6 +1,7 @@
 /** A program of the user that speaks to any other provider. docs/guides/dns.md has the two requests. */
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { isInZone } from '../../../model/dns/names.js';
 import { DnsFailure, normalRecord, type DnsProvider, type DnsRecord, type Zone } from '../provider.js';
 import { askJson, fieldOf, kindOfStatus, listOf, quoted, tooLarge } from '../request.js';
 
@@ -19,7 +20,10 @@ export function connect(zone: Zone, clock: Clock): DnsProvider {
       const records = listOf(fieldOf(await ask({ action: 'list' }, signal), 'records'));
       if (!records) throw new DnsFailure('unavailable', 'the answer of the webhook is no JSON with a list "records"');
       if (records.length > limits.dns_zone_records_max) throw tooLarge();
-      return records.flatMap((record) => normalRecord(recordOf(record)));
+      const listed = records.flatMap((record) => normalRecord(recordOf(record)));
+      // With names such as "www", every name would look free.
+      if (listed.every(({ name }) => isInZone(name, zone.name))) return listed;
+      throw new DnsFailure('unavailable', `the webhook must list whole names, which end with ${zone.name}`);
     },
     async change({ remove, add }, signal) {
       await ask({ action: 'change', remove: remove.map(written), add: add.map(written) }, signal);
