@@ -30,6 +30,14 @@ test('rule warnings: another route reaches the same pages', () => {
   assert.match(warnings('a:80,users=u,tls=none').join(), /passwords for a travel in plain text/);
 });
 
+test('rule warnings: a path with a rule of its own does not get those of its host', () => {
+  assert.deepEqual(bypassWarnings(spec('a:80,users=u a:80/login,rate=10/m')), [
+    'web: a/login is served without "users" of a. To keep a rule, repeat it',
+  ]);
+  for (const routes of ['a:80,users=u a:80/login,users=u,rate=10/m', 'a:80,rate=1/s a:80/admin,users=u'])
+    assert.deepEqual(bypassWarnings(spec(routes)), []);
+});
+
 test('rule warnings: a change ends a rule, also by a shorter route or a wildcard', () => {
   const warnings = (before: string, after: string) =>
     droppedRuleWarnings({ services: [{ spec: spec(after), before: spec(before) }] });

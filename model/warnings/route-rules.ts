@@ -27,12 +27,24 @@ export function bypassWarnings({ name, routes, endpoint_spec }: ServiceSpec): st
           `its published port ${port || route.port} bypasses the rules of ${key}. Remove the port, or publish it at 127.0.0.1`,
       ),
       ...(others.length > 0 ? [`${someOf(others)} reaches the same pages as ${key}, without its rules`] : []),
+      ...uninheritedRules(route, routes),
       ...(route.users && route.tls === 'none'
         ? [`passwords for ${key} travel in plain text, since it has no TLS`]
         : []),
     ];
   });
   return texts.map((text) => `${name}: ${text}`);
+}
+
+/** A route without rules below a private one is a gap on purpose. One with rules of its own looks like an addition. */
+function uninheritedRules(route: Route, routes: readonly Route[]): string[] {
+  const others = routes.filter((other) => other !== route);
+  const above = routeFor(route.host, route.path, (host) => others.filter((other) => other.host === host));
+  if (above?.host !== route.host) return [];
+  const lost = lostRules(above, route).filter((key) => key !== '"rate"');
+  return lost.length > 0
+    ? [`${routeKey(route)} is served without ${lost.join(' and ')} of ${routeKey(above)}. To keep a rule, repeat it`]
+    : [];
 }
 
 const isOpenToVisitors = ({ protocol, host_ip }: PortConfig): boolean => protocol === 'tcp' && !isLoopback(host_ip);
@@ -50,6 +62,9 @@ const GUARDS: Readonly<Record<string, (route: Route) => boolean>> = {
   rate: ({ rate }) => rate !== null,
 };
 
+const lostRules = (had: Route, next: Route): string[] =>
+  Object.entries(GUARDS).flatMap(([key, has]) => (has(had) && !has(next) ? `"${key}"` : []));
+
 /** A route may lose a rule in passing: it is written again without it, or a shorter one gets its requests. */
 export function droppedRuleWarnings({ services }: Proposal): string[] {
   const guarded = services.flatMap(({ spec, before }) =>
@@ -63,7 +78,7 @@ export function droppedRuleWarnings({ services }: Proposal): string[] {
   return guarded.flatMap(({ name, route }) => {
     const next = routeFor(route.host, route.path, (host) => byHost.get(host) ?? []);
     if (!next || !leadsToTasks(next)) return [];
-    const lost = Object.entries(GUARDS).flatMap(([key, has]) => (has(route) && !has(next) ? `"${key}"` : []));
+    const lost = lostRules(route, next);
     return lost.length > 0 ? `${name}: ${routeKey(route)} is served without ${lost.join(' and ')} from now on` : [];
   });
 }
