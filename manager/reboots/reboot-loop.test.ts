@@ -3,6 +3,7 @@ import test from 'node:test';
 import { millisToNanos, MINUTE } from '../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { isWanted } from '../../model/task/state.js';
+import { makeDnsZone } from '../../proto/dns-objects.js';
 import type { NodeDescriptionInput } from '../../proto/gen/swarm/v1/NodeDescription.js';
 import type { PlanRebootRequest } from '../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import { makeNetwork, makeNode } from '../../proto/objects.js';
@@ -130,4 +131,8 @@ test('reboot: the preview names the sites whose DNS keeps leading to the node', 
   assert.deepEqual(await ask('preview', 'h1'), []);
   await describe('h1', { proxy: { state: 'serving' } });
   assert.match((await ask('preview', 'h1')).join(), /does not keep the DNS records of shop.example.com/);
+  const status = { failure: 'status 401', addresses: [{ address: '192.0.2.1', is_published: true }] };
+  const zone = makeDnsZone({ id: 'zone', spec: { name: 'example.com', access: {} }, status });
+  await cluster.change({ action: 'create', kind: 'dns_zone', object: zone });
+  assert.match((await ask('preview', 'h1')).join(), /left the zone example.com, which fails: status 401/);
 });

@@ -65,8 +65,14 @@ export function strandedVisitors(view: StoreView, node: Node): string[] {
   if (node.description?.proxy?.state !== 'serving') return [];
   const hosts = new Set([...view.services.values()].flatMap(({ spec }) => spec.routes.map(({ host }) => host)));
   const unkept = [...hosts].filter((host) => !isKept(host, view.dnsZones.values())).sort();
-  if (unkept.length === 0) return [];
+  const failing = [...view.dnsZones.values()]
+    .filter(({ status }) => status.failure !== '' && status.addresses.length > 0)
+    .map(
+      ({ spec, status }) => `No host reboots before it has left the zone ${spec.name}, which fails: ${status.failure}`,
+    );
+  if (unkept.length === 0) return failing;
   return [
+    ...failing,
     `The swarm does not keep the DNS records of ${someOf(unkept)}. Visitors who are sent to a host that reboots get no answer.`,
   ];
 }

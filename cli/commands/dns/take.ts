@@ -9,14 +9,14 @@ import { zonesWhen, type Zones } from './zones.js';
 
 interface Options {
   dryRun?: boolean;
-  force?: boolean;
+  yes?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<name...>', 'the host of a route, or a --name of its zone')
     .option('--dry-run', 'Only show the plan')
-    .option('-f, --force', 'Do not prompt for confirmation')
+    .option('-y, --yes', 'Do not ask before the change')
     .addHelpText(
       'after',
       `
@@ -28,15 +28,15 @@ stay. This also allows a name that only the role deploy asks for.`,
     );
 };
 
-async function take(app: App, name: string, { dryRun, force }: Options): Promise<void> {
+async function take(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
   const { io } = app;
   const { cluster, call } = contextOf(app);
   const planned = await cluster.takeDnsName({ name, plan: '' }, call);
   if (planned.remove.length + planned.add.length === 0) return io.err(`The swarm already keeps ${name}.\n`);
   io.out(takeoverPlan(planned));
   if (dryRun) return;
-  if (!force && !(await confirm(app, `Take over ${name}?`)))
-    throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --force' });
+  if (!yes && !(await confirm(app, `Take over ${name}?`)))
+    throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --yes' });
   await cluster.takeDnsName({ name, plan: planned.plan }, call);
 
   const stateIn = ({ zones }: Zones) => {

@@ -56,7 +56,7 @@ export const addCommand: AddCommand = (command, app) => {
 async function reboot(app: App, refs: readonly string[], options: Options): Promise<ExitCode> {
   const { io } = app;
   if (refs.length > 0 === (options.all === true))
-    throw swarmError('USAGE', { why: 'name the nodes to reboot, or use --all, but not both' });
+    throw swarmError('USAGE', { why: `name the nodes to reboot, or use --all${options.all ? ', but not both' : ''}` });
   const timeout = timeoutOf(options.timeout);
   const first = await firstView(app, options);
   const [named, skipped] = [await idsOf(app, refs), await idsOf(app, options.skip)];

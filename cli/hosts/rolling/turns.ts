@@ -49,7 +49,13 @@ export function foundOn<Survey>(
   visit: Visit<Survey>,
 ): Exclude<Visit<Survey>, { failure: string }> | string {
   const relabel = `swarm node update --label-add ${SSH_LABEL}=ssh://USER@HOST ${node.id}`;
-  if ('failure' in visit) return `${visit.failure}\nIf it has another address, run: ${relabel}`;
+  if ('failure' in visit) {
+    const advice =
+      node.status.state === 'down'
+        ? 'The node is down: bring it back, or leave it out with --skip.'
+        : `If it has another address, run: ${relabel}`;
+    return `${visit.failure}\n${advice}`;
+  }
   const { status } = visit;
   const isOther = status?.state === 'inactive' || (status?.state === 'active' && status.node_id !== node.id);
   return isOther ? `the host at its address is not this node. Run: ${relabel}` : visit;
