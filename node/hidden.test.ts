@@ -179,7 +179,7 @@ test(`hidden: no answer to view has a marker (seed ${SEED})`, async (t) => {
     now: host.clock.now(),
     services: specs.map(({ name }) => name),
     tasks: tasks.map(({ id }) => id),
-    others: [node_id, 'chat', ...others],
+    others: ['example.com', node_id, 'chat', ...others],
   };
   const answers = new Map([
     ...(await controlAnswers(viewer, local, subjects)),
