@@ -13,7 +13,6 @@ import type { UpdateConfig } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { VolumePolicy } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import type { Canary, Route, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { routeKey } from '../route/hosts.js';
-import { secretsOfRoute } from '../route/secrets.js';
 import { formatRoute } from '../route/syntax.js';
 import { container, driver } from './container.js';
 import {
@@ -150,15 +149,8 @@ const canary = message<Canary>({
 
 const route: Row<Route> = (one) => {
   const text = `${formatRoute(one)}${one.from_label ? ' (by the label)' : ''}`;
-  return [
-    {
-      path: [],
-      text,
-      exact: `${text} (id of the secret ${secretsOfRoute(one)
-        .map(({ secret_id }) => secret_id)
-        .join(' and ')})`,
-    },
-  ];
+  const ids = [one.secret_id, one.users?.secret_id].filter(Boolean).join(' and ');
+  return [{ path: [], text, exact: `${text} (id of the secret ${ids})` }];
 };
 
 /** All but the name and the template of the tasks. */
