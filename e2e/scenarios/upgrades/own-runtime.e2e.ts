@@ -2,7 +2,7 @@
 // Promise: Work from a laptop or a pipeline
 // Failure: the upload of Node.js breaks, and the daemon of a version with another Node.js ends at its start
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, statSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
@@ -18,6 +18,7 @@ import { Cluster } from '../cluster.js';
 /** h1 has a Node.js that is too old, h2 one that fits, and the laptop none. */
 const LAPTOP = 'h3';
 const NODE = process.versions.node;
+const OTHER = NODE.replace(/\d$/, (digit) => (digit === '9' ? '8' : '9'));
 const SHELF = '/usr/local/lib/swarm-ts';
 const TOO_OLD = '#!/bin/sh\n[ "$1" = --version ] && echo v18.20.4\n';
 /** Enough for a busy machine. */
@@ -50,11 +51,10 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     assert.equal(code, 0, stderr);
     return stdout;
   };
-  /** Asks the kernel which program the daemon is, and the disk for its size. */
+  /** Asks the kernel which program the daemon is, and that program for its version. */
   const daemonOf = (host: string): Promise<string> =>
-    sh(host, `exe=/proc/$(pgrep -f 'node/main[.]js --state-dir')/exe; echo "$(readlink $exe) $(stat -Lc %s $exe)"`);
-  const ours = (version: string, program: string): string =>
-    `${SHELF}/${version}/runtime/bin/node ${statSync(program).size}`;
+    sh(host, `exe=/proc/$(pgrep -f 'node/main[.]js --state-dir')/exe; echo "$(readlink $exe) $($exe --version)"`);
+  const ours = (version: string, node: string): string => `${SHELF}/${version}/runtime/bin/node v${node}`;
   const chapter = chapters(t);
 
   await chapter('an upload that breaks installs nothing, and the next run installs all', async () => {
@@ -73,7 +73,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     await until('the host has removed the part', async () => (await sh('h1', `find ${SHELF} -type f`)) === '');
 
     await succeeds(swarm(['init', '--yes']));
-    assert.equal(await daemonOf('h1'), ours(build, process.execPath));
+    assert.equal(await daemonOf('h1'), ours(build, NODE));
     assert.match(await sh('h1', 'swarm node ls'), /h1 .*Leader/);
   });
   const cluster = await Cluster.open(t, lab.name);
@@ -84,11 +84,13 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
   );
   const containers = () => Promise.all(['h1', 'h2'].map((host) => cluster.containers(host)));
   const [atFirst, ofH2] = [await containers(), await daemonOf('h2')];
-  // Another build of Node.js: this one, with some bytes after its end.
+  // Another release of Node.js: this one, with another number in it.
   const other = join(hostDir(lab.name, LAPTOP), 'other-node');
-  copyFileSync(process.execPath, other);
-  appendFileSync(other, 'another build');
-  const archive = `/run/lab/${await nodeArchiveOf(other, NODE, hostDir(lab.name, LAPTOP))}`;
+  const program = readFileSync(process.execPath);
+  for (let at = program.indexOf(`v${NODE}\0`); at >= 0; at = program.indexOf(`v${NODE}\0`, at))
+    program.write(`v${OTHER}`, at);
+  writeFileSync(other, program, { mode: 0o755 });
+  const archive = `/run/lab/${await nodeArchiveOf(other, OTHER, hostDir(lab.name, LAPTOP))}`;
 
   await chapter('a version whose daemon ends goes back with its Node.js', async () => {
     const next = await nextPackage('throw new Error(`broken in ${process.execPath}`);');
@@ -96,16 +98,16 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     const { stderr } = await swarm(UPGRADE, archive);
     assert.match(stderr, /It is back on .*, and well/);
     assert.ok(stderr.includes(`broken in ${SHELF}/${next.build}/runtime/bin/node`), stderr);
-    assert.equal(await daemonOf('h1'), ours(build, process.execPath));
+    assert.equal(await daemonOf('h1'), ours(build, NODE));
   });
   await chapter('an upgrade replaces our Node.js, and none of a host', async () => {
     const next = await nextPackage();
     await sh(LAPTOP, 'cat >/run/p.tgz', next.archive);
     assert.match(
       await succeeds(swarm(UPGRADE, archive)),
-      new RegExp(`^h1 gets Node.js ${NODE} [^]*All nodes run`, 'm'),
+      new RegExp(`^h1 gets Node.js ${OTHER} [^]*All nodes run`, 'm'),
     );
-    assert.equal(await daemonOf('h1'), ours(next.build, other));
+    assert.equal(await daemonOf('h1'), ours(next.build, OTHER));
     assert.ok((await sh('h1', 'swarm --version')).includes(next.build));
     assert.equal(await sh('h1', 'cat /usr/bin/node'), TOO_OLD.trim());
     assert.equal(await daemonOf('h2'), ofH2);
