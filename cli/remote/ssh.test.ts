@@ -57,7 +57,10 @@ test('ssh: the error tells what is missing here or there', async () => {
   mkdirSync(bare);
   for (const program of ['sh', 'rm']) symlinkSync(`/bin/${program}`, join(bare, program));
   assert.match(await said({ PATH: bare }, '-H', there, 'node', 'ls'), /this machine has no ssh command/);
-  assert.match(await said({ PATH_THERE: bare }, '-H', there, 'node', 'ls'), /has neither swarm-ts nor Node\.js in the PATH/);
+  assert.match(
+    await said({ PATH_THERE: bare }, '-H', there, 'node', 'ls'),
+    /has neither swarm-ts nor Node\.js in the PATH/,
+  );
   assert.match(await said({ PATH_THERE: bare }, '-H', there, 'check'), /has no swarm command in the PATH/);
 });
 
