@@ -1,5 +1,5 @@
 /** An HTTP agent that opens its connections with a given function. It reuses idle connections. */
-import { Agent, type ClientRequestArgs } from 'node:http';
+import { Agent, type ClientRequest, type ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Millis } from '../lib/clock.js';
 import { NO_SERVER_NAME, type Transport } from './client.js';
@@ -28,4 +28,16 @@ class DialingAgent extends Agent {
       (error: Error) => done?.(error, undefined as never),
     );
   }
+
+  override keepSocketAlive(stream: Duplex): boolean | void {
+    return !stream.readableEnded && super.keepSocketAlive(stream.once('end', closeIdle));
+  }
+  override reuseSocket(stream: Duplex, request: ClientRequest): void {
+    super.reuseSocket(stream.off('end', closeIdle), request);
+  }
+}
+
+/** A tunnel stays open when the other side ends. A request on it would get neither an answer nor an error. */
+function closeIdle(this: Duplex): void {
+  this.destroy();
 }
