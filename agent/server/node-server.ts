@@ -130,7 +130,7 @@ export class NodeServer {
     if (path === CLEAR_LOGS) return send(response, ok(await clearLogs(engine.client, query.getAll('service'))));
     const [, image] = IMAGE.exec(path) ?? [];
     if (image !== undefined) await builtImages.asked(image);
-    if (path === '/images/load') {
+    if (path === '/images/load' && !flag(query, 'checked')) {
       const to = await engine.pathOf(url, asked);
       return engine.forward(request, response, to, checkedArchive(request, query.get('variants')));
     }

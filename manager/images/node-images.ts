@@ -72,11 +72,14 @@ export class NodeImages {
     return this.#engine.stream('GET', `${pathOf(image)}/get`, { query, signal: this.#signal });
   }
 
-  /** Returns what the engine then has under the name `image`. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND. */
-  async load(image: string, upload: Readable): Promise<InspectedImage> {
+  /**
+   * Returns what the engine then has under the name `image`. `isChecked`: this manager has compared the names with the
+   * content, so the node need not unpack the layers for that. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND.
+   */
+  async load(image: string, upload: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
     const headers = { 'Content-Type': 'application/x-tar' };
     try {
-      const request = { query: { quiet: 1 }, headers, upload, signal: this.#signal };
+      const request = { query: { quiet: 1, checked: isChecked }, headers, upload, signal: this.#signal };
       checkLoaded(await textOf(await this.#engine.stream('POST', '/images/load', request)));
     } catch (error) {
       throw upload.errored ?? error;

@@ -95,11 +95,8 @@ export class LayerSupply {
     const { layers, log } = this.options;
     const [name = ''] = image.names;
     return this.on(nodeId, signal, async (node) => {
-      const send = (sent: readonly StoredLayer[]) =>
-        node.load(
-          name,
-          layeredArchive(image, sent, (layer) => layers.read(layer)),
-        );
+      const archiveOf = (sent: readonly StoredLayer[]) => layeredArchive(image, sent, (layer) => layers.read(layer));
+      const send = (sent: readonly StoredLayer[]) => node.load(name, archiveOf(sent), { isChecked: true });
       const { present } = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
       try {
         if (!isIncomplete(await send(image.layers.slice(present)))) return;
