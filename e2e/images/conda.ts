@@ -10,20 +10,41 @@ import { must, run } from '../lab/run.js';
  * SoftwareUnavailable.
  */
 export async function condaProgram(name: string, version: string): Promise<string> {
-  if ((await run(['sh', '-c', 'command -v micromamba'])).code !== 0)
-    throw new SoftwareUnavailable(`${name} is fetched by micromamba, which this machine does not have`);
-  const folder = await cached(`conda-${name}`, async (draft) => {
+  return join(await fetched(`conda-${name}`, `${name}=${version}`, ['--no-deps'], ['bin']), 'bin', name);
+}
+
+/**
+ * Returns a folder with bin, lib and share of a package and of its libraries. `prefix`: where an image will have that
+ * folder, which is written into the programs. Throws SoftwareUnavailable.
+ */
+export function condaPackage(name: string, version: string, prefix: string): Promise<string> {
+  const options = ['--relocate-prefix', prefix];
+  return fetched(`conda-${name}-${version}`, `${name}=${version}`, options, ['bin', 'lib', 'share']);
+}
+
+function fetched(cache: string, wanted: string, options: string[], folders: string[]): Promise<string> {
+  return cached(cache, async (draft) => {
+    if ((await run(['sh', '-c', 'command -v micromamba'])).code !== 0)
+      throw new SoftwareUnavailable(`${wanted} is fetched by micromamba, which this machine does not have`);
     const places = ['--root-prefix', join(draft, 'root'), '--prefix', join(draft, 'prefix')];
-    const create = ['micromamba', 'create', '--yes', '--quiet', '--no-deps', ...places];
     try {
-      await must([...create, '--channel', 'conda-forge', `${name}=${version}`]);
+      await must([
+        'micromamba',
+        'create',
+        '--yes',
+        '--quiet',
+        ...options,
+        ...places,
+        '--channel',
+        'conda-forge',
+        wanted,
+      ]);
     } catch (error) {
-      throw new SoftwareUnavailable(`micromamba cannot fetch ${name}: ${messageOf(error)}`, { cause: error });
+      throw new SoftwareUnavailable(`micromamba cannot fetch ${wanted}: ${messageOf(error)}`, { cause: error });
     }
-    renameSync(join(draft, 'prefix/bin'), join(draft, 'bin'));
+    for (const folder of folders) renameSync(join(draft, 'prefix', folder), join(draft, folder));
     // also removes it from the user's list of environments
     await must(['micromamba', 'env', 'remove', '--yes', '--quiet', ...places]);
     rmSync(join(draft, 'root'), { recursive: true });
   });
-  return join(folder, 'bin', name);
 }

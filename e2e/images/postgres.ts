@@ -1,54 +1,117 @@
-import { readdirSync } from 'node:fs';
+/**
+ * PostgreSQL, laid out and started like the official images. Those come with the tools of Alpine or of Debian, so here
+ * version 15 has the former, and version 18 the latter. See postgres-entrypoint.sh.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHECKOUT } from '../lab/programs.js';
+import { condaPackage } from './conda.js';
 import { unpacked } from './debian.js';
 import type { Image } from './image.js';
-import { file, folder, layerOf, tree } from './layer.js';
-import { base, programs, UID } from './programs.js';
+import { file, folder, layerOf, text, tree, type Entry } from './layer.js';
+import { base, debianTools, programs, UID } from './programs.js';
 
-const PACKAGES = ['postgresql-15', 'postgresql-client-15', 'libc-bin', 'tzdata'];
-const VERSION = 15;
-const LIB = `usr/lib/postgresql/${VERSION}`;
-const BIN = `${LIB}/bin`;
-/** The programs that a database needs. The others in the packages are for upgrades and copies. */
-const PROGRAMS = ['postgres', 'initdb', 'pg_isready', 'psql', 'pg_dump', 'pg_dumpall', 'pg_restore'];
-/** PostgreSQL's own files, the only locale with Unicode but without a language, and the time zones. */
-const DATA = [`usr/share/postgresql/${VERSION}`, 'usr/lib/locale/C.utf8', 'usr/share/zoneinfo'];
-const HOME = 'var/lib/postgresql/data';
-/** Left out, because it needs a compiler library of 100 MB. Without it, queries are interpreted. */
-const COMPILES_QUERIES = /^(llvmjit.*|bitcode)$/;
+export type PostgresVersion = 15 | 18;
 
-/**
- * Debian's PostgreSQL. It stores its database in the volume at /var/lib/postgresql/data. See postgres-entrypoint.sh.
- */
-export async function postgresImage(): Promise<Image> {
-  const root = await unpacked(PACKAGES);
-  const modules = readdirSync(join(root, LIB, 'lib')).filter((name) => !COMPILES_QUERIES.test(name));
-  const loaded = [
-    ...PROGRAMS.map((name) => `${BIN}/${name}`),
-    ...modules.filter((name) => name.endsWith('.so')).map((name) => `${LIB}/lib/${name}`),
+const HOME = 'var/lib/postgresql';
+const SOCKETS = 'var/run/postgresql';
+const USER = { name: 'postgres', home: HOME, mode: 0o1777 };
+const IS_PROGRAM = /^(postgres|initdb|psql|pgbench|pg_.*|(create|drop|vacuum|reindex)(db|user))$/;
+/** Libraries are found by the programs that need them. Queries are not compiled, which needs a library of 100 MB. */
+const IS_MODULE = /^(?!llvmjit|lib(?!pqwalreceiver)).*\.so$/;
+
+const prefixOf = (version: PostgresVersion): string => `usr/lib/postgresql/${version}`;
+
+/** Returns where users mount their volume, and the database's folder. Both have changed with version 18. */
+export function postgresFolders(version: PostgresVersion): { volume: string; data: string } {
+  return version < 18
+    ? { volume: `/${HOME}/data`, data: `/${HOME}/data` }
+    : { volume: `/${HOME}`, data: `/${HOME}/${version}/docker` };
+}
+
+/** Returns `postgres:15` from Debian, or `postgres:18` from conda-forge, which can throw SoftwareUnavailable. */
+export async function postgresImage(version: PostgresVersion = 15): Promise<Image> {
+  const { volume, data } = postgresFolders(version);
+  const path = `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/${prefixOf(version)}/bin`;
+  const entries = [
+    ...(await (version === 15 ? fromDebian() : fromConda(version))),
+    ...(await tree('usr/lib/locale/C.utf8', '/usr/lib/locale/C.utf8')),
+    file('usr/local/bin/gosu', join(await unpacked(['gosu']), 'usr/sbin/gosu'), 0o755),
+    file('usr/local/bin/docker-entrypoint.sh', join(CHECKOUT, 'e2e/images/postgres-entrypoint.sh'), 0o755),
+    folder('docker-entrypoint-initdb.d'),
+    folder(SOCKETS, 0o3777, UID),
   ];
-  const paths = Object.fromEntries(loaded.map((path) => [path, join(root, path)]));
-  const data = await Promise.all(DATA.map((path) => tree(path, join(root, path))));
   return {
-    name: `postgres:${VERSION}`,
+    name: `postgres:${version}`,
     config: {
-      User: String(UID),
-      Env: [`PATH=/usr/local/bin:/usr/bin:/bin:/${BIN}`, `PGDATA=/${HOME}/${VERSION}`, 'TZ=UTC'],
-      Entrypoint: ['/usr/local/bin/postgres-entrypoint.sh'],
+      Env: [`PATH=${path}`, 'LANG=C.UTF-8', `PG_MAJOR=${version}`, `PGDATA=${data}`],
+      Entrypoint: ['docker-entrypoint.sh'],
       Cmd: ['postgres'],
       ExposedPorts: { '5432/tcp': {} },
-      Volumes: { [`/${HOME}`]: {} },
+      Volumes: { [volume]: {} },
       StopSignal: 'SIGINT', // closes the clients' connections; with SIGTERM, it would wait for the clients
     },
-    layers: [
-      await layerOf([
-        ...(await base({ name: 'postgres', home: HOME })),
-        ...(await programs(paths, root)),
-        ...data.flat(),
-        folder('var/run/postgresql', 0o775, UID),
-        file('usr/local/bin/postgres-entrypoint.sh', join(CHECKOUT, 'e2e/images/postgres-entrypoint.sh'), 0o755),
-      ]),
-    ],
+    layers: [await layerOf(lastOfEach(entries))],
   };
 }
+
+/** Returns an image that is built on `postgres:15`, and creates the extension PostGIS in a new database. */
+export async function postgisImage(): Promise<Image> {
+  const { config, layers } = await postgresImage(15);
+  const root = await unpacked(['postgresql-15-postgis-3', 'postgresql-15-postgis-3-scripts', 'proj-data']);
+  const [module, scripts] = [`${prefixOf(15)}/lib/postgis-3.so`, 'usr/share/postgresql/15/extension'];
+  const layer = await layerOf([
+    ...(await programs({ [module]: join(root, module) }, root)),
+    ...(await tree(scripts, join(root, scripts), (name) => /^postgis--[\d.]+\.sql$/.test(name))),
+    file(`${scripts}/postgis.control`, join(root, scripts, 'postgis-3.control')),
+    file('usr/share/proj/proj.db', join(root, 'usr/share/proj/proj.db')),
+    text('docker-entrypoint-initdb.d/postgis.sql', 'CREATE EXTENSION postgis;\n'),
+  ]);
+  return { name: 'postgis/postgis:15', config, layers: [...layers, layer] };
+}
+
+async function fromDebian(): Promise<Entry[]> {
+  const root = await unpacked(['postgresql-15', 'postgresql-client-15', 'libc-bin', 'tzdata']);
+  const share = 'usr/share/postgresql/15';
+  return [
+    ...(await base(USER)),
+    folder(`${HOME}/data`, 0o1777, UID),
+    ...(await programs(loadedIn(join(root, prefixOf(15)), `${prefixOf(15)}/`), root)),
+    ...(await tree('usr/share/zoneinfo', join(root, 'usr/share/zoneinfo'))),
+    ...(await tree(share, join(root, share), (name) => !name.endsWith('.gz'))),
+    defaultSettings(share, join(root, share), []),
+  ];
+}
+
+async function fromConda(version: PostgresVersion): Promise<Entry[]> {
+  const prefix = prefixOf(version);
+  const root = await condaPackage('postgresql', String(version), `/${prefix}`);
+  const isOwn = (entry: Entry): boolean => entry.kind === 'file' && entry.from.startsWith(`${root}/`);
+  const loaded = await programs(loadedIn(root, ''), root);
+  const share = await tree(`${prefix}/share`, join(root, 'share'));
+  return [
+    ...(await base(USER, debianTools)),
+    ...loaded.map((entry) => (isOwn(entry) ? { ...entry, path: `${prefix}/${entry.path}` } : entry)),
+    ...share.filter(({ path }) => !/\/share\/(doc|gtk-doc|info|locale|man|terminfo)\//.test(path)),
+    // The clients of this build look for the socket in /tmp.
+    defaultSettings(`${prefix}/share`, join(root, 'share'), [`unix_socket_directories = '/${SOCKETS}, /tmp'`]),
+  ];
+}
+
+/** Returns the programs and modules in PostgreSQL's folder `from`, by their paths after `start`. */
+function loadedIn(from: string, start: string): Record<string, string> {
+  const found = (below: string, wanted: RegExp): [string, string][] =>
+    readdirSync(join(from, below))
+      .filter((name) => wanted.test(name))
+      .map((name) => [`${start}${below}/${name}`, join(from, below, name)]);
+  return Object.fromEntries([...found('bin', IS_PROGRAM), ...found('lib', IS_MODULE)]);
+}
+
+/** Returns the file from which `initdb` makes postgresql.conf. */
+function defaultSettings(share: string, from: string, more: string[]): Entry {
+  const name = 'postgresql.conf.sample';
+  const lines = [readFileSync(join(from, name), 'utf8'), "listen_addresses = '*'", ...more];
+  return text(`${share}/${name}`, `${lines.join('\n')}\n`);
+}
+
+const lastOfEach = (entries: Entry[]): Entry[] => [...new Map(entries.map((entry) => [entry.path, entry])).values()];

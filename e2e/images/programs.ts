@@ -1,5 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, normalize } from 'node:path';
 import { busybox } from '../lab/image.js';
 import { must } from '../lab/run.js';
 import { file, folder, layerOf, link, text, type Entry, type Layer } from './layer.js';
@@ -27,7 +27,7 @@ async function librariesOf(paths: readonly string[], root: string | undefined): 
     const [, path] = /^\s+(?:\S+ => )?(\/\S+) \(0x/.exec(line) ?? [];
     if (path === undefined) continue;
     const own = root !== undefined && path.startsWith(`${root}/`);
-    found.set(path.slice(own ? root.length + 1 : 1), path);
+    found.set(normalize(path.slice(own ? root.length + 1 : 1)), path);
   }
   return found;
 }
@@ -50,22 +50,47 @@ const GROUP = 'root:x:0:\nnogroup:x:65534:\n';
 /** User id of servers that do not run as root. */
 export const UID = 999;
 
-/**
- * Returns what programs expect of a system: users, a shell with tools (Debian's static busybox), the configuration for
- * name lookups, and a folder for temporary files. `user`: an additional user with UID, and its home folder.
- */
-export async function base(user?: { name: string; home: string }): Promise<Entry[]> {
+/** A shell with tools as Alpine has them: Debian's static busybox. */
+async function busyboxTools(): Promise<Entry[]> {
   const { path, commands } = await busybox();
+  return [file('bin/busybox', path, 0o755), ...commands.map((command) => link(`bin/${command}`, 'busybox'))];
+}
+
+/** A shell with tools as Debian's slim images have them, from this machine. So there is no `ps`, `nc` or `wget`. */
+export async function debianTools(): Promise<Entry[]> {
+  const packages = ['dash', 'bash', 'coreutils', 'findutils', 'grep', 'sed', 'mawk', 'tar', 'gzip', 'hostname'];
+  const listed = (await must(['dpkg-query', '--listfiles', ...packages])).split('\n');
+  const paths = [
+    ...listed.filter((path) => /^(\/usr)?\/s?bin\/[^/]+$/.test(path)),
+    '/usr/bin/flock',
+    '/usr/bin/setsid',
+  ];
+  const isScript = (path: string): boolean => readFileSync(path).toString('latin1', 0, 2) === '#!';
+  const compiled = paths.filter((path) => !isScript(path));
+  return [
+    ...(await programs(Object.fromEntries(compiled.map((path) => [path.slice(1), path])))),
+    ...paths.filter(isScript).map((path) => file(path.slice(1), path, 0o755)),
+    link('usr/bin/awk', 'mawk'),
+  ];
+}
+
+/**
+ * Returns what programs expect of a system: users, a shell with tools, the configuration for name lookups, and a folder
+ * for temporary files. `user`: an additional user with UID, and its home folder.
+ */
+export async function base(
+  user?: { name: string; home: string; mode?: number },
+  tools = busyboxTools,
+): Promise<Entry[]> {
   const more = user ? [`${user.name}:x:${UID}:${UID}::/${user.home}:/bin/sh\n`, `${user.name}:x:${UID}:\n`] : ['', ''];
   return [
-    file('bin/busybox', path, 0o755),
-    ...commands.map((command) => link(`bin/${command}`, 'busybox')),
+    ...(await tools()),
     text('etc/passwd', `${PASSWD}${more[0] ?? ''}`),
     text('etc/group', `${GROUP}${more[1] ?? ''}`),
     text('etc/nsswitch.conf', 'hosts: files dns\n'),
     folder('tmp', 0o1777),
     folder('root', 0o700),
-    ...(user ? [folder(user.home, 0o700, UID)] : []),
+    ...(user ? [folder(user.home, user.mode ?? 0o700, UID)] : []),
   ];
 }
 

@@ -112,7 +112,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
   await chapter('a job finds the data', async () => {
     const job = ['--mode', 'replicated-job', '--restart-condition', 'none'];
     const mount = ['--mount', 'type=volume,source=shop_data,target=/data,readonly'];
-    const check = ['busybox', 'test', '-f', '/data/15/PG_VERSION'];
+    const check = ['busybox', 'test', '-f', '/data/PG_VERSION'];
     await cluster.swarm('service', 'create', '--name', 'check', ...job, ...mount, ...check);
     assert.deepEqual(
       cluster.tasks('check').map(({ node_id, status }) => [node_id, status.state]),
@@ -156,7 +156,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
     await until('the old server has stopped', async () =>
       (await cluster.containers('h2', 'shop_db')).every(({ running }) => !running),
     );
-    await lab.must('h2', ['test', '-f', '/var/lib/docker/volumes/shop_data/_data/15/PG_VERSION']);
+    await lab.must('h2', ['test', '-f', '/var/lib/docker/volumes/shop_data/_data/PG_VERSION']);
   });
 
   await chapter('a volume that was pruned on a drained node is not created again until a user allows it', async () => {

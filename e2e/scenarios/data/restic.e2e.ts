@@ -386,8 +386,16 @@ test('restic on a node', async (t) => {
     await loadImage(lab, image);
     const [data, env] = ['/var/lib/postgresql/data', 'POSTGRES_PASSWORD=secret'];
     const database = async (volume: string) => {
-      const containerId = await node.runTask('--volume', `${volume}:${data}`, '--env', env, image.name);
-      await node.shell('until docker exec "$1" pg_isready; do sleep 0.2; done', containerId);
+      const containerId = await node.runTask(
+        '--volume',
+        `${volume}:${data}`,
+        '--env',
+        env,
+        '--env',
+        'PGUSER=postgres',
+        image.name,
+      );
+      await node.shell('until docker exec "$1" pg_isready -h 127.0.0.1; do sleep 0.2; done', containerId);
       return { containerId, sql: (query: string) => node.docker('exec', containerId, 'psql', '-Atc', query) };
     };
     const live = await database('db');
@@ -400,13 +408,13 @@ test('restic on a node', async (t) => {
     const container_spec = {
       image: image.name,
       never_pull: true,
-      env: ['POSTGRES_PASSWORD_FILE=/run/secrets/password'],
+      env: ['POSTGRES_PASSWORD_FILE=/run/secrets/password', 'PGUSER=postgres'],
       secrets: [{ secret_id: 's1', secret_name: 'password', file }],
       mounts: [
         { type: 'volume' as const, source: '{{.Service.Name}}', target: data },
         { type: 'volume' as const, source: 'small', target: '/other' },
       ],
-      healthcheck: { test: ['CMD-SHELL', 'pg_isready'] },
+      healthcheck: { test: ['CMD-SHELL', 'pg_isready -h 127.0.0.1'] },
     };
     const loader: Loader = {
       task: makeTask({ id: 't1', service_name: 'db', slot: 1, spec: { container_spec } }),

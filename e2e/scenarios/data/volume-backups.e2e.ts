@@ -77,7 +77,16 @@ class Shop {
     let numbers: number[] = [];
     await until(`shop_${method} answers`, async () => {
       const { host, id } = await this.container(method);
-      const { code, stdout } = await this.cluster.lab.exec(host, ['docker', 'exec', id, 'psql', '-Atc', query]);
+      const { code, stdout } = await this.cluster.lab.exec(host, [
+        'docker',
+        'exec',
+        id,
+        'psql',
+        '-U',
+        'postgres',
+        '-Atc',
+        query,
+      ]);
       numbers = stdout.trim().split('|').map(Number);
       return code === 0;
     });

@@ -115,7 +115,7 @@ class Shop {
     const before = (await confirmed()).length;
     await until('db takes writes', async () => (await confirmed()).length > before + 1, { everyMs: 300 });
     const wanted = await confirmed();
-    const query = `docker exec "$(docker ps -qf name=db)" psql -Atc 'SELECT n FROM orders'`;
+    const query = `docker exec "$(docker ps -qf name=db)" psql -U postgres -Atc 'SELECT n FROM orders'`;
     const stored = new Set((await this.shell(host, query)).split('\n'));
     assert.deepEqual(
       wanted.filter((row) => !stored.has(row)),
