@@ -2,13 +2,17 @@
  * Time zones, by the rules that are built into Node.js. No zone changes its clocks twice within two days, or by more
  * than a day.
  */
-import { DAY, type Millis } from './clock.js';
+import { DAY, rfc3339, type Millis } from './clock.js';
 
 /** Returns how far the clocks of a zone are ahead of UTC at a moment. */
 export type Zone = (at: Millis) => Millis;
 
 /** The zone of this process, or of this browser. */
 export const ownZone: Zone = (at) => -new Date(at).getTimezoneOffset() * 60_000;
+
+/** Returns "+01:00" for clocks that are an hour ahead of UTC, and "" for those of UTC. */
+export const offsetText = (ahead: Millis): string =>
+  ahead === 0 ? '' : `${ahead < 0 ? '-' : '+'}${rfc3339(Math.abs(ahead)).slice(11, 16)}`;
 
 const OFFSET = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?$/;
 /** By names in lower case, of which there are a few hundred. A format is expensive to create. */

@@ -1,4 +1,4 @@
-/** --since and --until, as every command takes them. */
+/** Times, such as those of --since and --until, as every command takes them. */
 import { DAY, rfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { isTimeOfDay, MOMENT_FORMS, momentOf } from '../../lib/moment.js';
@@ -10,23 +10,25 @@ while ago: "10m", "2h", "3d". These are local. "2026-01-31T22:00:00Z" and a date
 
 export const zoneOf = ({ env }: Pick<Io, 'env'>): Zone => (env['TZ'] ? zoneNamed(env['TZ']) : undefined) ?? ownZone;
 
+/** `field`: the name of the flag. Throws INVALID_FIELD. */
+export function parseMoment(io: Pick<Io, 'env'>, field: string, value: string, now: Millis): Millis {
+  const at = momentOf(value, now, zoneOf(io));
+  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
+  return at;
+}
+
 /** Returns times in RFC 3339, or "" for a flag that is not given. Throws INVALID_FIELD, USAGE. */
 export function parsePeriod(
   io: Pick<Io, 'clock' | 'env'>,
   flags: { since?: string; until?: string },
 ): { since: string; until: string } {
-  const parse = (field: string, value: string, now: Millis): Millis => {
-    const at = momentOf(value, now, zoneOf(io));
-    if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
-    return at;
-  };
   const now = io.clock.now();
-  const since = flags.since === undefined ? undefined : parse('--since', flags.since, now);
+  const since = flags.since === undefined ? undefined : parseMoment(io, '--since', flags.since, now);
   const begin = since === undefined ? '' : rfc3339(since);
   if (flags.until === undefined) return { since: begin, until: '' };
-  let until = parse('--until', flags.until, now);
+  let until = parseMoment(io, '--until', flags.until, now);
   // At half past ten, "--since 22:00 --until 23:00" means the hour that is under way.
-  if (until < (since ?? until) && isTimeOfDay(flags.until)) until = parse('--until', flags.until, now + DAY);
+  if (until < (since ?? until) && isTimeOfDay(flags.until)) until = parseMoment(io, '--until', flags.until, now + DAY);
   if (until < (since ?? until))
     throw swarmError('USAGE', { why: `--since ${flags.since} is later than --until ${flags.until}` });
   return { since: begin, until: rfc3339(until) };

@@ -1,4 +1,5 @@
 /** Which backup a restore means. Pure. */
+import { parseTime } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { bytesSize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
@@ -28,8 +29,16 @@ export function targetOfManagers({ backupTargets }: StoreView): string {
   return only && others.length === 0 ? only.spec.name : '';
 }
 
+/** Returns the record of the volume of which the backup was made, if the store has one. */
+export const originOf = (view: StoreView, volume: Volume, { volume_id: id }: BackupChoice): Volume | undefined =>
+  id === '' || id === volume.id ? volume : view.volumes.get(id);
+
+/** Returns the record whose x-backup applies. A volume that has none, such as a new copy, uses that of the origin. */
+export const withPolicyFor = (view: StoreView, volume: Volume, choice: BackupChoice): Volume =>
+  volume.policy.backup ? volume : (originOf(view, volume, choice) ?? volume);
+
 export const repositoryOf = (view: StoreView, volume: Volume, choice: BackupChoice): Repository => ({
-  target: targetFor(view, volume, choice.target).spec,
+  target: targetFor(view, withPolicyFor(view, volume, choice), choice.target).spec,
   clusterId: choice.cluster_id || clusterIdOf(view),
   volumeId: choice.volume_id || volume.id,
 });
@@ -67,9 +76,10 @@ type Suspect = Pick<StoredBackup, 'snapshot' | 'bytes'>;
  */
 export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backups: readonly StoredBackup[]): Chosen {
   const repository = repositoryOf(view, volume, wish.backup);
-  const { snapshot } = wish.backup;
+  const { snapshot, at } = wish.backup;
   if (snapshot !== '') return { backup: findBackup(repository, backups, snapshot) };
   const good = backups.filter(({ suspect }) => !suspect);
+  if (at !== '') return { backup: lastBefore(repository, good, at) };
   const last = backups.at(-1);
   // An older node lists no suspect backup, and the clocks of nodes may have put it before a good one.
   const recorded = isNew(volume.backup_status, repository) ? null : volume.backup_status.suspect;
@@ -80,7 +90,7 @@ export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backup
   const command = (backup: StoredBackup): string => restoreCommand(view, volume, wish, backup);
   const choices = [
     full
-      ? `For the last good one, with ${bytesSize(full.bytes)} from ${full.time.replace(/\.\d+/, '')}, use ${command(full)}`
+      ? `For the last good one, with ${bytesSize(full.bytes)} from ${toSecond(full.time)}, use ${command(full)}`
       : 'There is no good one',
     ...(listed ? [`For the suspect one, use ${command(listed)}`] : []),
   ].join('. ');
@@ -114,5 +124,17 @@ function findBackup(
   const what = snapshot === '' ? `complete backup of ${volumeId}` : `backup ${snapshot} of ${volumeId}`;
   throw swarmError('BACKUP_NONE', { target: target.name, what });
 }
+
+/** Throws BACKUP_NONE. */
+function lastBefore({ target, volumeId }: Repository, backups: readonly StoredBackup[], at: string): StoredBackup {
+  const backup = backups.findLast(({ time }) => parseTime(time) <= parseTime(at));
+  if (backup) return backup;
+  const what = `complete backup of ${volumeId} from before ${toSecond(at)}`;
+  const suggestion = backups[0] ? `. The first one is from ${toSecond(backups[0].time)}` : '';
+  throw swarmError('BACKUP_NONE', { target: target.name, what }, { suggestion });
+}
+
+/** Drops the fraction of a time in RFC 3339. */
+export const toSecond = (time: string): string => time.replace(/\.\d+/, '');
 
 const ambiguous = (kind: string, ref: string, count: number): Error => swarmError('AMBIGUOUS', { kind, ref, count });

@@ -24,7 +24,7 @@ import { markOf } from '../volumes/operation.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import type { Adopted } from '../volumes/transfer.js';
 import { progressOf, withStatus } from './backup.js';
-import { chooseBackup, repositoryOf, type Chosen } from './choice.js';
+import { chooseBackup, repositoryOf, toSecond, type Chosen } from './choice.js';
 import { loaderOf } from './loader.js';
 import { needsRestore } from './loss.js';
 import { companionsOf, futureNodeOf, isGone, whyUnfit } from './nodes.js';
@@ -79,7 +79,9 @@ async function restore(run: Run, options: Options): Promise<Outcome> {
         `That is the last good one: the later backup ${shortSnapshot(passedOver.snapshot)} is suspect, with only ${bytesSize(passedOver.bytes)}`,
       ]
     : [];
+  const at = operation.backup?.at ?? '';
   const notes = [
+    ...(at === '' ? [] : [`That is the last one before ${toSecond(at)}`]),
     ...skipped,
     ...oldData(view, volume, nodeId, setAside),
     ...earlier,
@@ -131,7 +133,11 @@ function stage(run: Run, { callNode, random }: Options): Promise<Chosen & { choi
     const request = { repository, backup, volume: volume.name, staging, ...loader };
     await callNode(nodeId, 'backup-restore', request, { signal, onProgress: progressOf(run) });
     const { target, clusterId: cluster_id, volumeId: volume_id } = repository;
-    return { ...chosen, staging, choice: { target: target.name, cluster_id, volume_id, snapshot: backup.snapshot } };
+    return {
+      ...chosen,
+      staging,
+      choice: { target: target.name, cluster_id, volume_id, snapshot: backup.snapshot, at: '' },
+    };
   });
 }
 
@@ -188,7 +194,7 @@ function labelsOf(view: StoreView, { name }: Volume): Record<string, string> {
 }
 
 const described = ({ snapshot, time, suspect }: StoredBackup, now: Millis): string =>
-  `the ${suspect ? 'suspect ' : ''}backup ${shortSnapshot(snapshot)} of ${time.replace(/\.\d+/, '')} (${age(now - parseTime(time))} old)`;
+  `the ${suspect ? 'suspect ' : ''}backup ${shortSnapshot(snapshot)} of ${toSecond(time)} (${age(now - parseTime(time))} old)`;
 
 const age = (ms: Millis): string => (ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms));
 

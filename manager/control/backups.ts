@@ -1,4 +1,4 @@
-import type { Clock } from '../../lib/clock.js';
+import { parseTime, rfc3339, type Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -12,9 +12,17 @@ import type { ListBackupsRequest } from '../../proto/gen/swarm/v1/ListBackupsReq
 import type { ListBackupsResponse } from '../../proto/gen/swarm/v1/ListBackupsResponse.js';
 import type { RestoreVolumeRequest } from '../../proto/gen/swarm/v1/RestoreVolumeRequest.js';
 import { makeVolume } from '../../proto/objects.js';
-import type { BackupChoice, BackupTarget, Node, Volume } from '../../proto/types.js';
+import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../proto/types.js';
 import { planBackup } from '../backups/backup-plan.js';
-import { chooseBackup, findRepository, repositoryOf, targetFor, targetOfManagers } from '../backups/choice.js';
+import { beforeRevision } from '../backups/before-revision.js';
+import {
+  chooseBackup,
+  findRepository,
+  originOf,
+  repositoryOf,
+  targetFor,
+  targetOfManagers,
+} from '../backups/choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from '../backups/nodes.js';
 import { addressOf, clusterIdOf, isNew } from '../backups/repository.js';
 import { resolveNode } from '../resolve.js';
@@ -57,10 +65,11 @@ export class BackupApi {
     const known = recordOf(store.view, ref);
     // Refusals come before the question whether to replace data, and before the slow look at the target.
     const node = placeOf(store.view, known, request);
-    const backup = await this.#choice(known, request.backup ?? makeBackupChoice(), node.id, signal);
+    const backup = await this.#choice(known, wishOf(store.view, known, request), node.id, signal);
     const kind = test ? 'test' : 'restore';
     // The restore would fail in the same way, but only after the question.
-    if (known.backup_status.suspect && backup.snapshot === '') {
+    const mayFail = backup.at !== '' ? !replace : known.backup_status.suspect && backup.snapshot === '';
+    if (mayFail) {
       const repository = repositoryOf(store.view, known, backup);
       const { backups } = await callNode(node.id, 'backup-list', { repository, withSuspect: true }, { signal });
       chooseBackup(store.view, known, { kind, automatic: false, node_id: node.id, backup }, backups);
@@ -76,15 +85,14 @@ export class BackupApi {
   /** Completes a user's choice. Asks the target unless this cluster has made the repository. */
   async #choice(volume: Volume, wish: BackupChoice, nodeId: string, signal: AbortSignal): Promise<BackupChoice> {
     const { view } = this.#options.store;
-    const target = targetFor(view, volume, wish.target);
-    const { name } = target.spec;
     const repository = repositoryOf(view, volume, wish);
+    const { name } = repository.target;
     if (repository.volumeId === MANAGERS)
       throw impossible(volume, 'the backups of the managers are for "swarm restore"');
-    const { clusterId, volumeId } = isNew(volume.backup_status, repository)
-      ? findRepository(name, await this.#repositoriesOf(target, nodeId, signal), repository)
+    const { clusterId, volumeId } = isNew((originOf(view, volume, wish) ?? volume).backup_status, repository)
+      ? findRepository(name, await this.#repositoriesOf(repository.target, nodeId, signal), repository)
       : repository;
-    return { target: name, cluster_id: clusterId, volume_id: volumeId, snapshot: wish.snapshot.toLowerCase() };
+    return { ...wish, target: name, cluster_id: clusterId, volume_id: volumeId, snapshot: wish.snapshot.toLowerCase() };
   }
 
   async list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
@@ -98,7 +106,7 @@ export class BackupApi {
     const cluster = request.cluster_id || (volume && request.target === '' ? clusterIdOf(view) : '');
     const own = { target: target.spec, clusterId: cluster, volumeId };
     const isKnown = volume !== undefined && cluster !== '' && !isNew(volume.backup_status, own);
-    const all = isKnown ? [own] : await this.#repositoriesOf(target, nodeId, signal);
+    const all = isKnown ? [own] : await this.#repositoriesOf(target.spec, nodeId, signal);
     const waiting = all.filter(
       (each) => each.clusterId.startsWith(cluster) && (volumeId === '' || each.volumeId === volumeId),
     );
@@ -135,8 +143,8 @@ export class BackupApi {
     }
   }
 
-  async #repositoriesOf({ spec }: BackupTarget, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
-    return (await this.#options.callNode(nodeId, 'target-list', { target: spec }, { signal })).repositories;
+  async #repositoriesOf(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
+    return (await this.#options.callNode(nodeId, 'target-list', { target }, { signal })).repositories;
   }
 
   async #write(decide: (view: StoreView) => Volume): Promise<Volume> {
@@ -162,6 +170,24 @@ function findVolume(view: StoreView, ref: string): Volume | undefined {
 /** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
 const recordOf = (view: StoreView, ref: string): Volume =>
   findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref });
+
+/** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
+function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: RestoreVolumeRequest): BackupChoice {
+  const wish = backup ?? makeBackupChoice();
+  if ([wish.snapshot, wish.at, before_revision].filter(Boolean).length > 1)
+    throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
+  if (before_revision > 0)
+    return { ...wish, at: beforeRevision(view, originOf(view, volume, wish) ?? volume, before_revision) };
+  if (wish.at === '') return wish;
+  const at = parseTime(wish.at);
+  if (Number.isNaN(at))
+    throw swarmError('INVALID_FIELD', {
+      field: 'time',
+      value: wish.at,
+      expected: 'a time such as 2026-01-02T15:04:05Z',
+    });
+  return { ...wish, at: rfc3339(at) };
+}
 
 /** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
 function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVolumeRequest): Node {

@@ -74,6 +74,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the retries of a route', level: 10, marks: ['Route.retry'] },
   { name: 'maintenance pages', level: 10, marks: ['Cluster.maintenance'] },
   { name: 'zones of DNS (swarm dns)', level: 10, marks: ['Change.dns_zone'] },
+  { name: 'the restore to a moment', level: 11, marks: ['BackupChoice.at', 'RestoreVolumeRequest.before_revision'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -106,3 +107,5 @@ export const KEPT_LOGS_LEVEL = 9;
 export const CLEANING_LEVEL = 9;
 /** From this level on, a node reports its boot id, and the leader prepares reboots. */
 export const REBOOT_LEVEL = 10;
+/** From this level on, a restore can go back to a moment. */
+export const MOMENTS_LEVEL = 11;

@@ -2847,6 +2847,10 @@ export const schema: object = {
         "volume_id": {
          "type": "string",
          "id": 4
+        },
+        "at": {
+         "type": "string",
+         "id": 5
         }
        }
       },
@@ -6324,6 +6328,10 @@ export const schema: object = {
         "replace": {
          "type": "bool",
          "id": 5
+        },
+        "before_revision": {
+         "type": "uint64",
+         "id": 6
         }
        }
       },

@@ -6,6 +6,7 @@ import { HOUR, SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { BackupWorld, NEVER } from '../../../manager/backups/testing/backup-world.js';
 import { resolveVolume } from '../../../manager/volumes/find.js';
+import { MOMENTS_LEVEL } from '../../../model/features/table.js';
 import type { BackupVolumeRequest } from '../../../proto/gen/swarm/v1/BackupVolumeRequest.js';
 import type { GetRequest } from '../../../proto/gen/swarm/v1/GetRequest.js';
 import { Control } from '../../../proto/load.js';
@@ -29,6 +30,7 @@ async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = t
     GetBackupTarget: unary(({ ref }: GetRequest) => targets.get(ref)),
     ListBackupTargets: unary(() => ({ targets: targets.list() })),
     BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept && knowsAccept)),
+    GetCluster: unary(() => cluster.view.cluster()!),
     ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
     RestoreVolume: slow(backups.restore.bind(backups)),
     ListBackups: slow(backups.list.bind(backups)),
@@ -110,6 +112,31 @@ test('volume restore: it replaces the data of a node that is up only after a yes
   const agreed = await swarm('volume restore data', { readLine: () => Promise.resolve('y') });
   assert.match(agreed.out, /^data: restored on h1 from the backup aaaaaaa2 .*\(60 minutes old\)/);
   assert.equal((await swarm('volume restore --replace data')).code, 0);
+});
+
+test('volume restore: --at says how it has understood the time, and refuses what it cannot do', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const swarm = await commandsFor(t, world);
+  await world.backUp();
+  const { code, err } = await swarm('volume restore --replace --at 10:30 data', { env: { TZ: 'Asia/Kolkata' } });
+  assert.deepEqual([code, err.split('\n')[0]], [0, 'Going back to 2026-01-01 10:30:00 UTC+05:30.']);
+  assert.equal(world.cluster.volume().history.at(-1)?.backup?.at, '2026-01-01T05:00:00.000Z');
+  const refusals: [string, RegExp][] = [
+    ['--at noon', /invalid --at "noon": a time such as/],
+    ['--at=', /invalid --at ""/],
+    ['--at 2031-01-01', /2031-01-01 00:00:00 UTC is in the future/],
+    ['--at 1h --snapshot aaaa', /cannot be used with/],
+    ['--at 1h --before-revision 2', /cannot be used with/],
+    ['--before-revision 0', /invalid revision "0"/],
+  ];
+  for (const [flags, refusal] of refusals)
+    assert.match((await swarm(`volume restore ${flags} data`, { env: { TZ: 'UTC' } })).err, refusal);
+});
+
+test('volume restore: a manager that would ignore the moment is not asked', async (t) => {
+  const swarm = await commandsFor(t, await BackupWorld.open(MOMENTS_LEVEL - 1));
+  for (const flags of ['--at 1h', '--before-revision 2'])
+    assert.match((await swarm(`volume restore ${flags} data`)).err, /the restore to a moment.*Upgrade/);
 });
 
 test('volume backup: a suspect one ends with 1, and shows in both lists until it is accepted', async (t) => {

@@ -1,14 +1,25 @@
+import { Option } from 'commander';
+import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { offsetText } from '../../../lib/time-zone.js';
+import { MOMENTS_LEVEL } from '../../../model/features/table.js';
+import { checkLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/gen/swarm/v1/Volume.js';
+import type { App } from '../../app.js';
 import { unary } from '../../call.js';
+import { parseMoment, TIMES_HELP, zoneOf } from '../../flags/period.js';
+import { localTime } from '../../render/timeline.js';
 import { confirm, type AddCommand } from '../shared.js';
+import { parseRevision } from '../stack/revisions.js';
 import { addFollowOptions, follow, type FollowFlags } from './follow.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
 
 interface Options extends FollowFlags {
   node?: string;
   snapshot?: string;
+  at?: string;
+  beforeRevision?: string;
   target?: string;
   cluster?: string;
   from?: string;
@@ -21,6 +32,13 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<volume>', 'its name, or NODE:NAME if several nodes have separate data')
     .option('--node <node>', 'Restore on this node (default: that of the volume if it is up, else one that fits)')
     .option('--snapshot <id>', 'The backup, as "swarm volume backups VOLUME" lists it (default: the last one)')
+    .addOption(new Option('--at <time>', 'Go back to this moment').conflicts('snapshot'))
+    .addOption(
+      new Option(
+        '--before-revision <number>',
+        'Go back to just before this release, as "swarm stack history" lists it',
+      ).conflicts(['at', 'snapshot']),
+    )
     .option('--target <target>', 'The target that has it (default: that of x-backup)')
     .option('--cluster <id>', 'The swarm that has made it (default: this one)')
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
@@ -31,19 +49,25 @@ export const addCommand: AddCommand = (command, app) => {
       `
 The volume changes only when the restored data is complete. Its old data is set aside, and never deleted.
 If the last backup is suspect, you must choose one with --snapshot.
+A method that keeps the database's log restores any moment. With the others, you get the last backup before it.
+
+${TIMES_HELP}
 
 Examples:
   swarm volume restore --test shop_db
   swarm volume restore --node host-2 shop_db
-  swarm volume restore --replace --snapshot 4f2a91c0 shop_db`,
+  swarm volume restore --replace --snapshot 4f2a91c0 shop_db
+  swarm volume restore --before-revision 12 shop_db
+  swarm volume restore --from shop_db --at "yesterday 14:05" shop_db_copy`,
     )
     .action(
       app.action<Options>(async ([ref = ''], options) => {
         const { node = '', snapshot = '', target = '', cluster = '', from = '', test = false } = options;
-        const backup = { target, snapshot, cluster_id: cluster, volume_id: from };
+        const { at, before_revision } = await momentFor(app, options);
+        const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at };
         const call = { ...THROUGH_NODE, shownBy: `swarm volume inspect ${shellQuote(ref)}` };
         const request = (replace: boolean): Promise<Volume> =>
-          unary(app.control, 'RestoreVolume', { ref, node, backup, test, replace }, call);
+          unary(app.control, 'RestoreVolume', { ref, node, backup, test, replace, before_revision }, call);
         const volume = await request(options.replace ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES')) throw error;
           if (await confirm(app, `Warning: ${messageOf(error)}. Continue?`)) return request(true);
@@ -53,3 +77,28 @@ Examples:
       }),
     );
 };
+
+/** Returns the request's fields for the moment, and tells the user how a time was understood. */
+async function momentFor(app: App, options: Options): Promise<{ at: string; before_revision: number }> {
+  const { io } = app;
+  const before_revision = options.beforeRevision === undefined ? 0 : parseRevision(options.beforeRevision);
+  const at = options.at === undefined ? undefined : pastMoment(app, options.at);
+  // An older manager would ignore both, and restore the last backup.
+  if (at !== undefined || before_revision > 0)
+    checkLevel(await unary(app.control, 'GetCluster', {}), { name: 'the restore to a moment', level: MOMENTS_LEVEL });
+  if (at === undefined) return { at: '', before_revision };
+  if (!options.quiet) io.err(`Going back to ${withZone(app, at)}.\n`);
+  return { at: rfc3339(at), before_revision };
+}
+
+function pastMoment(app: App, value: string): Millis {
+  const now = app.io.clock.now();
+  const at = parseMoment(app.io, '--at', value, now);
+  if (at <= now) return at;
+  throw swarmError('INVALID_FIELD', { field: '--at', value, expected: `${withZone(app, at)} is in the future` });
+}
+
+function withZone({ io }: App, at: Millis): string {
+  const zone = zoneOf(io);
+  return `${localTime(at, zone)} UTC${offsetText(zone(at))}`;
+}

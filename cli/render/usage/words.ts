@@ -1,7 +1,7 @@
 /** Amounts and times of the resource history, as short texts. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { counted, formatBytes } from '../../../lib/format.js';
-import type { Zone } from '../../../lib/time-zone.js';
+import { offsetText, type Zone } from '../../../lib/time-zone.js';
 import type { KeptMeasure, Usage } from '../../../model/usage/history.js';
 
 export interface Style {
@@ -54,9 +54,7 @@ export const localTime = (at: Millis, zone: Zone): string =>
 
 export function spanInWords(usage: Usage, zone: Zone): string {
   const [from, to] = [timeOf(usage, 0), timeOf(usage, usage.points)];
-  const ahead = zone(to);
-  const offset = ahead === 0 ? '' : `${ahead < 0 ? '-' : '+'}${rfc3339(Math.abs(ahead)).slice(11, 16)}`;
-  return `${localTime(from, zone)} to ${localTime(to, zone)} UTC${offset}, in steps of ${stepInWords(usage.step_seconds / 60)}`;
+  return `${localTime(from, zone)} to ${localTime(to, zone)} UTC${offsetText(zone(to))}, in steps of ${stepInWords(usage.step_seconds / 60)}`;
 }
 
 function stepInWords(minutes: number): string {

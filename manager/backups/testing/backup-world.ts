@@ -105,7 +105,7 @@ export class BackupWorld {
   }
   /** Only stores the request. */
   async request(wish: Partial<Omit<RestoreVolumeRequest, 'backup'>> & { backup?: BackupChoiceInput }): Promise<void> {
-    const request = { ref: 'data', node: '', test: false, replace: false, ...wish };
+    const request = { ref: 'data', node: '', test: false, replace: false, before_revision: 0, ...wish };
     await this.answer(this.backups.restore({ ...request, backup: makeBackupChoice(wish.backup) }, NEVER));
   }
   async restore(wish: Parameters<BackupWorld['request']>[0] = {}): Promise<string> {

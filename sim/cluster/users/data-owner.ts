@@ -59,7 +59,14 @@ export class DataOwner {
     const home = this.homeOf(volume);
     const isUp = (this.#cluster.view.nodes.get(volume.node_id)?.status.state ?? 'down') !== 'down';
     // The command asks for consent only if the node is up.
-    const request = { ref: exactRef(volume), node: '', backup: null, test: false, replace: replace && isUp };
+    const request = {
+      ref: exactRef(volume),
+      node: '',
+      backup: null,
+      before_revision: 0,
+      test: false,
+      replace: replace && isUp,
+    };
     const what = `restore ${volume.id}${request.replace ? ' --replace' : ''}`;
     const answer = this.#ask(what, (api, call) => api.restoreVolume(request, call));
     if (request.replace && home) void this.#ledger.noteReplacement(volume.name, home, answer);

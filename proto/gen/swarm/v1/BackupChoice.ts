@@ -6,6 +6,7 @@ export interface BackupChoiceInput {
   'cluster_id'?: (string);
   'snapshot'?: (string);
   'volume_id'?: (string);
+  'at'?: (string);
 }
 
 export interface BackupChoice {
@@ -13,4 +14,5 @@ export interface BackupChoice {
   'cluster_id': (string);
   'snapshot': (string);
   'volume_id': (string);
+  'at': (string);
 }

@@ -1,6 +1,7 @@
 // Original file: proto/backup.proto
 
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from '../../swarm/v1/BackupChoice.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface RestoreVolumeRequestInput {
   'ref'?: (string);
@@ -8,6 +9,7 @@ export interface RestoreVolumeRequestInput {
   'backup'?: (_swarm_v1_BackupChoiceInput | null);
   'test'?: (boolean);
   'replace'?: (boolean);
+  'before_revision'?: (number | string | Long);
 }
 
 export interface RestoreVolumeRequest {
@@ -16,4 +18,5 @@ export interface RestoreVolumeRequest {
   'backup': (_swarm_v1_BackupChoice | null);
   'test': (boolean);
   'replace': (boolean);
+  'before_revision': (number);
 }
