@@ -1,5 +1,6 @@
 /** Creates parts of a specification. All fields are present, also those without a value, as in decoded messages. */
 import type { AcmeSettings, AcmeSettingsInput } from './gen/swarm/v1/AcmeSettings.js';
+import type { ArchiveStatus, ArchiveStatusInput } from './gen/swarm/v1/ArchiveStatus.js';
 import type { BackupChoice, BackupChoiceInput } from './gen/swarm/v1/BackupChoice.js';
 import type { BackupRetention, BackupRetentionInput } from './gen/swarm/v1/BackupRetention.js';
 import type { BindOptions, BindOptionsInput } from './gen/swarm/v1/BindOptions.js';
@@ -33,6 +34,7 @@ function maker<Input extends object, Output extends object>(name: string): (inpu
 }
 
 export const makeAcmeSettings = maker<AcmeSettingsInput, AcmeSettings>('AcmeSettings');
+export const makeArchiveStatus = maker<ArchiveStatusInput, ArchiveStatus>('ArchiveStatus');
 export const makeBackupChoice = maker<BackupChoiceInput, BackupChoice>('BackupChoice');
 export const makeBackupRetention = maker<BackupRetentionInput, BackupRetention>('BackupRetention');
 export const makeBindOptions = maker<BindOptionsInput, BindOptions>('BindOptions');

@@ -63,7 +63,7 @@ test('a wrong or missing value is refused with its place and the cause', () => {
     ['x-backup: {to: v, method: copy}', /"copy" is not a method: "stop"/],
     ['x-backup: {to: v, metod: stop}', /^[^\n]*unknown key "metod": did you mean "method"\?$/],
     ['x-backup: {to: v, method: dump, dump: a}', /needs "load"/],
-    [`x-backup: {${stop}, dump: a}`, /the method "stop" does not run it/],
+    [`x-backup: {${stop}, dump: a}`, /the method "stop" has no use for it/],
     [`x-backup: {${stop}, schedule: nightly}`, /nightly/],
     [`x-backup: {${stop}, keep: 7}`, /must be a mapping such as \{daily: 7/],
     [`x-backup: {${stop}, keep: {daily: 0}}`, /would keep no backup/],

@@ -1,6 +1,6 @@
 /** What the snapshots of our repositories look like. docs/internals/volumes.md describes it for users. Pure. */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
-import type { StoredBackup } from '../../model/volume/calls/backup.js';
+import type { Base, StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../model/volume/repository.js';
 import type { BackupRetention } from '../../proto/types.js';
 
@@ -12,7 +12,7 @@ export interface Snapshot {
   tags?: string[];
   /** The snapshot from which it was rewritten. */
   original?: string;
-  summary?: { total_bytes_processed?: number };
+  summary?: { total_bytes_processed?: number; backup_end?: string };
 }
 
 /**
@@ -25,7 +25,7 @@ export const UNCONFIRMED = 'unconfirmed';
 export const SUSPECT = 'suspect';
 
 /** The path in a snapshot, by its kind. */
-export const PATHS = { files: '/data', dump: '/dump', upload: '/managers.backup' } as const;
+export const PATHS = { files: '/data', dump: '/dump', base: '/base.tar', upload: '/managers.backup' } as const;
 
 const isKind = (text: string): text is StoredBackup['kind'] => Object.hasOwn(PATHS, text);
 
@@ -36,7 +36,7 @@ export const tagOptions = (tags: Record<string, string | number>): string[] =>
     `${name}=${String(value).replace(/[%,\s]/g, encodeURIComponent)}`,
   ]);
 
-function tagOf({ tags = [] }: Snapshot, name: string): string {
+export function tagOf({ tags = [] }: Snapshot, name: string): string {
   const value = tags.find((tag) => tag.startsWith(`${name}=`))?.slice(name.length + 1) ?? '';
   return value.replace(/(%[\dA-F]{2})+/g, (code) => Buffer.from(code.replaceAll('%', ''), 'hex').toString());
 }
@@ -59,10 +59,24 @@ export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false 
         node: tagOf(snapshot, 'node'),
         generation,
         ...(suspect && { suspect }),
+        ...(tagOf(snapshot, 'chain') !== '' && { base: baseOf(snapshot) }),
       },
     ];
   });
   return backups.sort((a, b) => parseTime(a.time) - parseTime(b.time));
+}
+
+function baseOf(snapshot: Snapshot): Base {
+  const tag = (name: keyof Base): string => tagOf(snapshot, name);
+  const ended = rfc3339(parseTime(snapshot.summary?.backup_end ?? snapshot.time));
+  return {
+    chain: tag('chain'),
+    first: tag('first'),
+    version: tag('version'),
+    system: tag('system'),
+    folder: tag('folder'),
+    ended,
+  };
 }
 
 /** Returns the repositories that the snapshots of a target's index name, each once. */

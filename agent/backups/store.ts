@@ -16,7 +16,7 @@ import type { ResticLine } from './output.js';
 import { Restic, type RunOptions } from './restic.js';
 import { PATHS, tagOptions, UNCONFIRMED } from './snapshots.js';
 import { createRepository, diskWarnings } from './target.js';
-import { checkIsTasks, dumpOf, runHook } from './task-commands.js';
+import { checkIsTasks, outputOf, runHook } from './task-commands.js';
 import { pastLocks } from './unlock.js';
 
 type Request = RequestOf<'backup-store'>;
@@ -27,7 +27,7 @@ const UNWANTED_LABEL = 'com.docker.swarm.created-by-backup';
 
 export async function storeBackup(deps: BackupDeps, request: Request, context: CallContext): Promise<Stored> {
   const { source, before, after } = request;
-  for (const command of [before, after, source.kind === 'dump' ? source : undefined]) checkIsTasks(deps, command);
+  for (const command of [before, after, 'command' in source ? source : undefined]) checkIsTasks(deps, command);
   const [stored] = await Promise.allSettled([store(deps, request, context)]);
   const [ended] = await Promise.allSettled([after && runHook(deps, 'after', after)]);
   const warnings = ended.status === 'rejected' ? [messageOf(ended.reason)] : [];
@@ -81,12 +81,12 @@ async function backUp(
     '--cleanup-cache',
     '--host',
     UNCONFIRMED,
-    ...tagOptions({ kind, node, generation }),
+    ...tagOptions({ kind, node, generation, ...('base' in source && source.base) }),
   ];
   const onProgress = context.progress;
   if (source.kind !== 'files') {
     const upload: Source = () => context.upload.iterator({ destroyOnReturn: false });
-    const input = source.kind === 'dump' ? dumpOf(restic.container.deps, source) : upload;
+    const input = 'command' in source ? outputOf(restic.container.deps, source.kind, source) : upload;
     return (await restic.run([...args, '--stdin', '--stdin-filename', PATHS[kind]], { input, onProgress })).summary;
   }
   // A program that runs may remove a file between the moments at which restic lists and opens it.

@@ -7,7 +7,7 @@ import type { ContainerCommand } from '../../model/volume/calls/backup.js';
 import type { BackupDeps } from './deps.js';
 import { execute, executeToEnd, signalCommand, type Exec, type Source } from '../exec/exec.js';
 
-type Role = 'before' | 'after' | 'dump' | 'load' | 'ready';
+type Role = 'before' | 'after' | 'dump' | 'load' | 'ready' | 'base' | 'archive';
 
 const failed = (role: Role, how: string): SwarmError => swarmError('BACKUP_COMMAND_FAILED', { role, how });
 
@@ -32,15 +32,15 @@ export async function runHook(
   await inTime(deps.clock, { ms, late, signal }, (signal) => executeToEnd(deps, inTask(deps, role, hook), signal));
 }
 
-/** The output of a dump. It fails before its end if the command fails, or prints nothing. */
-export const dumpOf = (deps: BackupDeps, dump: ContainerCommand): Source =>
+/** The output of a command that prints a backup. It fails before its end if the command fails, or prints nothing. */
+export const outputOf = (deps: BackupDeps, role: Role, command: ContainerCommand): Source =>
   async function* (signal) {
     let isEmpty = true;
-    for await (const data of execute(deps, inTask(deps, 'dump', dump), signal)) {
+    for await (const data of execute(deps, inTask(deps, role, command), signal)) {
       isEmpty = false;
       yield data;
     }
-    if (isEmpty) throw failed('dump', 'has printed nothing. It must write the data to its standard output');
+    if (isEmpty) throw failed(role, 'has printed nothing. It must write the data to its standard output');
   };
 
 function inTask(deps: BackupDeps, role: Role, { containerId, command }: ContainerCommand): Exec {

@@ -1,5 +1,5 @@
 import { shellQuote } from '../../lib/shell-quote.js';
-import { formatDuration } from '../../lib/units.js';
+import { formatDuration, formatSize } from '../../lib/units.js';
 import { retentionText } from '../../model/volume/policy.js';
 import type { BackupPolicy, VolumePolicy } from '../../proto/types.js';
 
@@ -30,6 +30,7 @@ function backupLines(backup: BackupPolicy): string[] {
     Before: line(backup.before),
     After: line(backup.after),
     'Max Pause': max_pause > 0 ? formatDuration(max_pause) : '',
+    'Max Log Size': backup.max_log_size > 0 ? formatSize(backup.max_log_size) : '',
     Timeout: timeout > 0 ? formatDuration(timeout) : '',
   };
   return Object.entries(fields).flatMap(([title, value]) => (value === '' ? [] : [` ${title}:	${value}`]));

@@ -34,4 +34,6 @@ export const backupRuns = {
   restore_after_loss_ms: 10 * 60_000,
   /** The pauses before a failed automatic restore is tried again. The last one repeats. */
   restore_retry_ms: [60_000, 5 * 60_000, 15 * 60_000],
+  /** Default of `max_log_size`. Days of a small shop's writes, and four times what PostgreSQL keeps anyway. */
+  archive_log_default_bytes: 4 * 2 ** 30,
 } as const;

@@ -4,11 +4,13 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { stoppedNote } from '../../model/service/stopped.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../model/volume/calls/backup.js';
+import { methodOf } from '../../model/volume/methods/table.js';
 import type { BackupPolicy, Volume } from '../../proto/types.js';
 import { serves } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 import { whyVolumeClosed } from '../tunnels/containers.js';
 import { refOf, shownNode, tasksOn } from '../volumes/find.js';
+import { driverOf } from './methods.js';
 import { isUp, whyNoRestart } from './nodes.js';
 import { ownRepository } from './repository.js';
 
@@ -31,7 +33,7 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
   if (!policy) throw impossible(volume, 'it has no x-backup in its stack file');
   const why = whyNotTheData(view, volume);
   if (why !== undefined) throw impossible(volume, why);
-  if (policy.method === 'stop') checkStoppable(view, volume);
+  if (methodOf(policy).stopsTasks) checkStoppable(view, volume);
   const target = view.backupTargets.byName(policy.target);
   if (!target)
     throw impossible(volume, `there is no target ${policy.target}. Create it with "swarm volume target create"`);
@@ -64,10 +66,9 @@ function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
 }
 
 function passOf(view: StoreView, volume: Volume, policy: BackupPolicy): BackupPlan['pass'] {
-  const files = { kind: 'files', volume: volume.name, atRest: false, mark: volume.mark } as const;
   const inTask = (command: string[]): ContainerCommand => ({ containerId: containerOf(view, volume, policy), command });
   return {
-    source: policy.method === 'dump' ? { kind: 'dump', ...inTask(policy.dump) } : files,
+    source: driverOf(policy).source({ volume, policy, inTask }),
     ...(policy.before.length > 0 && { before: inTask(policy.before) }),
     ...(policy.after.length > 0 && { after: inTask(policy.after) }),
   };

@@ -3,6 +3,7 @@ import { inTime } from '../../lib/within.js';
 import { MARKS_LEVEL } from '../../model/features/table.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { CallProgress, ResultOf } from '../../model/volume/calls/calls.js';
+import { methodOf } from '../../model/volume/methods/table.js';
 import { isEmpty, isSuspect, shortSnapshot, suspectSizes } from '../../model/volume/suspect.js';
 import type { BackupStatus, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
@@ -10,6 +11,7 @@ import { shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf, type BackupPlan } from './backup-plan.js';
+import { driverOf } from './methods.js';
 import {
   checkRepository,
   isCheckDue,
@@ -87,11 +89,11 @@ async function storeAndConfirm(
   };
   const create = isNew(status, repository);
   // With `stop`, this pass also proves the image, the password and the target before any task is stopped.
-  let stored = await store(policy.method === 'dump' ? 'storing the dump' : 'storing the files', pass, create);
+  let stored = await store(driverOf(policy).step, pass, create);
   if (create) await run.update((volume) => withStatus(volume, withRepository(volume.backup_status, repository)));
   // The repository is the measure. The record may be from a backup of the managers, or about another target or method.
   const { backups: good } = await callNode(nodeId, 'backup-list', { repository }, { signal });
-  if (policy.method === 'stop') {
+  if (methodOf(policy).stopsTasks) {
     checkStoppable(run.view, run.volume);
     run.report({ step: 'stopping the tasks' });
     await run.hold(maxPauseOf(policy));

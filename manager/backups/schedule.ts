@@ -2,6 +2,7 @@
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { nextTime } from '../../model/service/schedule.js';
+import { methodOf, runsCommands } from '../../model/volume/methods/table.js';
 import type { BackupPolicy, Volume } from '../../proto/types.js';
 import type { Context } from '../orchestrator/plan.js';
 import { endedWithService, hasEnded } from '../orchestrator/task.js';
@@ -44,7 +45,7 @@ export function followSchedule(context: Context, volume: Volume): { next?: Volum
   if (!volume.has_data) return turn <= now ? { next: handled } : {};
   // The turn is kept for when the node is back.
   if (!isUp(view, volume.node_id) || volume.survey !== 'done') return {};
-  if (policy.method === 'stop' && stopsService(view, policy.service)) return { wait: LOOK_SOON };
+  if (methodOf(policy).stopsTasks && stopsService(view, policy.service)) return { wait: LOOK_SOON };
   if (awaitsStart(view, volume, policy)) return { wait: LOOK_SOON };
   return { next: withOperation(turn <= now ? handled : volume, { id: newId(), kind: 'backup', automatic: true }, now) };
 }
@@ -64,13 +65,14 @@ function retryAt({ history, backup_status: status }: Volume, policy: BackupPolic
 function stopsService(view: StoreView, service: string): boolean {
   return [...view.volumes.values()].some(
     ({ operation, policy: { backup } }) =>
-      operation?.kind === 'backup' && backup?.method === 'stop' && backup.service === service,
+      operation?.kind === 'backup' && backup?.service === service && methodOf(backup).stopsTasks,
   );
 }
 
 /** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it keeps its turn. */
-function awaitsStart(view: StoreView, volume: Volume, { service, method, before, after }: BackupPolicy): boolean {
-  if (method !== 'dump' && before.length + after.length === 0) return false;
+function awaitsStart(view: StoreView, volume: Volume, policy: BackupPolicy): boolean {
+  if (!runsCommands(policy)) return false;
+  const { service } = policy;
   if (view.services.byName(service)?.stopped) return true;
   const tasks = [...view.tasks.byVolume(volume.name)].filter((task) => task.service_name === service && !task.run);
   return endedWithService(tasks.findLast((task) => task.running_since !== '' || hasEnded(task)));

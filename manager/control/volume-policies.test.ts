@@ -53,7 +53,7 @@ test('a policy that could not be carried out is refused, by a preview too', asyn
     [db(backedUp({ keep: {} })), /would keep no backup/],
     [db(backedUp({ schedule: 'nightly' })), /volume data: .*nightly/],
     [db(backedUp({ ...dump, load: [] })), /needs the commands "dump" and "load"/],
-    [db(backedUp({ dump: ['pg_dump'] })), /the method "stop" does not run "dump"/],
+    [db(backedUp({ dump: ['pg_dump'] })), /the method "stop" has no use for "dump"/],
     [db(backedUp(dump), { healthcheck: { test: ['NONE'] } }), /needs the command "ready"/],
     [db({ ...backedUp(dump), ...job }), /cannot run in a job/],
     [db(backedUp({ target: 'attic' })), /no backup target attic\. Create it with "swarm volume target create attic/],

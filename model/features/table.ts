@@ -75,6 +75,11 @@ export const FEATURES: readonly Feature[] = [
   { name: 'maintenance pages', level: 10, marks: ['Cluster.maintenance'] },
   { name: 'zones of DNS (swarm dns)', level: 10, marks: ['Change.dns_zone'] },
   { name: 'the restore to a moment', level: 11, marks: ['BackupChoice.at', 'RestoreVolumeRequest.before_revision'] },
+  {
+    name: 'the backup method postgres',
+    level: 11,
+    marks: ['BackupPolicy.method=postgres', 'BackupPolicy.max_log_size', 'BackupStatus.archive'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -109,3 +114,5 @@ export const CLEANING_LEVEL = 9;
 export const REBOOT_LEVEL = 10;
 /** From this level on, a restore can go back to a moment. */
 export const MOMENTS_LEVEL = 11;
+/** From this level on, a node stores base backups, and the log of a database. */
+export const ARCHIVE_LEVEL = 11;

@@ -46,15 +46,6 @@ export function whyUntracked(spec: ServiceSpec, source: string): string | undefi
   return lastingName(source, firstTaskOf(spec)) === undefined ? UNTRACKED.name : undefined;
 }
 
-/** Whether a backup runs commands in a task. */
-export const runsCommands = ({ dump, before, after }: BackupPolicy): boolean =>
-  [dump, before, after].some((command) => command.length > 0);
-
-/** Explains the methods, since none is the default. */
-export const METHODS =
-  '"stop" stops the tasks for a short time, and suits all data; "dump" stores the output of a command such as pg_dump; ' +
-  '"live" reads the files while they change, which damages the backup of a database';
-
 /**
  * What the setting of the cluster may be. A restore loses what was written since the backup, so it is never a default.
  */

@@ -1,15 +1,13 @@
 /** Warnings about a service's volumes that its specification alone gives reason for. */
-import type { BackupPolicy, Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
+import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isSoleUser } from '../volume/binding.js';
+import { methodOf } from '../volume/methods/table.js';
 import { firstTaskOf, whyUntracked } from '../volume/policy.js';
 
 export function policyWarnings(spec: ServiceSpec): string[] {
-  return spec.volumes.flatMap((policy) => [
-    ...onLossWarnings(spec, policy),
-    ...(policy.backup?.method === 'dump' ? dumpWarnings(spec, policy.source, policy.backup) : []),
-  ]);
+  return spec.volumes.flatMap((policy) => [...onLossWarnings(spec, policy), ...methodWarnings(spec, policy)]);
 }
 
 function onLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): string[] {
@@ -30,19 +28,9 @@ function whyUnbound(spec: ServiceSpec, source: string): string | undefined {
 const bySlot = (source: string): string =>
   `To give each replica data that it stays with, name the volume "${source}-{{.Task.Slot}}"`;
 
-function dumpWarnings(spec: ServiceSpec, source: string, { service, dump, ready }: BackupPolicy): string[] {
-  if (service !== '' && service !== spec.name) return []; // that service gets the warnings
-  const warnings: string[] = [];
-  if (ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
-    warnings.push(
-      `${spec.name}: a restore of the volume ${source} must know when "load" can run. Unless the image has a health check, give the service one, or add "ready" to x-backup`,
-    );
-  const [, option, line = ''] = dump;
-  if (option === '-c' && /[^|]\|[^|]/.test(line) && !line.includes('pipefail'))
-    warnings.push(
-      `${spec.name}: the "dump" of the volume ${source} has a pipe, which hides a failure of its first command. Leave it out: backups are compressed anyway`,
-    );
-  return warnings;
+function methodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
+  if (!backup || (backup.service !== '' && backup.service !== spec.name)) return []; // that service gets the warnings
+  return methodOf(backup).warnings?.(spec, source, backup) ?? [];
 }
 
 /** Warns once, when a service that was the only user of its volumes gets more replicas. */

@@ -5,7 +5,7 @@ import { EXEC_LABEL, isExecOff } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
-import { runsCommands } from '../volume/policy.js';
+import { runsCommands } from '../volume/methods/table.js';
 import { movedVolumeWarnings, strandedWarnings } from './moved-volumes.js';
 import type { Proposal, RuleAccess } from './proposal.js';
 import { renamedVolumeWarnings } from './renamed-volumes.js';

@@ -133,6 +133,7 @@ const dependency = message<ServiceDependency>({
 const backup = message<BackupPolicy>({
   target: at('to'),
   max_pause: at('max_pause', duration),
+  max_log_size: at('max_log_size', size),
   timeout: at('timeout', duration),
 });
 const policy = message<VolumePolicy>({

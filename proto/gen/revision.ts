@@ -4,6 +4,7 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { AcmeSettingsInput as _swarm_v1_AcmeSettingsInput, AcmeSettings as _swarm_v1_AcmeSettings } from './swarm/v1/AcmeSettings.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from './swarm/v1/ApiCa.js';
 import type { AppArmorInput as _swarm_v1_AppArmorInput, AppArmor as _swarm_v1_AppArmor } from './swarm/v1/AppArmor.js';
+import type { ArchiveStatusInput as _swarm_v1_ArchiveStatusInput, ArchiveStatus as _swarm_v1_ArchiveStatus } from './swarm/v1/ArchiveStatus.js';
 import type { AttachedContainerInput as _swarm_v1_AttachedContainerInput, AttachedContainer as _swarm_v1_AttachedContainer } from './swarm/v1/AttachedContainer.js';
 import type { AutoUpdateStatusInput as _swarm_v1_AutoUpdateStatusInput, AutoUpdateStatus as _swarm_v1_AutoUpdateStatus } from './swarm/v1/AutoUpdateStatus.js';
 import type { AutoscaleInput as _swarm_v1_AutoscaleInput, Autoscale as _swarm_v1_Autoscale } from './swarm/v1/Autoscale.js';
@@ -164,6 +165,7 @@ export interface ProtoGrpcType {
       AcmeSettings: MessageTypeDefinition<_swarm_v1_AcmeSettingsInput, _swarm_v1_AcmeSettings>
       ApiCa: MessageTypeDefinition<_swarm_v1_ApiCaInput, _swarm_v1_ApiCa>
       AppArmor: MessageTypeDefinition<_swarm_v1_AppArmorInput, _swarm_v1_AppArmor>
+      ArchiveStatus: MessageTypeDefinition<_swarm_v1_ArchiveStatusInput, _swarm_v1_ArchiveStatus>
       AttachedContainer: MessageTypeDefinition<_swarm_v1_AttachedContainerInput, _swarm_v1_AttachedContainer>
       AutoUpdateStatus: MessageTypeDefinition<_swarm_v1_AutoUpdateStatusInput, _swarm_v1_AutoUpdateStatus>
       Autoscale: MessageTypeDefinition<_swarm_v1_AutoscaleInput, _swarm_v1_Autoscale>

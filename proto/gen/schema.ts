@@ -2635,6 +2635,10 @@ export const schema: object = {
         "timeout": {
          "type": "int64",
          "id": 12
+        },
+        "max_log_size": {
+         "type": "int64",
+         "id": 13
         }
        },
        "nested": {
@@ -2643,7 +2647,8 @@ export const schema: object = {
           "unset": 0,
           "stop": 1,
           "dump": 2,
-          "live": 3
+          "live": 3,
+          "postgres": 4
          }
         }
        }
@@ -2927,6 +2932,92 @@ export const schema: object = {
         "empty_accepted": {
          "type": "bool",
          "id": 13
+        },
+        "archive": {
+         "type": "ArchiveStatus",
+         "id": 14
+        }
+       }
+      },
+      "ArchiveStatus": {
+       "fields": {
+        "method": {
+         "type": "BackupPolicy.Method",
+         "id": 1
+        },
+        "service": {
+         "type": "string",
+         "id": 2
+        },
+        "target": {
+         "type": "string",
+         "id": 3
+        },
+        "task_id": {
+         "type": "string",
+         "id": 4
+        },
+        "node_id": {
+         "type": "string",
+         "id": 5
+        },
+        "left_nodes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 6
+        },
+        "chain": {
+         "type": "string",
+         "id": 7
+        },
+        "began_at": {
+         "type": "string",
+         "id": 8
+        },
+        "generation": {
+         "type": "uint64",
+         "id": 9
+        },
+        "repository": {
+         "type": "string",
+         "id": 10
+        },
+        "identity": {
+         "type": "string",
+         "id": 11
+        },
+        "next_segment": {
+         "type": "string",
+         "id": 12
+        },
+        "has_base": {
+         "type": "bool",
+         "id": 13
+        },
+        "restorable_from": {
+         "type": "string",
+         "id": 14
+        },
+        "received_until": {
+         "type": "string",
+         "id": 15
+        },
+        "stored_until": {
+         "type": "string",
+         "id": 16
+        },
+        "failure": {
+         "type": "string",
+         "id": 17
+        },
+        "gap_since": {
+         "type": "string",
+         "id": 18
+        },
+        "facts": {
+         "keyType": "string",
+         "type": "string",
+         "id": 19
         }
        }
       },

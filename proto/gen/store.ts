@@ -14,6 +14,7 @@ import type { AlertChannelSpecInput as _swarm_v1_AlertChannelSpecInput, AlertCha
 import type { AlertChannelStatusInput as _swarm_v1_AlertChannelStatusInput, AlertChannelStatus as _swarm_v1_AlertChannelStatus } from './swarm/v1/AlertChannelStatus.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from './swarm/v1/ApiCa.js';
 import type { AppArmorInput as _swarm_v1_AppArmorInput, AppArmor as _swarm_v1_AppArmor } from './swarm/v1/AppArmor.js';
+import type { ArchiveStatusInput as _swarm_v1_ArchiveStatusInput, ArchiveStatus as _swarm_v1_ArchiveStatus } from './swarm/v1/ArchiveStatus.js';
 import type { AttachedContainerInput as _swarm_v1_AttachedContainerInput, AttachedContainer as _swarm_v1_AttachedContainer } from './swarm/v1/AttachedContainer.js';
 import type { AutoUpdateStatusInput as _swarm_v1_AutoUpdateStatusInput, AutoUpdateStatus as _swarm_v1_AutoUpdateStatus } from './swarm/v1/AutoUpdateStatus.js';
 import type { AutoscaleInput as _swarm_v1_AutoscaleInput, Autoscale as _swarm_v1_Autoscale } from './swarm/v1/Autoscale.js';
@@ -227,6 +228,7 @@ export interface ProtoGrpcType {
       AlertChannelStatus: MessageTypeDefinition<_swarm_v1_AlertChannelStatusInput, _swarm_v1_AlertChannelStatus>
       ApiCa: MessageTypeDefinition<_swarm_v1_ApiCaInput, _swarm_v1_ApiCa>
       AppArmor: MessageTypeDefinition<_swarm_v1_AppArmorInput, _swarm_v1_AppArmor>
+      ArchiveStatus: MessageTypeDefinition<_swarm_v1_ArchiveStatusInput, _swarm_v1_ArchiveStatus>
       AttachedContainer: MessageTypeDefinition<_swarm_v1_AttachedContainerInput, _swarm_v1_AttachedContainer>
       AutoUpdateStatus: MessageTypeDefinition<_swarm_v1_AutoUpdateStatusInput, _swarm_v1_AutoUpdateStatus>
       Autoscale: MessageTypeDefinition<_swarm_v1_AutoscaleInput, _swarm_v1_Autoscale>

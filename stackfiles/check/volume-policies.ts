@@ -1,5 +1,6 @@
 /** Checks `x-on-loss` and `x-backup` against the rest of their volume, and against the services that mount it. */
 import { suggestion } from '../../lib/suggestion.js';
+import { methodOf } from '../../model/volume/methods/table.js';
 import { lastingName } from '../../model/volume/names.js';
 import { firstTaskOf, UNTRACKED } from '../../model/volume/policy.js';
 import { makeServiceSpec } from '../../proto/objects.js';
@@ -51,7 +52,7 @@ function checkRunner(project: Project, key: string, backup: BackupConfig, { prob
   if (project.source.isTemplate) return;
   if (!runners.includes(service)) return problem('REFERENCE', `${path}.service`, whyNoRunner(project, key, service));
   const { disable, test } = project.services[service]?.healthcheck ?? {};
-  if (backup.method === 'dump' && !backup.ready && (disable || test?.[0] === 'NONE'))
+  if (methodOf(backup).needsReady && !backup.ready && (disable || test?.[0] === 'NONE'))
     problem('MISSING', path, `the health check of ${service} is off, so "ready" must say when "load" can run`);
 }
 

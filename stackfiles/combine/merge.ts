@@ -4,6 +4,7 @@
  * port, a mount) are matched by that name, in either form. Trees are merged before any value is read. So every value
  * keeps its place, and zero, false and empty values override like any other.
  */
+import { foreignKeys } from '../../model/volume/methods/table.js';
 import { resolve } from 'node:path';
 import {
   withValues,
@@ -192,11 +193,12 @@ function inLongForm(node: StackNode, key: string): StackNode {
   return { kind: 'map', at, origin, path, entries: new Map([[key, { key, keyAt: at, value: node }]]) };
 }
 
-/** Another method has no use for the commands of a dump. */
+/** Another method has no use for the keys of the one before. */
 const mergeBackup: Rule = (base, override, path) => {
   if (base.kind !== 'map' || override.kind !== 'map') return isEmptyScalar(override) ? base : override;
   const entries = new Map(base.entries);
-  if ((field(override, 'method') ?? 'dump') !== 'dump') for (const key of ['dump', 'load']) entries.delete(key);
+  const method = field(override, 'method');
+  if (method !== undefined) for (const { key } of foreignKeys(method)) entries.delete(key);
   return mergeMaps({ ...base, entries }, override, path);
 };
 

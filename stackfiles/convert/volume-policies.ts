@@ -1,4 +1,5 @@
 /** Gives each service the `x-on-loss` and `x-backup` of the volumes that it mounts. */
+import { methodOf } from '../../model/volume/methods/table.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import type { Project } from '../project.js';
@@ -27,7 +28,8 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
 export const volumeKeysOf = ({ volumes = [] }: ServiceConfig): string[] =>
   volumes.flatMap(({ type, source }) => (type === 'volume' && source !== undefined ? [source] : []));
 
-export const hasCommands = ({ dump, before, after }: BackupConfig): boolean => (dump ?? before ?? after) !== undefined;
+export const hasCommands = (backup: BackupConfig): boolean =>
+  methodOf(backup).runsInTask ?? (backup.before ?? backup.after) !== undefined;
 
 /** Returns the services that mount the volume and keep running, so that a command can run in their tasks. */
 export function runnersOf(volumeKey: string, project: Project): string[] {
@@ -39,7 +41,9 @@ export function runnersOf(volumeKey: string, project: Project): string[] {
 }
 
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {
-  const { to = '', schedule = '', keep = null, method = 'unset', max_pause = 0, timeout = 0 } = backup;
+  const { defaults } = methodOf(backup);
+  const { to = '', schedule = defaults?.schedule ?? '', keep = defaults?.keep ?? null, method = 'unset' } = backup;
+  const { max_pause = 0, max_log_size = 0, timeout = 0 } = backup;
   return {
     target: to,
     schedule,
@@ -52,6 +56,7 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
     before: wordsOf(backup.before),
     after: wordsOf(backup.after),
     max_pause,
+    max_log_size,
     timeout,
   };
 }

@@ -1,7 +1,8 @@
 /** The keys `x-on-loss` and `x-backup` of a volume. */
-import { METHODS } from '../../model/volume/policy.js';
+import type { MethodName } from '../../model/volume/methods/method.js';
+import { commandsOf, foreignKeys, METHOD_NAMES, methodOf, METHODS_TEXT } from '../../model/volume/methods/table.js';
 import { shellCommand } from './container.js';
-import { duration, schedule } from './deploy.js';
+import { bytes, duration, schedule } from './deploy.js';
 import { words } from './form.js';
 import { accepting, entry, field, invalid, missing, oneOf, record, text, whole, withZero, wrong } from './read.js';
 import type { Reader } from './read.js';
@@ -30,23 +31,25 @@ const keep: Reader<NonNullable<ReturnType<typeof keepKeys>>> = accepting(keepKey
   return missing(node, context, Object.keys(keepKeys.form.fields), 'it would keep no backup: write {daily: 7} or more');
 });
 
-const methods = ['stop', 'dump', 'live'] as const;
-const method: Reader<(typeof methods)[number]> = accepting(words(...methods), (node, context) => {
+const method: Reader<MethodName> = accepting(words(...METHOD_NAMES), (node, context) => {
   const value = text(node, context);
   if (value === undefined) return undefined;
-  return methods.find((known) => known === value) ?? invalid(node, context, `"${value}" is not a method: ${METHODS}`);
+  return (
+    METHOD_NAMES.find((known) => known === value) ??
+    invalid(node, context, `"${value}" is not a method: ${METHODS_TEXT}`)
+  );
 });
 
 const backupKeys = record({
   to: field(text, 'The name of the target, from `swarm volume target create`. It must be given.'),
-  schedule: field(schedule, 'When backups are made. Default: only on request.'),
+  schedule: field(schedule, 'When backups are made. Default: only on request, or `@daily` with the method `postgres`.'),
   keep: field(
     withZero(keep),
-    'Which backups stay. A backup stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4, monthly: 6}`.',
+    'Which backups stay. A backup stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
   ),
   method: field(
     method,
-    'Whether the tasks stop for a short second pass, the output of `dump` is stored, or the files are read while they change. It must be given.',
+    'Whether the tasks stop for a short second pass, the output of `dump` is stored, the files are read while they change, or PostgreSQL is stored with its log. It must be given.',
   ),
   service: field(text, 'The service in whose task the commands run. Needed if several services mount the volume.'),
   dump: field(shellCommand, 'For the method `dump`: prints the data. Text runs in `sh -c`, and a list runs as it is.'),
@@ -58,24 +61,30 @@ const backupKeys = record({
   before: field(shellCommand, 'Runs before each backup. If it fails, so does the backup.'),
   after: field(shellCommand, 'Runs after each backup, also after one that has failed.'),
   max_pause: field(duration, 'For the method `stop`: the longest time for which the tasks are stopped. Default: 2m.'),
+  max_log_size: field(
+    bytes,
+    'For the method `postgres`: how much log may wait for the target, on the node of the database and on that of the receiver. Default: 4G, or a quarter of the free disk.',
+  ),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
 });
 export type BackupConfig = NonNullable<ReturnType<typeof backupKeys>>;
-
-const DUMP_COMMANDS = { dump: 'prints the data', load: 'reads the dump in a restore' } as const;
 
 export const backup: Reader<BackupConfig> = withZero(
   accepting(backupKeys.form, (node, context) => {
     const read = backupKeys(node, context);
     if (!read) return undefined;
     if (!read.to) missing(node, context, ['to'], '"to" must name a target, from "swarm volume target create"');
-    if (!read.method) missing(node, context, ['method'], `"method" must be given: ${METHODS}`);
-    for (const key of ['dump', 'load'] as const) {
-      if (read.method === 'dump' && !read[key])
-        missing(node, context, [key], `the method "dump" needs "${key}", a command that ${DUMP_COMMANDS[key]}`);
-      if (read[key] && (read.method === 'stop' || read.method === 'live'))
-        invalid(entry(node, key) ?? node, context, `the method "${read.method}" does not run it: write "method: dump"`);
-    }
+    if (!read.method) missing(node, context, ['method'], `"method" must be given: ${METHODS_TEXT}`);
+    for (const [key, job] of commandsOf(methodOf(read)))
+      if (!read[key])
+        missing(node, context, [key], `the method "${read.method}" needs "${key}", a command that ${job}`);
+    for (const { key, owner } of read.method ? foreignKeys(read.method) : [])
+      if (read[key])
+        invalid(
+          entry(node, key) ?? node,
+          context,
+          `the method "${read.method}" has no use for it: write "method: ${owner}"`,
+        );
     return read;
   }),
 );

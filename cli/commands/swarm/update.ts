@@ -3,7 +3,7 @@ import { someOf } from '../../../lib/some-of.js';
 import { checkAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
 import { checkRoutesAvailable } from '../../../model/route/available.js';
-import { runsCommands } from '../../../model/volume/policy.js';
+import { runsCommands } from '../../../model/volume/methods/table.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';

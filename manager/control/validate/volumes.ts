@@ -2,7 +2,9 @@ import { messageOf } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
 import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
-import { METHODS, namedVolumes, runsCommands, whyUntracked } from '../../../model/volume/policy.js';
+import type { OwnKey } from '../../../model/volume/methods/method.js';
+import { commandsOf, foreignKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
+import { namedVolumes, whyUntracked } from '../../../model/volume/policy.js';
 import type { BackupPolicy, BackupTarget, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { atLeastZero, isServiceName, knownWord, problem } from './problem.js';
@@ -41,12 +43,13 @@ function faultOf(spec: ServiceSpec, { source, on_loss, backup }: VolumePolicy): 
   knownWord('method', backup.method);
   atLeastZero('max_pause', backup.max_pause);
   atLeastZero('timeout', backup.timeout);
-  return settingsFault(backup) ?? commandsFault(spec, backup);
+  atLeastZero('max_log_size', backup.max_log_size);
+  return settingsFault(backup) ?? keysFault(backup) ?? commandsFault(spec, backup);
 }
 
 function settingsFault({ target, method, keep, schedule }: BackupPolicy): string | undefined {
   if (target === '') return 'its backups need a target';
-  if (method === 'unset') return `its backups need a method: ${METHODS}`;
+  if (method === 'unset') return `its backups need a method: ${METHODS_TEXT}`;
   if (keep && Object.values(keep).every((count) => count === 0)) return '"keep" would keep no backup';
   try {
     if (schedule !== '') nextTime(schedule, 0);
@@ -56,16 +59,25 @@ function settingsFault({ target, method, keep, schedule }: BackupPolicy): string
   }
 }
 
+function keysFault(backup: BackupPolicy): string | undefined {
+  const has = (key: OwnKey): boolean => [backup[key]].flat().some((value) => value !== 0);
+  const quoted = (keys: readonly string[]): string => keys.map((key) => `"${key}"`).join(' and ');
+  const needed = commandsOf(methodOf(backup)).map(([key]) => key);
+  if (!needed.every(has)) return `the method "${backup.method}" needs the commands ${quoted(needed)}`;
+  const foreign = foreignKeys(backup.method)
+    .map(({ key }) => key)
+    .filter(has);
+  return foreign.length > 0 ? `the method "${backup.method}" has no use for ${quoted(foreign)}` : undefined;
+}
+
 function commandsFault(spec: ServiceSpec, backup: BackupPolicy): string | undefined {
-  const { method, service, dump, load, ready } = backup;
-  const given = [dump, load].filter((command) => command.length > 0).length;
-  if (method === 'dump' && given < 2) return 'the method "dump" needs the commands "dump" and "load"';
-  if (method !== 'dump' && given > 0) return `the method "${method}" does not run "dump" and "load"`;
+  const { service, ready } = backup;
+  const method = methodOf(backup);
   if (service !== '' && service !== spec.name)
     return isServiceName(service) ? undefined : `"${service}" is not the name of a service`;
   if (runsCommands(backup) && isJob(spec)) return 'the commands of its backups cannot run in a job: name a service';
   const isUnchecked = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
-  if (method === 'dump' && ready.length === 0 && isUnchecked)
+  if (method.needsReady && ready.length === 0 && isUnchecked)
     return 'the health check is off, so a restore needs the command "ready" to know when "load" can run';
-  return undefined;
+  return method.fault?.(spec);
 }

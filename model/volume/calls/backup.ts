@@ -16,11 +16,28 @@ export interface ContainerCommand {
   command: string[];
 }
 
+/** A backup of a database, onto which its log can be replayed (archive.ts). Each field but `ended` is a tag. */
+export interface Base {
+  chain: string;
+  /** It needs no segment of the log before this one. */
+  first: string;
+  /** The major version of the database. */
+  version: string;
+  /** What the database calls its data, until that is made again. */
+  system: string;
+  /** Where the container has the data. */
+  folder: string;
+  /** RFC 3339: the first moment that it can restore. */
+  ended: string;
+}
+
 export type BackupSource =
   /** The files of a volume, which must be the copy with `mark`. `atRest`: fails if a container with the volume runs. */
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string }
   /** The output of a command, which must print something and end with 0. */
   | ({ kind: 'dump' } & ContainerCommand)
+  /** The same, for a command that prints a base backup. */
+  | ({ kind: 'base'; base: Omit<Base, 'ended'> } & ContainerCommand)
   /** A backup of the managers, which follows as the upload of the call. */
   | { kind: 'upload' };
 
@@ -36,6 +53,8 @@ export interface StoredBackup {
   generation: number;
   /** It was empty or had shrunk. So it does not count as a good one. */
   suspect?: true;
+  /** Only the kind `base` has it. */
+  base?: Base;
 }
 
 /** How to turn a dump into the files of a volume. */

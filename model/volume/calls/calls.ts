@@ -6,6 +6,7 @@
  */
 import type { LogCalls } from '../../logs/calls.js';
 import type { RouteCalls } from '../../route/calls.js';
+import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
 import type { DiskCalls } from './disk.js';
 import type { StagingCalls } from './staging.js';
@@ -13,7 +14,14 @@ import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
 /** Each member has the types `request` and `result`. */
-export type NodeCalls = DiskCalls & SurveyCalls & StagingCalls & TransferCalls & BackupCalls & LogCalls & RouteCalls;
+export type NodeCalls = DiskCalls &
+  SurveyCalls &
+  StagingCalls &
+  TransferCalls &
+  BackupCalls &
+  ArchiveCalls &
+  LogCalls &
+  RouteCalls;
 
 export type CallName = keyof NodeCalls;
 export type RequestOf<Name extends CallName> = NodeCalls[Name]['request'];

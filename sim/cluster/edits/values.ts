@@ -20,6 +20,7 @@ const BY_KEY: readonly [RegExp, readonly unknown[]][] = [
   [/\.capabilities$/, ['gpu']],
   [/\.x-autoscale\.max$/, [2, 3]],
   [/\.x-backup\.to$/, [VAULT]],
+  [/\.x-backup\.max_log_size$/, ['1G', '2G']],
   [/\.x-backup\.service$/, ['db']],
   [/\.x-backup\.(max_pause|timeout)$/, ['5m', '1h']],
   [/\.x-route(\.[^.]+)?\.timeout$/, ['90s', '15m']],
@@ -63,6 +64,7 @@ const NEEDED: readonly [RegExp, readonly object[]][] = [
     [
       { to: VAULT, method: 'stop' },
       { to: VAULT, method: 'dump', dump: 'a', load: 'b' },
+      { to: VAULT, method: 'postgres' },
     ],
   ],
   [/\.x-ready$/, [{ path: '/ready', port: 80 }, { command: 'a' }]],

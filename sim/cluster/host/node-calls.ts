@@ -156,6 +156,12 @@ const backupCalls = (vault: Vault) =>
     'backup-confirm': ({ snapshot }) => ({ backup: vault.confirm(snapshot), warnings: [] }),
     'backup-list': ({ repository }) => ({ backups: vault.list(repository) }),
     'backup-check': () => ({ damage: '' }),
+    'archive-command': () => {
+      throw swarmError('BACKUP_COMMAND_FAILED', { role: 'archive', how: 'has found no database' });
+    },
+    'archive-ship': () => ({ next: '' }),
+    'archive-list': () => ({ parts: [] }),
+    'archive-forget': () => ({}),
     'backup-restore': ({ backup, staging }, { daemon }) => {
       const { writes, modified } = vault.get(backup.snapshot);
       daemon?.staged.set(staging, { writes, modified, isBackup: true });

@@ -16,6 +16,7 @@ const METHODS = {
   stop: 'The tasks stop for a short second pass.',
   dump: 'The output of a command is stored.',
   live: 'The files are read while they change.',
+  postgres: 'PostgreSQL is stored with its log.',
 };
 
 export function Backups({ volume }: { volume: VolumeDetail }) {

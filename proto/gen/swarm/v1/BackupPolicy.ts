@@ -10,6 +10,7 @@ export const _swarm_v1_BackupPolicy_Method = {
   stop: 'stop',
   dump: 'dump',
   live: 'live',
+  postgres: 'postgres',
 } as const;
 
 export type _swarm_v1_BackupPolicy_MethodInput =
@@ -21,6 +22,8 @@ export type _swarm_v1_BackupPolicy_MethodInput =
   | 2
   | 'live'
   | 3
+  | 'postgres'
+  | 4
 
 export type _swarm_v1_BackupPolicy_Method = typeof _swarm_v1_BackupPolicy_Method[keyof typeof _swarm_v1_BackupPolicy_Method]
 
@@ -37,6 +40,7 @@ export interface BackupPolicyInput {
   'after'?: (string)[];
   'max_pause'?: (number | string | Long);
   'timeout'?: (number | string | Long);
+  'max_log_size'?: (number | string | Long);
 }
 
 export interface BackupPolicy {
@@ -52,4 +56,5 @@ export interface BackupPolicy {
   'after': (string)[];
   'max_pause': (number);
   'timeout': (number);
+  'max_log_size': (number);
 }

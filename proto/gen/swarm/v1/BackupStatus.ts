@@ -2,6 +2,7 @@
 
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from '../../swarm/v1/BackupChoice.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from '../../swarm/v1/SuspectBackup.js';
+import type { ArchiveStatusInput as _swarm_v1_ArchiveStatusInput, ArchiveStatus as _swarm_v1_ArchiveStatus } from '../../swarm/v1/ArchiveStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface BackupStatusInput {
@@ -18,6 +19,7 @@ export interface BackupStatusInput {
   'restore_failure'?: (string);
   'suspect'?: (_swarm_v1_SuspectBackupInput | null);
   'empty_accepted'?: (boolean);
+  'archive'?: (_swarm_v1_ArchiveStatusInput | null);
 }
 
 export interface BackupStatus {
@@ -34,4 +36,5 @@ export interface BackupStatus {
   'restore_failure': (string);
   'suspect': (_swarm_v1_SuspectBackup | null);
   'empty_accepted': (boolean);
+  'archive': (_swarm_v1_ArchiveStatus | null);
 }

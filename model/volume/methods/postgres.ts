@@ -1,0 +1,29 @@
+/** The method that stores base backups of PostgreSQL, and its log. manager/backups/postgres/ does the work. */
+import { limits } from '../../../lib/limits.js';
+import { formatSize } from '../../../lib/units.js';
+import type { BackupMethod } from './method.js';
+
+/** The name of the receiver's role in the database, and of the slot that keeps the log until the target has it. */
+export const RECEIVER = 'swarm_archive';
+
+export const postgres: BackupMethod = {
+  summary: 'stores PostgreSQL and its log without a pause, so that it can be restored to any moment',
+  options: ['max_log_size'],
+  // The log stays as long as the oldest base backup, and that of half a year is large.
+  defaults: { schedule: '@daily', keep: { last: 3, daily: 7 } },
+  runsInTask: true,
+
+  fault: ({ task_template: { networks } }) =>
+    networks.length === 0 ? 'the receiver of its log must reach the service: give that an overlay network' : undefined,
+
+  effects({ max_log_size: size }) {
+    const limit =
+      size > 0
+        ? formatSize(size)
+        : `${formatSize(limits.archive_log_default_bytes)} or a quarter of the free disk, unless it is set`;
+    return (
+      `PostgreSQL gets the role and the replication slot ${RECEIVER}, and two lines in pg_hba.conf that admit this role to replication only. ` +
+      `max_slot_wal_keep_size, which limits all slots, becomes ${limit}. It needs no restart`
+    );
+  },
+};
