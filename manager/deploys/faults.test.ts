@@ -41,6 +41,14 @@ test('a release that fails its visitors is taken back if that was asked, and is 
   assert.deepEqual([states(world).at(-1), world.serving], ['faulty', ['web:500', 'web:500', 'worker:1']]);
 });
 
+test('a rush of visitors just before a release does not hide its first errors', async () => {
+  const quick = { update_config: { parallelism: 0, order: 'start_first', monitor: 1e9 } } as const;
+  const { world, visitors } = await visited(1_000);
+  visitors.perSecond = 5;
+  await world.deploy([shop('web', 'web:500', { ...ROUTED, ...quick })], ATOMIC);
+  assert.equal(states(world)[1], 'failed');
+});
+
 test('a release that breaks the routes of a service that it has not changed is taken back too', async () => {
   const { world, visitors } = await visited();
   visitors.isBroken = () => world.serving.includes('worker:2');

@@ -17,6 +17,8 @@ const LEAST_ALONE = 20;
 const CLEARLY = 0.05;
 /** The same, among requests of which the release has had only a small part. */
 const A_HINT = 0.01;
+/** Errors beyond twice the usual number. */
+const A_FEW = 3;
 const MOST = 0.5;
 /** The most that one look may risk to call an equal version worse. */
 const RISK = 1e-5;
@@ -64,9 +66,14 @@ export function answersVerdict(periods: readonly Period[], { before, since, last
   return { kind: errorShare(latest) >= alarmingAfter(before) ? 'doubtful' : 'no_worse' };
 }
 
-/** Whether requests of which the release has had only a part are a reason to wait for more. */
-export const raisesDoubt = (mixed: Tally, before: Tally | undefined): boolean =>
-  errorShare(mixed) >= Math.min(usualOf(before) + A_HINT, CLEARLY);
+/**
+ * Whether requests of which the release has had only a part are a reason to wait for more. That part may be tiny, as
+ * after a rush of visitors or a slow start. So the number of errors counts too, not only their share.
+ */
+export function raisesDoubt(mixed: Tally, before: Tally | undefined): boolean {
+  const usual = usualOf(before);
+  return errorShare(mixed) >= Math.min(usual + A_HINT, CLEARLY) || mixed.errors >= 2 * usual * mixed.requests + A_FEW;
+}
 
 /** Whether there were enough requests in these periods, and no more errors than usual. */
 export function answersWell(periods: readonly Period[], before: Tally | undefined): boolean {
