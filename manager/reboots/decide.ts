@@ -44,6 +44,7 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
 /** Returns what is not yet as it was before the reboot. */
 function waitAfter(view: StoreView, node: Node, { services, had_proxy }: Reboot): string | undefined {
   if (node.status.state !== 'ready') return `the node is ${node.status.state}`;
+  if (node.manager_status?.reachability === 'unreachable') return 'the other managers do not reach its manager';
   for (const [id, before] of Object.entries(services)) {
     const service = view.services.get(id);
     if (!service || wantsNoTasks(service)) continue;

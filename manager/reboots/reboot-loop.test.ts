@@ -100,6 +100,22 @@ test('reboot: it is over only when the services have their tasks again', async (
   assert.equal(rebootOf(home), null);
 });
 
+test('reboot: that of a manager is over only when the others reach it, or its end would raise an alert', async () => {
+  const { cluster, ask, rebootOf, boot } = await setUp();
+  const see = (reachability: 'reachable' | 'unreachable') => {
+    const object = makeNode({ ...cluster.view.nodes.get('h1'), manager_status: { reachability } });
+    return cluster.change({ action: 'update', kind: 'node', object });
+  };
+  await ask('begin', 'h1');
+  await see('unreachable');
+  await boot('h1');
+  await cluster.settle(10_000);
+  assert.equal(rebootOf('h1')?.waits_for, 'the other managers do not reach its manager');
+  await see('reachable');
+  await cluster.settle(5_000);
+  assert.equal(rebootOf('h1'), null);
+});
+
 test('reboot: a task without another place stays, and a job is awaited', async () => {
   const { cluster, ask, nodesOf, rebootOf } = await setUp();
   await cluster.deploy('pinned', web(1, { constraints: ['node.id==h1'] }));
