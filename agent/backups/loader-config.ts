@@ -1,4 +1,5 @@
-/** Turns the container of a task into one that loads a dump, and cannot touch the service that runs. Pure. */
+/** Turns the container of a task into one that loads a backup, and cannot touch the service that runs. Pure. */
+import { posix } from 'node:path';
 import type { MountSettings } from 'dockerode';
 import { isDockersSocket } from '../../engine/docker-socket.js';
 import { swarmError } from '../../lib/errors.js';
@@ -38,7 +39,7 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
   const mounts = config.HostConfig?.Mounts ?? [];
   if (!mounts.some(({ Type, Source }) => Type === 'volume' && Source === volume))
     throw swarmError('BACKUP_NOT_LOADED', {
-      why: `the service with the command "load" does not mount the volume ${volume}`,
+      why: `its service does not mount the volume ${volume}`,
     });
   const replaced = (mount: MountSettings): MountSettings => {
     if (mount.Type !== 'volume') return mount;
@@ -65,6 +66,25 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
       LogConfig: { Type: 'json-file', Config: { 'max-size': '1m' } },
     },
   };
+}
+
+/** Returns a container that only waits for commands. */
+export const idleConfig = (config: ContainerConfig): ContainerConfig => ({
+  ...config,
+  Entrypoint: ['sh', '-c', 'trap exit TERM; while :; do sleep 3600 & wait; done'],
+  Cmd: [],
+  StopSignal: 'SIGTERM',
+  Healthcheck: { Test: ['NONE'] },
+});
+
+/** Returns where the staging volume has a path of the loader, relative to its top. Undefined: the path is elsewhere. */
+export function stagedPath(config: ContainerConfig, staging: string, path: string): string | undefined {
+  const [innermost] = (config.HostConfig?.Mounts ?? [])
+    .map((mount) => ({ mount, rest: posix.relative(mount.Target, path) }))
+    .filter(({ rest }) => rest.split('/')[0] !== '..')
+    .sort((a, b) => a.rest.length - b.rest.length);
+  if (innermost?.mount.Source !== staging) return undefined;
+  return posix.join(innermost.mount.VolumeOptions?.Subpath ?? '', innermost.rest);
 }
 
 /** Returns the command of a container's health check (`Config.Healthcheck.Test`), or undefined if it has none. */

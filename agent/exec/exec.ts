@@ -21,6 +21,8 @@ export interface ExecDeps {
 export interface Exec {
   containerId: string;
   command: readonly string[];
+  /** Default: that of the container. */
+  user?: string;
   /** What errors call it. Never a word of a user's command, which the role `view` must not see. */
   name: string;
   /** If it fails, the command is interrupted, so that it does not take a part of its input for all of it. */
@@ -100,12 +102,12 @@ export async function signalCommand(pid: number, containerId: string, signal: No
   if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId)) process.kill(-pid, signal);
 }
 
-async function start({ client }: ExecDeps, { containerId, command, name, input }: Exec, signal: AbortSignal) {
+async function start({ client }: ExecDeps, { containerId, command, user, name, input }: Exec, signal: AbortSignal) {
   const context = { addr: client.addr, action: `running the command "${name}" failed`, container: containerId };
   const explain = (error: unknown): never => {
     throw signal.aborted ? signal.reason : engineError(error, context);
   };
-  const body = { Cmd: command, AttachStdin: input !== undefined, AttachStdout: true, AttachStderr: true };
+  const body = { Cmd: command, User: user, AttachStdin: input !== undefined, AttachStdout: true, AttachStderr: true };
   const { Id: id } = await client
     .post<{ Id: string }>(`/containers/${containerId}/exec`, { body, signal })
     .catch(explain);

@@ -46,7 +46,7 @@ export const restic = {
   BACKUP_UNREADABLE: row('restic could not read all files, so the backup does not count: {detail}', 'ABORTED'),
   BACKUP_VOLUME_MISSING: row('the node has no volume {name}, so there is nothing to back up', 'NOT_FOUND'),
   BACKUP_COMMAND_FAILED: row('the command "{role}" {how}', 'ABORTED'),
-  BACKUP_NOT_LOADED: row('cannot load the dump: {why}', 'FAILED_PRECONDITION'),
+  BACKUP_NOT_LOADED: row('cannot load the backup: {why}', 'FAILED_PRECONDITION'),
   EXEC_OUTPUT_DOUBTFUL: row(
     'the node was too busy to read the output of the command "{name}" in time, so the engine may have dropped its end. Try again',
     'ABORTED',

@@ -6,6 +6,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Repository, StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../model/volume/repository.js';
+import { toSecond } from '../../model/volume/spans.js';
 import { shortSnapshot } from '../../model/volume/suspect.js';
 import type { BackupChoice, BackupTarget, Volume, VolumeOperation } from '../../proto/types.js';
 import { resolveBackupTarget } from '../resolve.js';
@@ -84,14 +85,17 @@ export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backup
   // An older node lists no suspect backup, and the clocks of nodes may have put it before a good one.
   const recorded = isNew(volume.backup_status, repository) ? null : volume.backup_status.suspect;
   const suspect = recorded ?? (last?.suspect ? last : undefined);
-  if (!suspect || wish.automatic)
-    return { backup: findBackup(repository, good, ''), ...(suspect && { passedOver: suspect }) };
-  const [full, listed] = [good.at(-1), backups.find((each) => each.snapshot === suspect.snapshot)];
+  const [full, listed] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
+  // Within one chain, the log leads from both to the same data.
+  if (!suspect || (full?.base && full.base.chain === listed?.base?.chain))
+    return { backup: findBackup(repository, good, '') };
+  if (wish.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };
   const command = (backup: StoredBackup): string => restoreCommand(view, volume, wish, backup);
   const choices = [
     full
       ? `For the last good one, with ${bytesSize(full.bytes)} from ${toSecond(full.time)}, use ${command(full)}`
       : 'There is no good one',
+    ...(full?.base ? ['For that one and its log, name a moment with --at instead'] : []),
     ...(listed ? [`For the suspect one, use ${command(listed)}`] : []),
   ].join('. ');
   throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: bytesSize(suspect.bytes), choices });
@@ -125,16 +129,15 @@ function findBackup(
   throw swarmError('BACKUP_NONE', { target: target.name, what });
 }
 
-/** Throws BACKUP_NONE. */
+/** For an earlier moment, it returns the first base backup: the search for its log then names the spans. Throws BACKUP_NONE. */
 function lastBefore({ target, volumeId }: Repository, backups: readonly StoredBackup[], at: string): StoredBackup {
-  const backup = backups.findLast(({ time }) => parseTime(time) <= parseTime(at));
+  const backup =
+    backups.findLast(({ time, base }) => parseTime(base?.ended ?? time) <= parseTime(at)) ??
+    backups.find(({ base }) => base);
   if (backup) return backup;
   const what = `complete backup of ${volumeId} from before ${toSecond(at)}`;
   const suggestion = backups[0] ? `. The first one is from ${toSecond(backups[0].time)}` : '';
   throw swarmError('BACKUP_NONE', { target: target.name, what }, { suggestion });
 }
-
-/** Drops the fraction of a time in RFC 3339. */
-export const toSecond = (time: string): string => time.replace(/\.\d+/, '');
 
 const ambiguous = (kind: string, ref: string, count: number): Error => swarmError('AMBIGUOUS', { kind, ref, count });

@@ -2,6 +2,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import { VOLUMES_LEVEL } from '../../model/features/table.js';
+import { knownFeatures } from '../../model/features/features.js';
 import { isWanted } from '../../model/task/state.js';
 import { bindingsOf } from '../../model/volume/binding.js';
 import { copyOn } from '../../model/volume/copies.js';
@@ -59,6 +60,12 @@ export function whyUnusable(node: Node): string | undefined {
   return runsRestic(node) ? undefined : `${nodeName(node)} runs an older version of swarm-ts`;
 }
 
+/** A node that does not know the volume's method would overlook its backups, and take older ones. */
+export function whyUnreadable({ policy: { backup } }: Volume, node: Node): string | undefined {
+  const [unknown] = knownFeatures.above(nodeLevel(node), 'BackupPolicy', { method: backup?.method });
+  return unknown && `${nodeName(node)} runs an older version of swarm-ts, which lacks ${unknown.name}`;
+}
+
 /** Returns why a task on the true copy would not start again after a hold, as on a node that is paused. */
 export function whyNoRestart(view: StoreView, volume: Volume): string | undefined {
   const node = view.nodes.get(volume.node_id);
@@ -77,7 +84,7 @@ export function whyNoRestart(view: StoreView, volume: Volume): string | undefine
 /** Returns why the volume cannot be restored on the node. Undefined: it can. */
 export function whyUnfit(view: StoreView, volume: Volume, node: Node): string | undefined {
   const name = nodeName(node);
-  const why = whyUnusable(node);
+  const why = whyUnusable(node) ?? whyUnreadable(volume, node);
   if (why !== undefined) return why;
   if (node.id === volume.node_id) return whyNoRestart(view, volume);
   if (node.spec.availability !== 'active') return `${name} takes no new tasks`;

@@ -15,16 +15,10 @@ import { makeVolume } from '../../proto/objects.js';
 import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../proto/types.js';
 import { planBackup } from '../backups/backup-plan.js';
 import { beforeRevision } from '../backups/before-revision.js';
-import {
-  chooseBackup,
-  findRepository,
-  originOf,
-  repositoryOf,
-  targetFor,
-  targetOfManagers,
-} from '../backups/choice.js';
+import { findRepository, originOf, repositoryOf, targetFor, targetOfManagers } from '../backups/choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from '../backups/nodes.js';
 import { addressOf, clusterIdOf, isNew } from '../backups/repository.js';
+import { searchBackup } from '../backups/search.js';
 import { resolveNode } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
 import { resolveVolume, shownNode } from '../volumes/find.js';
@@ -68,16 +62,16 @@ export class BackupApi {
     const backup = await this.#choice(known, wishOf(store.view, known, request), node.id, signal);
     const kind = test ? 'test' : 'restore';
     // The restore would fail in the same way, but only after the question.
-    const mayFail = backup.at !== '' ? !replace : known.backup_status.suspect && backup.snapshot === '';
-    if (mayFail) {
-      const repository = repositoryOf(store.view, known, backup);
-      const { backups } = await callNode(node.id, 'backup-list', { repository, withSuspect: true }, { signal });
-      chooseBackup(store.view, known, { kind, automatic: false, node_id: node.id, backup }, backups);
-    }
+    const mayFail =
+      backup.at !== ''
+        ? needsConsent(store.view, known, request)
+        : known.backup_status.suspect && backup.snapshot === '';
+    const wish = { kind, automatic: false, node_id: node.id, backup } as const;
+    if (mayFail) await searchBackup({ view: store.view, callNode, clock, signal }, known, wish);
     return this.#write((view) => {
       const volume = recordOf(view, ref);
       const { id: node_id } = placeOf(view, volume, request);
-      if (!test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id))
+      if (needsConsent(view, volume, request))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
       return withOperation(volume, { id: newId(random), kind, node_id, backup, replace }, clock.now());
     });
@@ -170,6 +164,9 @@ function findVolume(view: StoreView, ref: string): Volume | undefined {
 /** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
 const recordOf = (view: StoreView, ref: string): Volume =>
   findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref });
+
+const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
+  !test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id);
 
 /** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
 function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: RestoreVolumeRequest): BackupChoice {

@@ -1,4 +1,5 @@
 /** Takes what the receiver of a volume's log has to the target. */
+import type { Clock } from '../../../lib/clock.js';
 import { archiveOf } from '../../../model/volume/archive.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -8,6 +9,7 @@ import { ownRepository } from '../repository.js';
 export interface Flusher {
   view: StoreView;
   callNode: CallNode;
+  clock: Clock;
   signal: AbortSignal;
 }
 

@@ -57,16 +57,33 @@ export interface StoredBackup {
   base?: Base;
 }
 
-/** How to turn a dump into the files of a volume. */
+/** How to turn a dump or a base backup into the files of a volume. */
 export interface Loader {
   /** A task of the service, as the model for a container that has no network and is no task. */
   task: Task;
+  /** The volume of the task that the staging volume stands for. Default: the one that is restored. */
+  volume?: string;
   /** Those of the task, with their data in base64. */
   secrets: { secret: Secret; data: string }[];
   configs: { config: Config; data: string }[];
   /** Empty: the container's health check. */
   ready: string[];
   load: string[];
+}
+
+/** The log to replay onto a base backup. */
+export interface Replay {
+  /** Snapshots of the archive, in their order. */
+  parts: string[];
+  /** RFC 3339: nothing that was committed later is replayed. "": all of it is. */
+  at: string;
+}
+
+export interface Replayed {
+  /** RFC 3339. "": the log has none. */
+  lastCommit: string;
+  /** The first segment that the log lacks before its end. The replay has stopped there. "": it lacks none. */
+  missing: string;
 }
 
 export interface BackupCalls {
@@ -106,10 +123,17 @@ export interface BackupCalls {
   'backup-check': { request: { repository: Repository; whole?: boolean }; result: { damage: string } };
   /**
    * Fills a new staging volume (staging.ts) with a backup, verifies it, and writes it to the disk. After a failure,
-   * nothing is left. A dump needs `loader`.
+   * nothing is left. All kinds but `files` need `loader`. Without `replay`, a base backup is restored as it ended.
    */
   'backup-restore': {
-    request: { repository: Repository; backup: StoredBackup; volume: string; staging: string; loader?: Loader };
-    result: { bytes: number };
+    request: {
+      repository: Repository;
+      backup: StoredBackup;
+      volume: string;
+      staging: string;
+      loader?: Loader;
+      replay?: Replay;
+    };
+    result: { bytes: number; replayed?: Replayed };
   };
 }

@@ -1,0 +1,64 @@
+/** The scripts of a recovery, for any `sh` with GNU's tools or with BusyBox. Each runs in the folder of the data. */
+
+/** Takes a base backup as its input, and prints the owner of the data. The server demands that mode of its folder. */
+export const UNPACK = `
+tar -x --numeric-owner && cat >/dev/null
+owner=$(stat -c %u:%g PG_VERSION)
+chown "$owner" . && chmod 700 .
+echo "$owner"`;
+
+/** Gives the open segment its final name, unless it is empty or exists whole. Prints the size of a segment, and all names. */
+export const CLOSE_LOG = `
+cd pg_wal
+for open in *.partial; do
+  if [ -s "$open" ] && [ ! -e "\${open%.partial}" ]; then mv "$open" "\${open%.partial}"; else rm -f "$open"; fi
+done
+chown -R "$(stat -c %u:%g ../PG_VERSION)" .
+stat -c %s "$(ls | grep -E '^[0-9A-F]{24}$' | head -n 1)"
+ls`;
+
+/**
+ * Prints the position of the last commit before a later one than $1, "immediate" if that is within the base backup, or
+ * nothing if there is no later one.
+ *
+ * The server's own recovery_target_time fails if no commit follows. It also replays all up to that commit, and so
+ * would repeat a DROP DATABASE, which removes its files first.
+ */
+export const FIND_STOP = `
+field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest | tail -n 1; }
+pg_waldump --path pg_wal --timeline "$(field Timeline)" --start "$(field End-LSN)" --rmgr Transaction 2>/dev/null |
+  awk -v moment="$1" -v last=immediate '/desc: COMMIT/ {
+    match($0, /[0-9]+-[0-9]+-[0-9]+ [0-9:.]+/)
+    if (substr($0, RSTART, RLENGTH) > moment) { print last; exit }
+    match($0, /lsn: [^,]+/)
+    last = substr($0, RSTART + 5, RLENGTH - 5)
+  }'`;
+
+/**
+ * Defines `start`, which runs the server in the background with these settings and its arguments, and returns when it
+ * takes connections, and `stop`. The settings override whatever needs the service's files, network or command line.
+ */
+export const SERVER = `
+recorded() { pg_controldata . | sed -n "s/^$1 setting: *//p"; }
+start() {
+  postgres -D "$PWD" -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c ssl=off \\
+    -c archive_mode=off -c autovacuum=off -c max_worker_processes=0 -c fsync=off \\
+    -c max_prepared_transactions="$(recorded max_prepared_xacts)" \\
+    -c track_commit_timestamp="$(recorded track_commit_timestamp)" \\
+    -c logging_collector=off -c log_destination=stderr -c log_min_messages=warning -c log_line_prefix= \\
+    -c lc_messages=C -c timezone=UTC "$@" &
+  server=$!
+  until grep -qs '^ready' postmaster.pid; do
+    kill -0 $server 2>/dev/null || exit 1
+    sleep 0.1
+  done
+}
+stop() { kill -INT $server && wait $server; }`;
+
+/** Replays pg_wal, with its arguments as further settings, and leaves a database that was promoted and shut down. */
+export const RECOVER = `${SERVER}
+rm -f backup_manifest
+: >recovery.signal
+start -c hot_standby=off -c restore_command=false -c recovery_target_timeline=current \\
+  -c recovery_target_action=promote "$@"
+stop`;

@@ -1,0 +1,110 @@
+/** Fills a staging volume with a backup. The volume and its tasks notice nothing. */
+import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
+import { bytesSize } from '../../lib/human.js';
+import { newId } from '../../lib/id.js';
+import { limits } from '../../lib/limits.js';
+import type { Random } from '../../lib/random.js';
+import { inTime } from '../../lib/within.js';
+import type { Replayed, StoredBackup } from '../../model/volume/calls/backup.js';
+import { stagingName } from '../../model/volume/calls/staging.js';
+import { later, toSecond } from '../../model/volume/spans.js';
+import { shortSnapshot } from '../../model/volume/suspect.js';
+import { makeBackupChoice } from '../../proto/blank.js';
+import type { BackupChoice } from '../../proto/types.js';
+import type { CallNode } from '../volumes/node-calls.js';
+import type { Run } from '../volumes/run.js';
+import { progressOf } from './backup.js';
+import { loaderOfBase, loaderOfDump, type LoaderOf } from './loader.js';
+import { timeLimit } from './repository.js';
+import { searchBackup, type Found } from './search.js';
+
+export interface StageOptions {
+  callNode: CallNode;
+  random: Random;
+}
+
+export interface Staged extends Found {
+  staging: string;
+  /** Brings back the same data, also after later backups have failed. */
+  choice: BackupChoice;
+  /** RFC 3339: the data has all that was written up to then. */
+  moment: string;
+  replayed: Replayed | undefined;
+}
+
+const FILES = { step: 'restoring the files' };
+const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }> = {
+  files: FILES,
+  dump: { step: 'loading the dump', loaderOf: loaderOfDump },
+  base: { step: 'restoring the database from its backup and its log', loaderOf: loaderOfBase },
+  upload: FILES, // the node refuses it
+};
+
+export function stage(run: Run, { callNode, random }: StageOptions): Promise<Staged> {
+  const { volume, operation, view, clock } = run;
+  const wish = { ...operation, backup: operation.backup ?? makeBackupChoice() };
+  return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
+    run.report({ step: 'looking for the backup' });
+    const found = await searchBackup({ view, callNode, clock, signal }, volume, wish);
+    const { repository, backup, log } = found;
+    const { step, loaderOf } = KINDS[backup.kind];
+    const loader = loaderOf?.({ view, now: clock.now(), newId: () => newId(random) }, volume, wish);
+    const staging = stagingName(volume.name, operation);
+    run.report({ step });
+    const request = {
+      repository,
+      backup,
+      volume: volume.name,
+      staging,
+      ...(loader && { loader }),
+      ...(log && { replay: log.replay }),
+    };
+    const { replayed } = await callNode(wish.node_id, 'backup-restore', request, {
+      signal,
+      onProgress: progressOf(run),
+    });
+    return { ...found, staging, replayed, choice: choiceOf(found), moment: momentOf(found, replayed) };
+  });
+}
+
+export async function discard(
+  { volume, operation }: Run,
+  { callNode }: StageOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  await callNode(operation.node_id, 'staging-discard', { volume: volume.name }, { signal });
+}
+
+const choiceOf = ({ repository, backup, log }: Found): BackupChoice => ({
+  target: repository.target.name,
+  cluster_id: repository.clusterId,
+  volume_id: repository.volumeId,
+  snapshot: log ? '' : backup.snapshot,
+  at: log?.replay.at ?? '',
+});
+
+function momentOf({ backup, log }: Found, replayed: Replayed | undefined): string {
+  if (!log || !replayed) return backup.time;
+  return log.replay.at || later(replayed.missing === '' ? log.until : backup.time, replayed.lastCommit);
+}
+
+/** Says what was staged, after the word "from". */
+export function described({ backup, log, moment }: Staged, now: Millis): string {
+  const name = `the ${backup.suspect ? 'suspect ' : ''}backup ${shortSnapshot(backup.snapshot)}`;
+  const ms = now - parseTime(moment);
+  if (log) return `${name} and its log, up to ${toSecond(moment)} (${formatSpan(Math.max(0, ms))} ago)`;
+  return `${name} of ${toSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
+}
+
+/** Returns sentences about what the data may lack. `at`: the moment that was asked for, or "". */
+export function reservations({ passedOver, log, replayed }: Staged, at: string): string[] {
+  return [
+    at !== '' && !log && `That is the last one before ${toSecond(at)}`,
+    passedOver &&
+      `That is the last good one: the later backup ${shortSnapshot(passedOver.snapshot)} is suspect, with only ${bytesSize(passedOver.bytes)}`,
+    replayed?.lastCommit && `Its last commit is from ${replayed.lastCommit}`,
+    replayed?.missing && `The log lacks the segment ${replayed.missing}, so all after it is missing`,
+    log?.unflushed,
+  ].flatMap((sentence) => sentence || []);
+}
