@@ -20,8 +20,8 @@ import { compiledFiles, type Selection } from './unit.js';
  * If they cannot run, they are skipped, except in CI (CI=true), where that is a failure.
  */
 
-/** Each file has a cluster of three or four hosts, which waits as much as it works. */
-const FILES_PER_CORE = 1;
+/** Each file has a cluster of three or four hosts. Some of them wait as much as they work. */
+const FILES_PER_CORE = { always: 1, most: 1.5 };
 
 interface Options extends Selection {
   /** How often each file runs. */

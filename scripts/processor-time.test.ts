@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
-import { filesAtATime, takeStock } from './processor-time.js';
+import { nextFile, takeStock } from './processor-time.js';
 
-test('files at a time: by the cores that other programs leave free, and at least one', () => {
-  const on = (cores: number, others: number) => [1, 2].map((perCore) => filesAtATime(perCore, cores, others));
-  assert.deepEqual(on(2, 0.1), [2, 4]);
-  assert.deepEqual(on(2, 1), [1, 2]);
-  assert.deepEqual(on(2, 2), [1, 1]);
-  assert.deepEqual(on(8, 3), [5, 10]);
+const PER_CORE = { always: 1, most: 1.5 };
+
+test('next file: the first one for each core that other programs leave free, and at least one', () => {
+  const next = (running: number[], free: number) => nextFile({ waiting: [1, 1], running }, PER_CORE, free);
+  assert.deepEqual([next([], 0), next([1], 0), next([1], 1), next([1], 1.9), next([1, 1], 1.9)], [0, -1, -1, 0, -1]);
+  assert.equal(nextFile({ waiting: [], running: [] }, PER_CORE, 2), -1);
+});
+
+test('next file: a light one uses what the others leave, up to the limit', () => {
+  const next = (running: number[]) => nextFile({ waiting: [0.9, 0.5, 0.1], running }, PER_CORE, 2);
+  assert.deepEqual([next([0.5, 0.5]), next([0.9, 0.5]), next([1, 1]), next([0.1, 0.1, 0.1])], [0, 1, -1, -1]);
 });
 
 test('processor time: what this process and its children use counts as ours', () => {

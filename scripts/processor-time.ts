@@ -33,10 +33,24 @@ export function takeStock(): Stock {
   return { all, ours: ours / TICKS_PER_SECOND, of: (pid) => (processes.get(pid)?.own ?? 0) / TICKS_PER_SECOND };
 }
 
+/** Files at a time for each core that other programs leave free. */
+export interface PerCore {
+  always: number;
+  /** While the files together are expected to leave processor time unused. */
+  most: number;
+}
+
 /**
- * Returns how many files may run at a time: `perCore` for each core that other programs leave free. `others`: how many
- * cores these use.
+ * Returns the index of the waiting file that may start now, or -1. Each file is given as the cores that it is expected
+ * to use. `free`: the cores that other programs leave.
  */
-export function filesAtATime(perCore: number, cores: number, others: number): number {
-  return Math.max(1, Math.round(perCore * (cores - others)));
+export function nextFile(
+  { waiting, running }: Record<'waiting' | 'running', readonly number[]>,
+  perCore: PerCore,
+  free: number,
+): number {
+  if (waiting.length > 0 && running.length < Math.max(1, Math.round(perCore.always * free))) return 0;
+  if (running.length >= Math.round(perCore.most * free)) return -1;
+  const unused = running.reduce((rest, cores) => rest - cores, free);
+  return waiting.findIndex((cores) => cores <= unused);
 }

@@ -23,7 +23,7 @@ function prepare(t: TestContext, files: Record<string, string>): Prepared {
   });
   mkdirSync(join(dir, 'dist'));
   const program = join(dir, 'program.mjs');
-  const options = JSON.stringify({ files: paths, perCore: 0, verbose: false }).slice(1, -1);
+  const options = JSON.stringify({ files: paths, perCore: { always: 0, most: 0 }, verbose: false }).slice(1, -1);
   const lines = [
     `import { runTests } from "${import.meta.resolve('./run-tests.js')}";`,
     `import { Journal, TimeRecord } from "${import.meta.resolve('./test-record.js')}";`,

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { CHECKOUT } from '../e2e/lab/programs.js';
-import { filesAtATime, takeStock } from './processor-time.js';
+import { nextFile, takeStock, type PerCore } from './processor-time.js';
 import { TestFile, type Outcome } from './test-file.js';
 import { Progress } from './test-progress.js';
 import type { Journal, TimeRecord } from './test-record.js';
@@ -16,8 +16,7 @@ export interface Tally {
 export interface TestRun {
   /** Compiled test files. Each runs in a process of its own. */
   files: string[];
-  /** Files at a time for each core that other programs leave free. */
-  perCore: number;
+  perCore: PerCore;
   /** Whether to print a line for every test, or only for those that did not pass. */
   verbose: boolean;
   /** Gets the time of each file. Long files start first, so that none runs alone at the end. */
@@ -74,7 +73,8 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
     }
   };
   const start = (path: string): TestFile => new TestFile(path, verbose, (told) => note(path, told));
-  await runAll(files, perCore, start, (path, { times, hasPassed }) => {
+  const queue = files.map((path) => ({ path, cores: record.expectedCores(nameOf(path)) }));
+  await runAll(queue, perCore, start, (path, { times, hasPassed }) => {
     progress.add(nameOf(path), times);
     if (!hasPassed) return;
     record.add(nameOf(path), times);
@@ -88,28 +88,30 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
 
 /** Runs as many files at a time as the machine has room for, which is measured every second. */
 function runAll(
-  paths: readonly string[],
-  perCore: number,
+  queue: readonly { path: string; cores: number }[],
+  perCore: PerCore,
   start: (path: string) => TestFile,
   onEnd: (path: string, outcome: Outcome) => void,
 ): Promise<void> {
   const cores = availableParallelism();
-  const waiting = [...paths];
-  const running = new Set<TestFile>();
-  let room = 1;
+  const waiting = [...queue];
+  /** With the cores that each is expected to use. */
+  const running = new Map<TestFile, number>();
   let others: number | undefined;
   let last = { at: performance.now(), stock: takeStock() };
 
   return new Promise((resolve, reject) => {
     const fill = (): void => {
-      while (running.size < room) {
-        const path = waiting.shift();
-        if (path === undefined) break;
-        const file = start(path);
-        running.add(file);
+      for (;;) {
+        const files = { waiting: waiting.map((file) => file.cores), running: [...running.values()] };
+        const index = nextFile(files, perCore, cores - (others ?? cores));
+        const [next] = index < 0 ? [] : waiting.splice(index, 1);
+        if (!next) break;
+        const file = start(next.path);
+        running.set(file, next.cores);
         file.ended
           .then((outcome) => {
-            onEnd(path, outcome);
+            onEnd(next.path, outcome);
             running.delete(file);
             fill();
           })
@@ -125,8 +127,7 @@ function runAll(
       const used = now.stock.all - last.stock.all - Math.max(0, now.stock.ours - last.stock.ours);
       const present = Math.min(cores, Math.max(0, used / seconds));
       others = others === undefined ? present : others + WEIGHT * (present - others);
-      room = filesAtATime(perCore, cores, others);
-      for (const file of running) file.pass(LOOK_MS / 1000, now.stock.of(file.pid) - last.stock.of(file.pid));
+      for (const file of running.keys()) file.pass(LOOK_MS / 1000, now.stock.of(file.pid) - last.stock.of(file.pid));
       last = now;
       timer = setTimeout(look, LOOK_MS);
       fill();

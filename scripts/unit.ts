@@ -12,7 +12,7 @@ import { tierOf, TIERS, type Tier } from './tiers.js';
  * Runs the unit tests: `npm run unit`, or some of them: `npm run unit -- raft manager/store/store.test.ts`.
  */
 
-const FILES_PER_CORE = 2; // test processes spend much of their time waiting
+const FILES_PER_CORE = { always: 2, most: 2 }; // test processes spend much of their time waiting
 
 export interface Selection {
   /** The files whose path contains one of these words. Default: all. */
