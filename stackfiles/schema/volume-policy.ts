@@ -1,6 +1,6 @@
 /** The keys `x-on-loss` and `x-backup` of a volume. */
 import type { MethodName } from '../../model/volume/methods/method.js';
-import { commandsOf, foreignKeys, METHOD_NAMES, methodOf, METHODS_TEXT } from '../../model/volume/methods/table.js';
+import { commandsOf, uselessKeys, METHOD_NAMES, methodOf, METHODS_TEXT } from '../../model/volume/methods/table.js';
 import { shellCommand } from './container.js';
 import { bytes, duration, schedule } from './deploy.js';
 import { words } from './form.js';
@@ -55,7 +55,7 @@ const backupKeys = record({
   dump: field(shellCommand, 'For the method `dump`: prints the data. Text runs in `sh -c`, and a list runs as it is.'),
   load: field(
     shellCommand,
-    'For the method `dump`: reads what `dump` has printed, in a container with an empty volume.',
+    'For the method `dump`: reads what `dump` has printed, in a container with an empty volume. Keep it after a change of the method, to restore earlier dumps.',
   ),
   ready: field(shellCommand, 'Ends with 0 when that container can take `load`. Default: the health check.'),
   before: field(shellCommand, 'Runs before each backup. If it fails, so does the backup.'),
@@ -78,7 +78,7 @@ export const backup: Reader<BackupConfig> = withZero(
     for (const [key, job] of commandsOf(methodOf(read)))
       if (!read[key])
         missing(node, context, [key], `the method "${read.method}" needs "${key}", a command that ${job}`);
-    for (const { key, owner } of read.method ? foreignKeys(read.method) : [])
+    for (const { key, owner } of read.method ? uselessKeys(read.method) : [])
       if (read[key])
         invalid(
           entry(node, key) ?? node,

@@ -3,7 +3,7 @@ import { nameSuggestion } from '../../../lib/suggestion.js';
 import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
 import type { OwnKey } from '../../../model/volume/methods/method.js';
-import { commandsOf, foreignKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
+import { commandsOf, uselessKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
 import { namedVolumes, whyUntracked } from '../../../model/volume/policy.js';
 import type { BackupPolicy, BackupTarget, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -64,7 +64,7 @@ function keysFault(backup: BackupPolicy): string | undefined {
   const quoted = (keys: readonly string[]): string => keys.map((key) => `"${key}"`).join(' and ');
   const needed = commandsOf(methodOf(backup)).map(([key]) => key);
   if (!needed.every(has)) return `the method "${backup.method}" needs the commands ${quoted(needed)}`;
-  const foreign = foreignKeys(backup.method)
+  const foreign = uselessKeys(backup.method)
     .map(({ key }) => key)
     .filter(has);
   return foreign.length > 0 ? `the method "${backup.method}" has no use for ${quoted(foreign)}` : undefined;

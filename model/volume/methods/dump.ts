@@ -4,6 +4,7 @@ import type { BackupMethod } from './method.js';
 export const dump: BackupMethod = {
   summary: 'stores the output of a command such as pg_dump',
   commands: { dump: 'prints the data', load: 'reads the dump in a restore' },
+  lasting: ['load'],
   runsInTask: true,
   needsReady: true,
 

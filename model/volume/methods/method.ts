@@ -13,6 +13,8 @@ export interface BackupMethod {
   commands?: Partial<Record<OwnKey, string>>;
   /** Its other keys. */
   options?: readonly OwnKey[];
+  /** Those of its keys that a restore needs. They may stay when a volume changes to another method. */
+  lasting?: readonly OwnKey[];
   /** What a stack file gets for the keys that it leaves out. */
   defaults?: { schedule: string; keep: Partial<NonNullable<BackupPolicy['keep']>> };
   /** It runs commands in a task of the service. */

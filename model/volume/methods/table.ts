@@ -29,6 +29,10 @@ export const foreignKeys = (method: string): { key: OwnKey; owner: MethodName }[
     })),
   );
 
+/** Returns those of them that not even the restore of an earlier backup needs. */
+export const uselessKeys = (method: string): { key: OwnKey; owner: MethodName }[] =>
+  foreignKeys(method).filter(({ key, owner }) => !METHODS[owner].lasting?.includes(key));
+
 /** Whether a backup runs commands in a task. */
 export const runsCommands = (policy: BackupPolicy): boolean =>
   methodOf(policy).runsInTask ?? policy.before.length + policy.after.length > 0;
