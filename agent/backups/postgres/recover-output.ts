@@ -20,6 +20,21 @@ function nextSegment(name: string, size: number): string {
 /** Returns a time as pg_waldump prints it in UTC, so that texts can be compared. It is the end of that millisecond. */
 export const logTime = (time: string): string => rfc3339(parseTime(time)).replace('T', ' ').replace('Z', '999');
 
+/** Where a replay ends. Without settings, it ends with the log. */
+export interface Stop {
+  settings: string[];
+  /** RFC 3339, or "". */
+  lastCommit: string;
+}
+
+/** `output`: that of FIND_STOP. */
+export function stopIn(output: string): Stop {
+  const [position = '', day, time] = output.trim().split(' ');
+  if (position === '') return { settings: [], lastCommit: '' };
+  if (!day) return { settings: ['-c', `recovery_target=${position}`], lastCommit: '' };
+  return { settings: ['-c', `recovery_target_lsn=${position}`], lastCommit: rfc3339(parseTime(`${day}T${time}Z`)) };
+}
+
 /** Returns the time in RFC 3339, if this line of the server's log says how far it has replayed. */
 export function lastCommitIn(line: string): string | undefined {
   const [, day, time] = /^LOG: +last completed transaction was at log time (\S+) ([\d:.]+)\+00/.exec(line) ?? [];

@@ -18,8 +18,8 @@ stat -c %s "$(ls | grep -E '^[0-9A-F]{24}$' | head -n 1)"
 ls`;
 
 /**
- * Prints the position of the last commit before a later one than $1, "immediate" if that is within the base backup, or
- * nothing if there is no later one.
+ * Prints the position and the time of the last commit up to the moment $1, or "immediate" if the base backup has that
+ * one already. Prints nothing if no commit is later.
  *
  * The server's own recovery_target_time fails if no commit follows. It also replays all up to that commit, and so
  * would repeat a DROP DATABASE, which removes its files first.
@@ -29,9 +29,10 @@ field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest | 
 pg_waldump --path pg_wal --timeline "$(field Timeline)" --start "$(field End-LSN)" --rmgr Transaction 2>/dev/null |
   awk -v moment="$1" -v last=immediate '/desc: COMMIT/ {
     match($0, /[0-9]+-[0-9]+-[0-9]+ [0-9:.]+/)
-    if (substr($0, RSTART, RLENGTH) > moment) { print last; exit }
+    time = substr($0, RSTART, RLENGTH)
+    if (time > moment) { print last; exit }
     match($0, /lsn: [^,]+/)
-    last = substr($0, RSTART + 5, RLENGTH - 5)
+    last = substr($0, RSTART + 5, RLENGTH - 5) " " time
   }'`;
 
 /**

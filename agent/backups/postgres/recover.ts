@@ -15,7 +15,7 @@ import { stagedPath } from '../loader-config.js';
 import { withLoader, type RunningLoader } from '../loader.js';
 import { Restic } from '../restic.js';
 import { contentOf, notLoaded, RESTORE, STAGED, type Restorer, type Restoring } from '../restorer.js';
-import { isFatal, lastCommitIn, logTime, majorVersionIn, missingSegment } from './recover-output.js';
+import { isFatal, lastCommitIn, logTime, majorVersionIn, missingSegment, stopIn, type Stop } from './recover-output.js';
 import { CLOSE_LOG, FIND_STOP, RECOVER, UNPACK } from './recover-scripts.js';
 
 /** The folder of the data, as one container sees it. */
@@ -29,13 +29,14 @@ export const recoverDatabase: Restorer = (restoring) =>
     const { at = '', parts = [] } = restoring.request.replay ?? {};
     const { folder, staged } = await findFolder(restoring, loader, must(restoring.backup.base, 'its base backup'));
     const user = (await runScript(restoring, staged, { script: UNPACK, input: contentOf(restoring) })).trim();
-    const missing = await fetchLog(restoring, staged, parts);
+    const hole = await fetchLog(restoring, staged, parts);
     const database = { containerId: loader.containerId, folder, user };
-    const stop = at && (await runScript(restoring, database, { script: FIND_STOP, args: [logTime(at)] })).trim();
-    if (at && !stop && missing) throw notLoaded(`its log lacks the segment ${missing}, which may be from before ${at}`);
+    const stop = stopIn(at && (await runScript(restoring, database, { script: FIND_STOP, args: [logTime(at)] })));
+    const missing = stop.settings.length > 0 ? '' : hole;
+    if (at && missing) throw notLoaded(`its log lacks the segment ${missing}, which may be from before ${at}`);
     const lastCommit = await replay(restoring, database, stop);
     if (at && parseTime(lastCommit) > parseTime(at)) throw notLoaded(`pg_waldump has not found ${at} in its log`);
-    return { replayed: { lastCommit, missing: stop ? '' : missing } };
+    return { replayed: { lastCommit, missing } };
   });
 
 /** Returns where the service looks for its data, and creates that folder. Checks first that its image can read them. */
@@ -70,12 +71,11 @@ async function fetchLog(restoring: Restoring, staged: Place, parts: readonly str
   return missingSegment(files, Number(size));
 }
 
-/** `stop`: what FIND_STOP has printed. Returns the time of the last commit, or "". */
-async function replay(restoring: Restoring, database: Place, stop: string): Promise<string> {
-  const setting = stop === 'immediate' ? 'recovery_target' : 'recovery_target_lsn';
-  let lastCommit = '';
+/** Returns the time of the last commit, or "". */
+async function replay(restoring: Restoring, database: Place, stop: Stop): Promise<string> {
+  let { lastCommit } = stop;
   const onError = (line: string): void => void (lastCommit = lastCommitIn(line) ?? lastCommit);
-  await runScript(restoring, database, { script: RECOVER, args: stop ? ['-c', `${setting}=${stop}`] : [], onError });
+  await runScript(restoring, database, { script: RECOVER, args: stop.settings, onError });
   return lastCommit;
 }
 
