@@ -6,6 +6,8 @@ export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 /** Gives a service routes, for clients that know only Docker's options. The value has them in their short form. */
 export const ROUTE_LABEL = 'swarm-ts.route';
+/** Marks the receiver of a database's log, and its secret. The value is the id of the database's volume. */
+export const ARCHIVE_LABEL = 'swarm-ts.archive';
 /** A service with this label and the value "off" allows no access to its containers through the managers. */
 export const EXEC_LABEL = 'swarm.exec';
 

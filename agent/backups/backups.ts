@@ -5,11 +5,12 @@
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls } from '../../model/volume/calls/backup.js';
 import type { CallHandlers } from '../server/calls.js';
 import { BACKUP_LABEL, isOfBackup, type BackupDeps, type BackupOptions } from './deps.js';
 
-type Handlers = CallHandlers<keyof BackupCalls>;
+type Handlers = CallHandlers<keyof BackupCalls | keyof ArchiveCalls>;
 
 export class Backups {
   readonly #deps: BackupDeps;
@@ -28,6 +29,10 @@ export class Backups {
       'backup-list': async (...call) => (await loaded())['backup-list'](...call),
       'backup-check': async (...call) => (await loaded())['backup-check'](...call),
       'backup-restore': async (...call) => (await loaded())['backup-restore'](...call),
+      'archive-command': async (...call) => (await loaded())['archive-command'](...call),
+      'archive-ship': async (...call) => (await loaded())['archive-ship'](...call),
+      'archive-list': async (...call) => (await loaded())['archive-list'](...call),
+      'archive-forget': async (...call) => (await loaded())['archive-forget'](...call),
     };
   }
 

@@ -1,7 +1,9 @@
-/** The handlers of model/volume/calls/backup.ts. */
+/** The handlers of model/volume/calls/backup.ts and archive.ts. */
+import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls, Repository } from '../../model/volume/calls/backup.js';
 import { repositoryFolder } from '../../model/volume/repository.js';
 import type { CallHandlers } from '../server/calls.js';
+import { archiveCalls } from './archive.js';
 import { ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
 import { Restic } from './restic.js';
@@ -11,7 +13,7 @@ import { storeBackup } from './store.js';
 import { checkTarget, listRepositories } from './target.js';
 import { checkRepository, confirmBackup } from './upkeep.js';
 
-export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls> {
+export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls | keyof ArchiveCalls> {
   const inRepository = <Result>(
     repository: Repository,
     signal: AbortSignal,
@@ -21,6 +23,7 @@ export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls> {
       use(new Restic(container, repositoryFolder(repository))),
     );
   return {
+    ...archiveCalls(deps, inRepository),
     'target-check': (request, { signal }) =>
       ResticContainer.use(deps, { target: request.target, signal }, (container) => checkTarget(container, request)),
     'target-list': async ({ target }, { signal }) => ({

@@ -1,9 +1,11 @@
 /** The commands of users that run in the containers of their tasks: `before`, `after` and `dump`. */
+import { Readable } from 'node:stream';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
 import { inTime } from '../../lib/within.js';
 import type { ContainerCommand } from '../../model/volume/calls/backup.js';
+import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import type { BackupDeps } from './deps.js';
 import { execute, executeToEnd, signalCommand, type Exec, type Source } from '../exec/exec.js';
 
@@ -42,6 +44,26 @@ export const outputOf = (deps: BackupDeps, role: Role, command: ContainerCommand
     }
     if (isEmpty) throw failed(role, 'has printed nothing. It must write the data to its standard output');
   };
+
+/** Runs a command of a method. How it ends is for the leader to judge. */
+export async function answerOf(
+  deps: BackupDeps,
+  { input: text, ...command }: RequestOf<'archive-command'>,
+  signal: AbortSignal,
+): Promise<ResultOf<'archive-command'>> {
+  let ended: ResultOf<'archive-command'> | undefined;
+  const failure: Exec['failure'] = (code, output) => {
+    ended = { code, output };
+    return exitFailure('archive')(code, output);
+  };
+  const input = (): Readable => Readable.from([Buffer.from(text)]);
+  try {
+    return { code: 0, output: await executeToEnd(deps, { ...inTask(deps, 'archive', command), input, failure }, signal) };
+  } catch (error) {
+    if (!ended) throw error;
+    return ended;
+  }
+}
 
 function inTask(deps: BackupDeps, role: Role, { containerId, command }: ContainerCommand): Exec {
   checkIsTasks(deps, { containerId, command });

@@ -16,6 +16,7 @@ export const backupRuns = {
     'a manager runs an older version of swarm-ts, and has begun the backup of {name} without --accept. Upgrade all managers',
     'FAILED_PRECONDITION',
   ),
+  ARCHIVE_FAILED: row('{why}', 'FAILED_PRECONDITION'),
   BACKUP_OVERTIME: row('the {work} has not ended within {limit}', 'DEADLINE_EXCEEDED'),
   TARGET_NO_NODE: row(
     'no manager can reach the backup target: none is ready and runs this version of swarm-ts',

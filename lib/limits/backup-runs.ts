@@ -36,4 +36,22 @@ export const backupRuns = {
   restore_retry_ms: [60_000, 5 * 60_000, 15 * 60_000],
   /** Default of `max_log_size`. Days of a small shop's writes, and four times what PostgreSQL keeps anyway. */
   archive_log_default_bytes: 4 * 2 ** 30,
+  /** The least `max_log_size`: four segments of the usual size. */
+  archive_log_bytes_min: 64 * 2 ** 20,
+  /** The log goes to the target this often. With the time that it takes, the target is less than a minute behind. */
+  archive_turn_ms: 30_000,
+  /** The pause while a database or its receiver starts. */
+  archive_look_ms: 2_000,
+  /** After this time, one that has not started, or has not caught up, is a failure. */
+  archive_patience_ms: 60_000,
+  /** For a command in the database's task, which waits some seconds for the receiver. */
+  archive_command_ms: 30_000,
+  /** A part is complete at this size. A restore runs restic once for each, and until then the receiver keeps it. */
+  archive_part_bytes: 256 * 2 ** 20,
+  /** Parts that are repeated or expired are removed this often. */
+  archive_tidy_ms: 3600_000,
+  /** Volumes whose logs go to their targets at the same time. Each needs a container with restic. */
+  archive_turns_max: 16,
+  /** A receiver pauses if its disk has less room. */
+  archive_free_bytes_min: 256 * 2 ** 20,
 } as const;

@@ -5,7 +5,7 @@ import { limits } from '../../lib/limits.js';
 import { stoppedNote } from '../../model/service/stopped.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../model/volume/calls/backup.js';
 import { methodOf } from '../../model/volume/methods/table.js';
-import type { BackupPolicy, Volume } from '../../proto/types.js';
+import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../proto/types.js';
 import { serves } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 import { whyVolumeClosed } from '../tunnels/containers.js';
@@ -66,21 +66,36 @@ function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
 }
 
 function passOf(view: StoreView, volume: Volume, policy: BackupPolicy): BackupPlan['pass'] {
-  const inTask = (command: string[]): ContainerCommand => ({ containerId: containerOf(view, volume, policy), command });
+  const inTask = (command: string[]): ContainerCommand => ({
+    containerId: containerOf(runnerOf(view, volume, policy)),
+    command,
+  });
+  const archive = (): ArchiveStatus => {
+    const { archive: status } = volume.backup_status;
+    if (status?.task_id === runnerOf(view, volume, policy).id && status.generation === volume.generation) return status;
+    throw impossible(volume, status?.failure || 'its database has only just started. Try again in a moment');
+  };
   return {
-    source: driverOf(policy).source({ volume, policy, inTask }),
+    source: driverOf(policy).source({ volume, policy, inTask, archive }),
     ...(policy.before.length > 0 && { before: inTask(policy.before) }),
     ...(policy.after.length > 0 && { after: inTask(policy.after) }),
   };
 }
 
-/** Returns the container in which the commands of the policy run. */
-function containerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): string {
+export const containerOf = ({ status }: Task): string => status.container_status?.container_id ?? '';
+
+/** Returns the task of the service that runs with the true copy. */
+export const servingTask = (view: StoreView, volume: Volume, service: string): Task | undefined =>
+  tasksOn(view, volume).find(
+    (task) => task.service_name === service && !task.run && serves(task, view) && containerOf(task) !== '',
+  );
+
+/** Returns the task in which the commands of the policy run. */
+function runnerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): Task {
   const closed = whyVolumeClosed(view, volume.name);
   if (closed) throw impossible(volume, `its backup runs commands in a container, but ${closed}`);
-  const task = tasksOn(view, volume).find((each) => each.service_name === service && !each.run && serves(each, view));
-  const id = task?.status.container_status?.container_id;
-  if (id) return id;
+  const task = servingTask(view, volume, service);
+  if (task) return task;
   if (view.services.byName(service)?.stopped)
     throw impossible(volume, `its backup runs commands in a task, but ${stoppedNote([service])}`);
   const node = shownNode(view, volume.node_id);

@@ -10,6 +10,7 @@ import { nodeLevel } from '../features/levels.js';
 import { shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
+import { withBase } from './archive/status.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf, type BackupPlan } from './backup-plan.js';
 import { driverOf } from './methods.js';
 import {
@@ -52,7 +53,7 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
       ? withSuspectBackup(status, backup, began)
       : { ...withGoodBackup(status, backup, began), empty_accepted: isEmpty(backup) };
   // The result stands from here on, whatever becomes of the check.
-  await run.update((stored) => withStatus(stored, statusAfter(stored)));
+  await run.update((stored) => withBase(withStatus(stored, statusAfter(stored)), backup.base));
   let found: Partial<BackupStatus> = {};
   if (isCheckDue(withRepository(volume.backup_status, repository), clock.now())) {
     run.report({ step: 'checking the repository' });
@@ -80,7 +81,7 @@ async function storeAndConfirm(
   { policy, repository, pass }: BackupPlan,
   callNode: CallNode,
   signal: AbortSignal,
-): Promise<{ backup: Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect'>; warnings: string[] }> {
+): Promise<{ backup: Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'>; warnings: string[] }> {
   const { name, node_id: nodeId, generation, mark, backup_status: status } = run.volume;
   const store = (step: string, what: BackupPlan['pass'], create: boolean): Promise<ResultOf<'backup-store'>> => {
     run.report({ step });

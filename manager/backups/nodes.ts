@@ -132,7 +132,7 @@ export const futureNodeOf = ({ node_id, operation }: Volume): string =>
   operation?.kind === 'restore' || operation?.kind === 'move' ? operation.node_id || node_id : node_id;
 
 /** Returns the node with the lowest rank. Earlier numbers count more, and the id decides a tie. */
-function first(nodes: readonly Node[], rank: (node: Node) => number[]): Node | undefined {
+export function first(nodes: readonly Node[], rank: (node: Node) => number[]): Node | undefined {
   const ranked = nodes.map((node) => ({ node, numbers: rank(node) }));
   ranked.sort(
     (a, b) =>

@@ -1,4 +1,5 @@
 import type { TaskContainers } from '../../model/cluster-api.js';
+import { ArchiveLoop } from '../backups/archive/archive-loop.js';
 import { BackupScheduler } from '../backups/backup-scheduler.js';
 import { backupProcedure } from '../backups/backup.js';
 import { LossRestorer } from '../backups/loss-restorer.js';
@@ -32,6 +33,7 @@ export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     nodes,
     new VolumeOperations({ ...options, procedures }),
     new BackupScheduler(options),
+    new ArchiveLoop(options),
     new LossRestorer(options),
     new ManagersBackup(options),
   ];

@@ -8,6 +8,7 @@ import { graceOf } from '../../model/service/defaults.js';
 import type { Changes } from '../../model/volume/calls/transfer.js';
 import { copyOn, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
 import type { Volume } from '../../proto/types.js';
+import { withSameChain } from '../backups/archive/status.js';
 import { isLost } from '../orchestrator/task.js';
 import { shownNode, tasksOn } from './find.js';
 import { Pace } from './move-pace.js';
@@ -63,7 +64,7 @@ class Move {
         if (tasksOn(view, volume).some((task) => !isLost(task, view))) throw this.#refused('a task has started on it');
         const now = rfc3339(run.clock.now());
         const succession = { nodeId: this.#nodeId, ...adopted.get(volume.id), leaves: stale(now), now };
-        return withFilledCopy(this.#withoutStaleCopy(volume), succession);
+        return withSameChain(volume, withFilledCopy(this.#withoutStaleCopy(volume), succession));
       },
     };
   }

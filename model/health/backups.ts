@@ -16,6 +16,8 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
   overdue: (of) => `the backup of ${of} is overdue`,
   suspect: (of) => `the last backup of ${of} is suspect`,
   damaged: (of) => `the backups of ${of} are damaged`,
+  'log not stored': (of) => `the log of ${of} does not get to its backups`,
+  gap: (of) => `the backups of ${of} have a gap`,
   'not restored': (of) => `${of} was not restored after the loss of its node`,
 };
 

@@ -47,6 +47,8 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   volume_copy_left: 'the same, for a volume that no service uses, or whose tasks may start without their data',
   restore_failed: 'a volume could not be restored',
   backup_damaged: 'a check has found a backup damaged',
+  backup_gap: 'a part of the log of a database is lost, and no base backup has followed yet',
+  backup_log_behind: 'the log of a database does not get to its target',
   backup_suspect: 'the last backup of a volume is empty, or much smaller than the last good one',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',

@@ -19,12 +19,27 @@ export const PART_PATH = `${SPOOL}/wal`;
 /** Ends the name of the segment that is still written. */
 export const OPEN_SUFFIX = '.partial';
 
-/** Returns the parts that can be replayed onto a base backup, in their order. `parts`: oldest first. */
-export function partsFor(base: Pick<Base, 'chain' | 'first'>, parts: readonly ArchivePart[]): ArchivePart[] {
+/**
+ * Returns the parts of a base backup's chain that reach it or go beyond, in their order, and without those that a later
+ * one repeats. `parts`: oldest first.
+ */
+export function partsSince(base: Pick<Base, 'chain' | 'first'>, parts: readonly ArchivePart[]): ArchivePart[] {
+  // A receiver that was replaced may deliver late, so the time of a part decides last.
+  const rank = ({ last, until }: ArchivePart): string => `${last} ${until}`;
+  const own = parts
+    .filter(({ chain, last }) => chain === base.chain && last >= base.first)
+    .sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b)));
   const needed: ArchivePart[] = [];
-  for (const part of parts.toReversed()) {
-    const isRepeated = needed.some(({ first, last }) => first <= part.first && last >= part.last);
-    if (part.chain === base.chain && part.last >= base.first && !isRepeated) needed.push(part);
+  for (const part of own.reverse()) {
+    const reached = needed.at(-1)?.first;
+    if (reached === undefined || part.first < reached) needed.push(part);
   }
   return needed.reverse();
+}
+
+/** Returns those that can be replayed onto it: up to the first hole. Each part begins with the last segment of the one before. */
+export function partsFor(base: Pick<Base, 'chain' | 'first'>, parts: readonly ArchivePart[]): ArchivePart[] {
+  const all = partsSince(base, parts);
+  const hole = all.findIndex(({ first }, at) => first > (all[at - 1]?.last ?? base.first));
+  return hole < 0 ? all : all.slice(0, hole);
 }

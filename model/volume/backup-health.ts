@@ -1,12 +1,12 @@
 /** Whether the backups of a volume, or of the managers, need a user's attention. */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
+import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { nextTime } from '../service/schedule.js';
 import { suspectAdvice, suspectSizes } from './suspect.js';
 
 export interface BackupProblem {
-  kind: 'failed' | 'overdue' | 'suspect' | 'damaged' | 'not restored';
+  kind: 'failed' | 'overdue' | 'suspect' | 'damaged' | 'not restored' | 'log not stored' | 'gap';
   /** For users. */
   text: string;
   /** Sentences with the commands that end it, if the text does not tell. */
@@ -23,11 +23,24 @@ export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.i
     const text = `the last backup is suspect: ${suspectSizes(status)}`;
     problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
   }
+  if (status.archive) problems.push(...archiveProblems(status.archive));
   if (status.restore_failure === '') return problems;
   return [
     { kind: 'not restored', text: `its node is lost, and it was not restored: ${status.restore_failure}` },
     ...problems,
   ];
+}
+
+function archiveProblems({ failure, stored_until: until, gap_since: gap }: ArchiveStatus): BackupProblem[] {
+  const problems: BackupProblem[] = [];
+  const since = until === '' ? '' : ` since ${until.replace(/\.\d+/, '')}`;
+  if (failure !== '') problems.push({ kind: 'log not stored', text: `its log has not been stored${since}: ${failure}` });
+  if (gap !== '')
+    problems.push({
+      kind: 'gap',
+      text: `its log has a gap: what was written after ${gap.replace(/\.\d+/, '')} cannot be restored until a new base backup has ended`,
+    });
+  return problems;
 }
 
 export const managersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>

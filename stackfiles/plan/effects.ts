@@ -2,6 +2,8 @@
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { isOneOffJob } from '../../model/service/mode.js';
+import { methodOf } from '../../model/volume/methods/table.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from './operations.js';
 
 export interface ServiceOutlook {
@@ -53,5 +55,14 @@ export function effectsOfOperation(
   if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
     return [...effects, { kind: 'note', text: 'the job is not run again' }];
   const isBesideTasks = action === 'update' && changes.every(({ field }) => /^(Volumes|Routes)/.test(field));
-  return isBesideTasks && effects.length === 0 ? [{ kind: 'note', text: 'restarts no task' }] : effects;
+  if (isBesideTasks && effects.length === 0) effects.push({ kind: 'note', text: 'restarts no task' });
+  return spec ? [...effects, ...backupEffects(spec, operation.current?.spec)] : effects;
+}
+
+/** Says what a method of backups changes in the service, when it begins to. */
+function backupEffects(spec: ServiceSpec, before: ServiceSpec | undefined): Effect[] {
+  const textsOf = ({ volumes }: Pick<ServiceSpec, 'volumes'>): string[] =>
+    volumes.flatMap(({ backup }) => (backup?.service === '' ? (methodOf(backup).effects?.(backup) ?? []) : []));
+  const known = textsOf(before ?? { volumes: [] });
+  return textsOf(spec).flatMap((text) => (known.includes(text) ? [] : [{ kind: 'note', text } as const]));
 }

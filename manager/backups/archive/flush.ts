@@ -1,10 +1,20 @@
-/** Takes what the receiver of a volume's log has to the target. */
-import type { Clock } from '../../../lib/clock.js';
+/** The calls about a volume's log that the leader's loop shares with restores. */
+import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { inTime } from '../../../lib/within.js';
 import { archiveOf } from '../../../model/volume/archive.js';
-import type { Volume } from '../../../proto/types.js';
+import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import type { BackupTarget, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { whyVolumeClosed } from '../../tunnels/containers.js';
 import type { CallNode } from '../../volumes/node-calls.js';
-import { ownRepository } from '../repository.js';
+import { containerOf, servingTask } from '../backup-plan.js';
+import type { Database } from '../driver.js';
+import { driverOf } from '../methods.js';
+import { ownRepository, timeLimit } from '../repository.js';
+import { sessionName, spoolName } from './receiver.js';
+import { statusOf } from './status.js';
 
 export interface Flusher {
   view: StoreView;
@@ -13,16 +23,60 @@ export interface Flusher {
   signal: AbortSignal;
 }
 
+/** Throws ARCHIVE_FAILED. */
+export function targetNamed(view: StoreView, name: string): BackupTarget {
+  const target = view.backupTargets.byName(name);
+  if (!target) throw swarmError('ARCHIVE_FAILED', { why: `there is no target ${name}` });
+  return target;
+}
+
+export function databaseIn({ view, callNode, clock, signal }: Flusher, volume: Volume, task: Task): Database {
+  const run: Database['run'] = async (command, input) => {
+    const closed = whyVolumeClosed(view, volume.name);
+    if (closed) throw swarmError('ARCHIVE_FAILED', { why: `that needs commands in a container, but ${closed}` });
+    return inTime(clock, timeLimit('command in its task', limits.archive_command_ms, signal), (signal) =>
+      callNode(task.node_id, 'archive-command', { containerId: containerOf(task), command, input }, { signal }),
+    );
+  };
+  return { task, volume, receiver: sessionName(statusOf(volume)), run };
+}
+
+type Shipment = Partial<Pick<RequestOf<'archive-ship'>, 'chain' | 'until' | 'segmentsMax'>> & { nodeId?: string };
+
+/** Stores what a node has of the log. Returns the segment at which its receiver goes on, or "". */
+export async function ship({ view, callNode, signal }: Flusher, volume: Volume, wish: Shipment = {}): Promise<string> {
+  const status = statusOf(volume);
+  const { nodeId = status.node_id, ...rest } = wish;
+  const request = {
+    repository: archiveOf(ownRepository(view, targetNamed(view, status.target), volume.id)),
+    // Later, one that is missing may be a folder that is not mounted.
+    create: status.stored_until === '',
+    spool: spoolName(volume.id, nodeId),
+    chain: status.chain,
+    until: status.received_until,
+    ...rest,
+  };
+  return (await callNode(nodeId, 'archive-ship', request, { signal })).next;
+}
+
 /**
- * Needs neither the database nor the receiver's task. Returns false if the volume has no receiver. Throws if the
- * receiver's node or the target is away.
+ * Stores all that the receiver has. It needs neither the database nor the receiver's task. Returns false if the volume
+ * has no receiver. Throws if the receiver's node or the target is away.
  */
-export async function flushArchive({ view, callNode, signal }: Flusher, volume: Volume): Promise<boolean> {
-  const { archive } = volume.backup_status;
-  const target = archive && view.backupTargets.byName(archive.target);
-  if (!target || archive.node_id === '') return false;
-  const { node_id: nodeId, chain, received_until: until } = archive;
-  const repository = archiveOf(ownRepository(view, target, volume.id));
-  await callNode(nodeId, 'archive-ship', { repository, create: false, volume: volume.id, chain, until }, { signal });
+export async function flushArchive(flusher: Flusher, volume: Volume): Promise<boolean> {
+  const { node_id: nodeId, received_until: known } = statusOf(volume);
+  if (nodeId === '') return false;
+  const now = flusher.clock.now();
+  await ship(flusher, volume, { until: (await isCurrent(flusher, volume)) ? rfc3339(now) : known });
   return true;
+}
+
+/** Whether the database says that the receiver has all of its log. One that does not answer says nothing. */
+async function isCurrent(flusher: Flusher, volume: Volume): Promise<boolean> {
+  const status = statusOf(volume);
+  const task = servingTask(flusher.view, volume, status.service);
+  if (task?.id !== status.task_id) return false;
+  const [asked] = await Promise.allSettled([driverOf(status).archiver?.examine(databaseIn(flusher, volume, task))]);
+  const report = asked.status === 'fulfilled' ? asked.value : undefined;
+  return report !== undefined && 'receiver' in report && report.receiver === 'current';
 }

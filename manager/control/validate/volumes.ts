@@ -79,5 +79,5 @@ function commandsFault(spec: ServiceSpec, backup: BackupPolicy): string | undefi
   const isUnchecked = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
   if (method.needsReady && ready.length === 0 && isUnchecked)
     return 'the health check is off, so a restore needs the command "ready" to know when "load" can run';
-  return method.fault?.(spec);
+  return method.fault?.(spec, backup);
 }

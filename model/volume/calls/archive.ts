@@ -16,21 +16,24 @@ export interface ArchivePart {
 
 /** In each request, `repository` is that of the log: see `archiveOf`. */
 export interface ArchiveCalls {
-  /** Runs a short command of the method in the database's task, and returns the end of its output. */
-  'archive-command': { request: ContainerCommand & { input: string }; result: { output: string } };
+  /** Runs a short command of the method in the database's task. `output`: its end, or after a failure that of the errors. */
+  'archive-command': { request: ContainerCommand & { input: string }; result: { code: number; output: string } };
   /**
-   * Stores what the receiver's volume has, as one part for each chain. Then it frees space there: other chains than
-   * `chain` go whole. `next`: the first segment of `chain` that is not stored whole, or "" if the volume has none.
+   * Stores what the receiver's volume has, as one part for each chain. Other chains than `chain` then leave the volume.
+   * `next`: the segment at which the receiver goes on with `chain`, or "" if it has not begun.
    */
   'archive-ship': {
     request: {
       repository: Repository;
       create: boolean;
-      volume: string;
+      /** Its name in the engine. */
+      spool: string;
+      /** "": the receiver is gone. Then the volume is removed. */
       chain: string;
+      /** As in ArchivePart. "": as at the last call. */
       until: string;
-      /** Another receiver has taken over, and gets the open segment of `chain` itself. The volume is removed. */
-      isLeft?: boolean;
+      /** With more segments than these, all but the last leave the volume. Until then, each part repeats them. */
+      segmentsMax?: number;
     };
     result: { next: string };
   };

@@ -24,7 +24,7 @@ export interface BackupMethod {
   /** A restore must know when a container of the service is ready. */
   needsReady?: true;
   /** Returns why it cannot work with the service in whose task it runs. */
-  fault?(spec: ServiceSpec): string | undefined;
+  fault?(spec: ServiceSpec, policy: BackupPolicy): string | undefined;
   /** About the same service. `source`: that of the volume's mount. */
   warnings?(spec: ServiceSpec, source: string, policy: BackupPolicy): string[];
   /** Says what it changes in that service, for the plan that begins to use it. */

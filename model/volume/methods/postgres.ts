@@ -1,6 +1,7 @@
 /** The method that stores base backups of PostgreSQL, and its log. manager/backups/postgres/ does the work. */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';
+import { storedNetworks } from '../../network/needs.js';
 import type { BackupMethod } from './method.js';
 
 /** The name of the receiver's role in the database, and of the slot that keeps the log until the target has it. */
@@ -13,8 +14,13 @@ export const postgres: BackupMethod = {
   defaults: { schedule: '@daily', keep: { last: 3, daily: 7 } },
   runsInTask: true,
 
-  fault: ({ task_template: { networks } }) =>
-    networks.length === 0 ? 'the receiver of its log must reach the service: give that an overlay network' : undefined,
+  fault({ task_template: task }, { max_log_size: size }) {
+    if (size > 0 && size < limits.archive_log_bytes_min)
+      return `"max_log_size" must be at least ${formatSize(limits.archive_log_bytes_min)}`;
+    return storedNetworks(task).length === 0
+      ? 'the receiver of its log must reach the service: give that an overlay network'
+      : undefined;
+  },
 
   effects({ max_log_size: size }) {
     const limit =

@@ -156,9 +156,7 @@ const backupCalls = (vault: Vault) =>
     'backup-confirm': ({ snapshot }) => ({ backup: vault.confirm(snapshot), warnings: [] }),
     'backup-list': ({ repository }) => ({ backups: vault.list(repository) }),
     'backup-check': () => ({ damage: '' }),
-    'archive-command': () => {
-      throw swarmError('BACKUP_COMMAND_FAILED', { role: 'archive', how: 'has found no database' });
-    },
+    'archive-command': () => ({ code: 127, output: 'there is no database' }),
     'archive-ship': () => ({ next: '' }),
     'archive-list': () => ({ parts: [] }),
     'archive-forget': () => ({}),

@@ -48,6 +48,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   volume_copy_left: 'Split',
   restore_failed: 'Restore failed',
   backup_damaged: 'Backup damaged',
+  backup_gap: 'Gap in backups',
+  backup_log_behind: 'Log not stored',
   backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',
   backup_overdue: 'Backup overdue',

@@ -1,0 +1,141 @@
+/** A stack with PostgreSQL and the method `postgres`, for the scenarios about the archive of its log. */
+import type { TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
+import type { ArchiveStatus, Volume } from '../../../proto/types.js';
+import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../../backups/s3.js';
+import { BACKUP_PASSWORD } from '../../backups/store.js';
+import type { Image } from '../../images/image.js';
+import { loadImage } from '../../images/load.js';
+import { resticImage } from '../../images/restic.js';
+import { until } from '../../lab/run.js';
+import { available } from '../available.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+import { hostOf } from '../probe.js';
+
+export const RECEIVER = 'swarm-archive-shop_db';
+const USER = 'keeper';
+export const PASSWORD = 'open sesame';
+
+export interface Shape {
+  image: string;
+  /** Where the volume is mounted. */
+  mount: string;
+  backup?: object;
+  environment?: object;
+}
+
+export class ArchivedShop {
+  readonly cluster: Cluster;
+  readonly s3: S3Store;
+  readonly #write: ReturnType<typeof folder>;
+
+  private constructor(cluster: Cluster, s3: S3Store, write: ReturnType<typeof folder>) {
+    this.cluster = cluster;
+    this.s3 = s3;
+    this.#write = write;
+  }
+
+  /** Starts the hosts, with the target "vault" on h1. Returns undefined if the test is skipped. */
+  static async up(t: TestContext, hosts: number, wanted: Promise<Image>[]): Promise<ArchivedShop | undefined> {
+    const images = await available(t, Promise.all([...wanted, resticImage()]));
+    if (!images) return undefined;
+    const cluster = await Cluster.up(t, hosts);
+    const { lab } = cluster;
+    const [s3] = await Promise.all([
+      available(t, S3Store.start(lab, 'h1')),
+      ...images.map((one) => loadImage(lab, one)),
+    ]);
+    if (!s3) return undefined;
+    const write = folder(t);
+    const files = { 'access-key-id': ACCESS_KEY_ID, 'secret-access-key': SECRET_ACCESS_KEY, password: BACKUP_PASSWORD };
+    const access = Object.entries(files).flatMap(([name, text]) => [`--${name}-file`, write(name, text)]);
+    await cluster.swarm('volume', 'target', 'create', ...access, 'vault', s3.address);
+    return new ArchivedShop(cluster, s3, write);
+  }
+
+  /** The user and the password are secrets, and the network is internal. */
+  file({ image, mount, backup = { method: 'postgres', max_log_size: '64M' }, environment }: Shape): string {
+    const db = {
+      image,
+      environment: {
+        POSTGRES_USER_FILE: '/run/secrets/user',
+        POSTGRES_PASSWORD_FILE: '/run/secrets/pass',
+        ...environment,
+      },
+      // PostgreSQL itself keeps up to max_wal_size.
+      command: ['postgres', '-c', 'max_wal_size=32MB', '-c', 'min_wal_size=32MB'],
+      secrets: ['user', 'pass'],
+      volumes: [`db:${mount}`],
+    };
+    const stack = {
+      services: { db },
+      secrets: { user: { file: this.#write('user', USER) }, pass: { file: this.#write('pass', `${PASSWORD}\n`) } },
+      networks: { default: { internal: true } },
+      volumes: { db: { 'x-backup': { to: 'vault', ...backup } } },
+    };
+    return this.#write('shop.yml', JSON.stringify(stack));
+  }
+  deploy(shape: Shape): Promise<string> {
+    return this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '--prune', '-c', this.file(shape), 'shop');
+  }
+
+  /** Returns the host and the container of a service's task, once that runs. */
+  async place(service = 'shop_db'): Promise<{ host: string; id: string }> {
+    const { cluster } = this;
+    const running = () => (cluster.services.some(({ spec }) => spec.name === service) ? cluster.running(service) : []);
+    await cluster.until(`${service} runs`, () => running().length > 0);
+    const task = must(running()[0], 'its task');
+    return { host: hostOf(cluster, task), id: must(task.status.container_status, 'its container').container_id };
+  }
+  async exec(service: string, ...command: string[]): Promise<string> {
+    const { host, id } = await this.place(service);
+    return (await this.cluster.lab.must(host, ['docker', 'exec', id, ...command])).trim();
+  }
+  sql(...statements: string[]): Promise<string> {
+    return this.exec(
+      'shop_db',
+      'psql',
+      '-qAt',
+      '-U',
+      USER,
+      '-v',
+      'ON_ERROR_STOP=1',
+      ...statements.flatMap((one) => ['-c', one]),
+    );
+  }
+
+  async volume(): Promise<Volume> {
+    return must(
+      (await this.cluster.volumes()).find(({ id }) => id === 'shop_db'),
+      'the volume',
+    );
+  }
+  /** Waits until the archive's status meets the condition, and returns it. */
+  async reaches(what: string, condition: (status: ArchiveStatus, volume: Volume) => boolean): Promise<ArchiveStatus> {
+    let found: ArchiveStatus | null = null;
+    const look = async (): Promise<boolean> => {
+      const volume = await this.volume();
+      found = volume.backup_status.archive;
+      return found !== null && condition(found, volume);
+    };
+    await until(what, look, { everyMs: 200 });
+    return must<ArchiveStatus>(found, 'the status');
+  }
+  /** Waits until all that is committed now can be restored from the target. */
+  stored(): Promise<ArchiveStatus> {
+    const now = new Date().toISOString();
+    return this.reaches(
+      'the target has all rows',
+      ({ has_base, stored_until, failure }, { operation }) =>
+        has_base && stored_until > now && failure === '' && !operation,
+    );
+  }
+
+  /** Restores the volume in its place, and waits for the new chain. */
+  async restore(): Promise<void> {
+    const { chain } = await this.reaches('there is an archive', () => true);
+    await this.cluster.swarm('volume', 'restore', '--replace', 'shop_db');
+    await this.reaches('a new chain has its base backup', (status) => status.chain !== chain && status.has_base);
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Keeps the logs of databases on their way to the targets.
+ *
+ * - Owns: `backup_status.archive` of a volume, and the service and the secret of its receiver.
+ * - Watches: volumes with an archive; their tasks; receivers; nodes.
+ * - Writes: these, and the request for the first base backup of a chain.
+ * - Never: has a timer for a volume without an archive; stops or restarts a database.
+ */
+import { hasCode, SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { ARCHIVE_LABEL } from '../../../model/labels.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Node, Secret, Service, Task, Volume } from '../../../proto/types.js';
+import { KeyedLoop } from '../../keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { ownerOf } from './receiver.js';
+import { removeReceiver, Turn, wantsArchive, type Memory, type TurnOptions } from './turn.js';
+
+const isConcerned = (volume: Volume): boolean => volume.backup_status.archive !== null || wantsArchive(volume);
+
+/** The parts of each kind of object whose change calls for a turn. Most writes of the loop itself do not. */
+const ofVolume = ({ in_use, policy, generation, backup_status }: Volume) => ({
+  in_use,
+  policy,
+  generation,
+  snapshot: backup_status.last_snapshot,
+});
+const ofTask = ({ desired_state, status }: Task) => ({ desired_state, state: status.state });
+const ofNode = ({ spec, status }: Node) => ({ availability: spec.availability, state: status.state });
+
+type Event<Kind> = { action: 'update'; object: Kind; old: Kind } | { action: 'create' | 'remove' };
+const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): boolean =>
+  event.action !== 'update' || !sameMessage(partOf(event.object), partOf(event.old));
+
+/** Its keys are ids of volumes. */
+export class ArchiveLoop extends KeyedLoop<TurnOptions> {
+  readonly name = 'archive';
+  protected override readonly width = limits.archive_turns_max;
+  readonly #memories = new Map<string, Memory>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#memories.clear();
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const volume = this.options.store.view.volumes.get(id);
+    if (!volume || !isConcerned(volume)) {
+      this.#memories.delete(id);
+      return removeReceiver(this.options, id);
+    }
+    const memory = this.#memories.get(id) ?? {};
+    this.#memories.set(id, memory);
+    try {
+      const wait = await this.jobs.run((signal) => new Turn(this.options, volume, memory, signal).run());
+      if (wait !== undefined) this.markAfter(id, wait);
+    } catch (error) {
+      if (error instanceof SwarmError) this.markAfter(id, limits.archive_turn_ms);
+      if (!hasCode(error, 'VOLUME_CHANGED')) throw error;
+    }
+  }
+  protected markAll(): void {
+    const { services, secrets } = this.options.store.view;
+    this.#markVolumes();
+    this.markEach([...services.values(), ...secrets.values()], (object) => this.#markOwner(object));
+  }
+  protected readonly watches: Watches = {
+    volume: (event) => isConcerned(event.object) && changes(event, ofVolume) && this.mark(event.object.id),
+    service: ({ action, object }) => action === 'remove' && this.#markOwner(object),
+    node: (event) => this.#memories.size > 0 && changes(event, ofNode) && this.#markVolumes(),
+    task: (event) => {
+      if (this.#memories.size === 0) return;
+      const { object: task } = event;
+      // The end of a receiver frees its volume.
+      const owner = event.action === 'remove' ? task.service_labels[ARCHIVE_LABEL] : undefined;
+      if (owner !== undefined && this.#memories.has(owner)) this.mark(owner);
+      const volumes = volumesUsedBy(task, this.options.store.view).filter(isConcerned);
+      if (volumes.length > 0 && changes(event, ofTask)) for (const { id } of volumes) this.mark(id);
+    },
+  };
+
+  #markVolumes(): void {
+    for (const volume of this.options.store.view.volumes.values()) if (isConcerned(volume)) this.mark(volume.id);
+  }
+  #markOwner(object: Service | Secret): void {
+    const id = ownerOf(object);
+    if (id !== undefined) this.mark(id);
+  }
+}

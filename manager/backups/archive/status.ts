@@ -1,0 +1,56 @@
+/** How the archive of a volume's log changes in its record. Pure. */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { Base } from '../../../model/volume/calls/backup.js';
+import { makeArchiveStatus } from '../../../proto/blank.js';
+import type { ArchiveStatus, Volume } from '../../../proto/types.js';
+import { waitsUntil } from '../../orchestrator/wait.js';
+
+const BLANK = makeArchiveStatus();
+
+export const statusOf = ({ backup_status: { archive } }: Volume): ArchiveStatus => archive ?? BLANK;
+
+export const withArchive = (volume: Volume, change: Partial<ArchiveStatus> | null): Volume => ({
+  ...volume,
+  backup_status: { ...volume.backup_status, archive: change && { ...statusOf(volume), ...change } },
+});
+
+/** Returns the fields that a new chain begins with. */
+export const chainBegun = (chain: string, segment: string, now: Millis): Partial<ArchiveStatus> => ({
+  chain,
+  began_at: rfc3339(now),
+  next_segment: segment,
+  has_base: false,
+  restorable_from: '',
+  received_until: '',
+  stored_until: '',
+});
+
+/** Returns the volume after a backup. */
+export function withBase(volume: Volume, base: Base | undefined): Volume {
+  const { chain, restorable_from: from } = statusOf(volume);
+  if (base?.chain !== chain) return volume;
+  return withArchive(volume, { has_base: true, gap_since: '', restorable_from: from || base.ended });
+}
+
+/** A move changes the generation, but not the data. So the chain goes on. */
+export const withSameChain = (before: Volume, moved: Volume): Volume =>
+  before.backup_status.archive?.generation === before.generation
+    ? withArchive(moved, { generation: moved.generation })
+    : moved;
+
+/** Returns the fields after the receiver has left its node. */
+export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
+  node_id: '',
+  left_nodes: node_id === '' ? left_nodes : [...left_nodes, node_id],
+});
+
+/** Returns when the chain's first base backup is tried next. Unlike a turn of the schedule, it is never given up. */
+export function baseDueAt(volume: Volume, now: Millis): Millis {
+  const { has_base, began_at } = statusOf(volume);
+  if (has_base || volume.operation) return Infinity;
+  const tries = volume.history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= began_at);
+  const last = tries.at(-1);
+  const pause = limits.backup_retry_ms.slice(0, tries.length).at(-1) ?? 0;
+  return last ? waitsUntil(parseTime(last.ended_at), pause, now) : now;
+}
