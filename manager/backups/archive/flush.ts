@@ -43,7 +43,7 @@ export function databaseIn({ view, callNode, clock, signal }: Flusher, volume: V
 
 type Shipment = Partial<Pick<RequestOf<'archive-ship'>, 'chain' | 'until' | 'segmentsMax'>> & { nodeId?: string };
 
-/** Stores what a node has of the log. Returns the segment at which its receiver goes on, or "". */
+/** Stores what a node has of the log. Returns the segment at which its receiver continues, or "". */
 export async function ship({ view, callNode, signal }: Flusher, volume: Volume, wish: Shipment = {}): Promise<string> {
   const status = statusOf(volume);
   const { nodeId = status.node_id, ...rest } = wish;

@@ -33,7 +33,7 @@ export function withBase(volume: Volume, base: Base | undefined): Volume {
   return withArchive(volume, { has_base: true, gap_since: '', restorable_from: from || base.ended });
 }
 
-/** A move changes the generation, but not the data. So the chain goes on. */
+/** A move changes the generation, but not the data. So the chain continues. */
 export const withSameChain = (before: Volume, moved: Volume): Volume =>
   before.backup_status.archive?.generation === before.generation
     ? withArchive(moved, { generation: moved.generation })

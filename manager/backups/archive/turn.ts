@@ -45,7 +45,7 @@ export interface Memory {
   tidied?: { at: Millis; snapshot: string };
 }
 
-/** Whether the volume's log is to be archived. */
+/** Whether the volume's log must be archived. */
 export const wantsArchive = ({ in_use, policy: { backup } }: Volume): boolean =>
   in_use && backup !== null && driverOf(backup).archiver !== undefined;
 
@@ -179,7 +179,9 @@ export class Turn {
     const spec = receiverSpec(archiver, { volumeId, status, database, report, secret });
     await store.update((view) => {
       const { service } = receiverOf(view, volumeId);
-      return service && !hasSamePlan(service.spec, spec) ? [{ action: 'remove', kind: 'service', object: service }] : [];
+      return service && !hasSamePlan(service.spec, spec)
+        ? [{ action: 'remove', kind: 'service', object: service }]
+        : [];
     });
     await store.update((view) => {
       const isFree = receiversOn(view, volumeId, status.node_id).every((task) => isTerminal(task.status.state));
@@ -270,7 +272,9 @@ export class Turn {
     if (!isWanted && this.#volume.in_use && !(await this.#release())) return undefined;
     await this.#clearLeftNodes();
     const isClear = this.#status.left_nodes.length === 0;
-    await this.#write(!isWanted && this.#volume.in_use && isClear ? null : { failure: '', ...(hasEnded && { task_id: '' }) });
+    await this.#write(
+      !isWanted && this.#volume.in_use && isClear ? null : { failure: '', ...(hasEnded && { task_id: '' }) },
+    );
     return undefined;
   }
 

@@ -90,7 +90,7 @@ trap 'kill $receiver 2>/dev/null; wait; exit 0' TERM INT
 while :; do
   if has_room; then
     mkdir -p "$folder"
-    # pg_receivewal goes on with the last segment that it finds, and refuses one whose creation was cut off.
+    # pg_receivewal continues with the last segment that it finds, and refuses one whose creation was cut off.
     ls "$folder" | grep -q '^[0-9A-F]\\{24\\}' || : >"$folder/$from${OPEN_SUFFIX}"
     for open in "$folder"/*${OPEN_SUFFIX}; do
       [ ! -s "$open" ] || [ $(wc -c <"$open") -eq "$segment_bytes" ] || : >"$open"

@@ -6,7 +6,13 @@ import type { Archiver, Database, MethodDriver, Report } from '../driver.js';
 import { BASE_BACKUP, NOT_YET, PREPARE, QUERY, RECEIVE, RELEASE } from './scripts.js';
 import { examination, preparation, REMOVAL, type Examined } from './statements.js';
 
-const shell = (script: string, ...args: (string | number)[]): string[] => ['sh', '-c', script, 'sh', ...args.map(String)];
+const shell = (script: string, ...args: (string | number)[]): string[] => [
+  'sh',
+  '-c',
+  script,
+  'sh',
+  ...args.map(String),
+];
 
 const failed = (why: string): SwarmError => swarmError('ARCHIVE_FAILED', { why });
 
@@ -43,11 +49,11 @@ function parsed(output: string): Examined {
     const numbers = [found.version, found.port, found.limit_mb, found.segment_bytes];
     const texts = [found.system, found.folder, found.position, found.segment, found.oldest];
     const isComplete = numbers.every(Number.isSafeInteger) && texts.every((text) => typeof text === 'string');
-    if (isComplete && /^[\dA-F]{24}$/.test(found.segment) && found.segment_bytes > 0) return found;
-  } catch {
-    // the error below quotes it
+    if (!isComplete || !/^[\dA-F]{24}$/.test(found.segment)) throw new Error('a value is missing');
+    return found;
+  } catch (cause) {
+    throw swarmError('ARCHIVE_FAILED', { why: `psql has printed something else than was asked: ${output}` }, { cause });
   }
-  throw failed(`psql has printed something else than was asked: ${output}`);
 }
 
 function reportOf({ task, volume }: Database, found: Examined): Report {

@@ -26,7 +26,8 @@ export function verifierOf(password: string): string {
 export function preparation({ password, logBytes, keepFrom }: Wish): string {
   const verifier = literal(verifierOf(password));
   const byDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
-  const wanted = logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${byDisk} ELSE setting::int END`;
+  const wanted =
+    logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${byDisk} ELSE setting::int END`;
   return `
 \\o /dev/null
 SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${wanted} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
@@ -36,7 +37,7 @@ SELECT :limit_mb < 0 AS unlimited, :limit_mb <> :old_mb AS differs \\gset
 \\elif :differs
   ALTER SYSTEM SET max_slot_wal_keep_size = :limit_mb;
 \\endif
-SELECT pg_reload_conf() WHERE :differs OR :edited OR NOT EXISTS (SELECT FROM ${ROLE});
+SELECT pg_reload_conf() WHERE :'differs' OR :edited OR NOT EXISTS (SELECT FROM ${ROLE});
 SELECT 'CREATE ROLE ${RECEIVER}' WHERE NOT EXISTS (SELECT FROM ${ROLE}) \\gexec
 SELECT format('ALTER ROLE ${RECEIVER} LOGIN REPLICATION PASSWORD %L', ${verifier}) FROM ${ROLE}
   AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec

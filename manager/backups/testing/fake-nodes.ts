@@ -20,6 +20,8 @@ export class FakeNodes {
   before: (name: CallName, request: object) => number | undefined = () => undefined;
   /** The nodes that do not know suspect backups. */
   readonly older = new Set<string>();
+  /** The calls that a test answers itself. */
+  more: Handlers = {};
   damage = '';
   /** What a dump prints. */
   dump = 'rows '.repeat(100);
@@ -35,7 +37,7 @@ export class FakeNodes {
       this.calls.push({ name, node, request });
       await sleep(this.#clock, this.before(name, request) ?? 1000, signal);
     }
-    return this.#handlers[name]!(request, node);
+    return (this.more[name] ?? this.#handlers[name]!)(request, node);
   };
 
   requests<Name extends CallName>(name: Name): RequestOf<Name>[] {
@@ -87,7 +89,8 @@ export class FakeNodes {
             : source.kind;
       const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
       const facts = { time: rfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
-      this.#open(repository, create).push({ snapshot, ...facts, data, counts: false });
+      const base = source.kind === 'base' && { base: { ...source.base, ended: facts.time } };
+      this.#open(repository, create).push({ snapshot, ...facts, ...base, data, counts: false });
       return { snapshot, bytes: data.length, addedBytes: 0, warnings: [] };
     },
     'backup-confirm': ({ repository, snapshot, keep, suspect }, node) => {

@@ -20,7 +20,7 @@ export interface ArchiveCalls {
   'archive-command': { request: ContainerCommand & { input: string }; result: { code: number; output: string } };
   /**
    * Stores what the receiver's volume has, as one part for each chain. Other chains than `chain` then leave the volume.
-   * `next`: the segment at which the receiver goes on with `chain`, or "" if it has not begun.
+   * `next`: the segment at which the receiver continues `chain`, or "" if it has not begun.
    */
   'archive-ship': {
     request: {
