@@ -60,6 +60,13 @@ const waysToFail = (port: number): Record<string, Way> => ({
     container_spec: volume('data'),
     volumes: [{ source: `${STACK}_data`, backup: { target: 'nas', method: 'dump', dump: ONCE, load: ONCE } }],
   },
+  query: {
+    says: /non-zero exit/,
+    container_spec: { ...volume('rows'), image: 'exits' },
+    volumes: [
+      { source: `${STACK}_rows`, backup: { target: 'nas', method: 'postgres', service: 'other', test_query: TO_MARK } },
+    ],
+  },
 });
 
 function prepare(host: Host): void {

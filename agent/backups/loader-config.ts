@@ -62,6 +62,8 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
       ...config.HostConfig,
       NetworkMode: 'none',
       Mounts: mounts.map(replaced),
+      // If the node's memory runs out, the kernel ends this container, and not the service.
+      OomScoreAdj: 1000,
       // An error quotes the end of its log.
       LogConfig: { Type: 'json-file', Config: { 'max-size': '1m' } },
     },

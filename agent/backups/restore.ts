@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { MountSettings } from 'dockerode';
 import { flush } from '../../engine/archives/volume-folder.js';
+import { diskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
@@ -14,6 +15,7 @@ import { recoverDatabase } from './postgres/recover.js';
 import { Restic } from './restic.js';
 import { RESTORE, RESTORED, STAGED, type Restorer } from './restorer.js';
 import { backupsIn } from './snapshots.js';
+import { withDiskReserve } from './disk-reserve.js';
 
 const restoreFiles: Restorer = async ({ restic, backup, context }) => {
   // SELinux labels are those of the other host.
@@ -36,14 +38,20 @@ export function restoreBackup(
 ): Promise<ResultOf<'backup-restore'>> {
   const { repository, volume, staging } = request;
   const mount = { Type: 'volume', Source: staging, Target: STAGED, VolumeOptions: { NoCopy: true } } as MountSettings;
-  const options = { target: repository.target, signal: context.signal, mounts: [mount] };
-  return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
-    const result = await ResticContainer.use(deps, options, async (container) => {
+  const fill = (signal: AbortSignal): Promise<ResultOf<'backup-restore'>> =>
+    ResticContainer.use(deps, { target: repository.target, signal, mounts: [mount] }, async (container) => {
       const restic = new Restic(container, repositoryFolder(repository));
       const { backup, restore } = await confirmed(restic, request.backup);
-      return { ...(await restore({ deps, restic, backup, request, context })), bytes: backup.bytes };
+      const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
+      return { ...restored, bytes: backup.bytes };
     });
-    await flush(deps.clock, existsSync(folder) ? folder : undefined);
+  return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
+    const [{ clock }, { signal }, isHere] = [deps, context, existsSync(folder)];
+    // A test is discarded, so it need not reach the disk.
+    if (request.test && isHere)
+      return withDiskReserve({ clock, signal, bytes: request.backup.bytes, space: () => diskSpace(folder) }, fill);
+    const result = await fill(signal);
+    await flush(clock, isHere ? folder : undefined);
     return result;
   });
 }

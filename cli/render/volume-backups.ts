@@ -1,9 +1,12 @@
 /** The lists of `swarm volume backups`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { formatWait } from '../../lib/format.js';
 import { managersBackupProblems, volumeBackupProblems, type BackupProblem } from '../../model/volume/backup-health.js';
 import { doubtKinds, type DoubtKind } from '../../model/volume/doubts.js';
 import { volumeRef, type Names } from '../../model/volume/refs.js';
 import { MANAGERS } from '../../model/volume/repository.js';
+import { lagOf, restorableOf } from '../../model/volume/restorable.js';
+import { nextSecond, spansText, toSecond, type Span } from '../../model/volume/spans.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
 import type { BackupSnapshot } from '../../proto/gen/swarm/v1/BackupSnapshot.js';
 import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
@@ -59,6 +62,9 @@ function noteOn({ operation, in_use, policy, backup_status: status }: Volume): s
 const ago = (time: string, now: Millis): string =>
   time === '' ? 'never' : `${humanDuration(now - parseTime(time))} ago`;
 
+const startText = (span: Span | undefined): string => (span ? nextSecond(span.from) : '');
+const lagText = (lag: Millis | undefined): string => (lag === undefined ? '' : formatWait(lag));
+
 export function renderBackupStates(states: readonly BackupState[], format: string, now: Millis): string {
   const timeColumn = (key: string, header: string, field: 'last_good_at' | 'tested_at'): Column<BackupState> => ({
     key,
@@ -66,6 +72,8 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
     value: ({ status }) => status[field],
     cell: ({ status }) => ago(status[field], now),
   });
+  // Scripts read this table, so it has the columns about logs only with a method that keeps one, and at its end.
+  const hasLog = states.some(({ status }) => status.archive);
   const columns: Column<BackupState>[] = [
     { key: 'Volume', header: 'VOLUME', value: ({ name }) => name },
     { key: 'Target', header: 'TARGET', value: ({ target }) => target },
@@ -79,6 +87,15 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
       value: ({ problems, doubts, note }) => [...doubts, ...problems.map(({ kind }) => kind)].join(', ') || note,
     },
     {
+      key: 'RestorableFrom',
+      header: 'RESTORABLE FROM',
+      value: ({ status }) => restorableOf(status)?.from ?? '',
+      cell: ({ status }) => startText(restorableOf(status)),
+      extra: !hasLog,
+    },
+    { key: 'RestorableUntil', header: 'UNTIL', value: ({ status }) => restorableOf(status)?.until ?? '', extra: true },
+    { key: 'Lag', header: 'LAG', value: ({ status }) => lagText(lagOf(status, now)), extra: !hasLog },
+    {
       key: 'Error',
       header: 'ERROR',
       value: ({ problems }) => problems.map(({ text }) => text).join('; '),
@@ -88,6 +105,12 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
   ];
   return renderList(states, columns, { format, quiet: false });
 }
+
+/** Returns the lines below the table of backups. */
+export const spanLines = (repositories: readonly BackupRepository[], withOrigin: boolean): string[] =>
+  repositories.flatMap(({ cluster_id, volume_id, spans }) =>
+    spans.map((span) => `Restorable${withOrigin ? ` (${volume_id} of ${cluster_id})` : ''} ${spansText([span])}`),
+  );
 
 type SnapshotRow = BackupSnapshot & { of: BackupRepository };
 
@@ -102,12 +125,18 @@ export function renderSnapshots(
     { key: 'Cluster', header: 'CLUSTER', value: ({ of }) => of.cluster_id, extra: !withOrigin },
     { key: 'Volume', header: 'VOLUME', value: ({ of }) => of.volume_id, extra: !withOrigin },
     { key: 'ID', header: 'SNAPSHOT', value: ({ id }) => id, cell: ({ id }) => id.slice(0, 8) },
-    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => time.replace(/\.\d+/, '') },
+    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => toSecond(time) },
     { key: 'Age', header: 'AGE', value: ({ time }) => humanDuration(now - parseTime(time)) },
     { key: 'Kind', header: 'KIND', value: ({ kind }) => (kind === 'upload' ? 'managers' : kind) },
     { key: 'Size', header: 'SIZE', value: ({ bytes }) => bytesSize(bytes) },
     { key: 'Node', header: 'NODE', value: ({ node }) => node },
     { key: 'State', header: 'STATE', value: ({ suspect }) => (suspect ? 'suspect' : 'good'), extra: !hasSuspect },
+    {
+      key: 'Restorable',
+      header: 'RESTORABLE',
+      value: ({ of }) => of.spans.map(({ from, until }) => `${from}/${until}`).join(','),
+      extra: true,
+    },
     { key: 'Repository', header: 'REPOSITORY', value: ({ of }) => of.address, extra: true },
   ];
   const rows = repositories

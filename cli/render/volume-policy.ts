@@ -32,6 +32,8 @@ function backupLines(backup: BackupPolicy): string[] {
     'Max Pause': max_pause > 0 ? formatDuration(max_pause) : '',
     'Max Log Size': backup.max_log_size > 0 ? formatSize(backup.max_log_size) : '',
     Timeout: timeout > 0 ? formatDuration(timeout) : '',
+    'Test Times': backup.test_schedule,
+    'Test Query': backup.test_query && line([backup.test_query]),
   };
   return Object.entries(fields).flatMap(([title, value]) => (value === '' ? [] : [` ${title}:	${value}`]));
 }

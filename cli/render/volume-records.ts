@@ -37,6 +37,7 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
       ...(backup.failure ? [` Failure:	${backup.failure}`] : []),
       ...(backup.checked_at ? [` Checked:	${ago(backup.checked_at, now)}: ${backup.damage || 'no damage'}`] : []),
       ...(backup.tested_at ? [` Tested:	${ago(backup.tested_at, now)}`] : []),
+      ...(backup.test_failure ? [` Test Failure:	${backup.test_failure}`] : []),
     ]),
     ...section('Operations', [...history, ...(operation ? [operation] : [])].map(operationLine)),
   ]);

@@ -47,6 +47,11 @@ export const restic = {
   BACKUP_VOLUME_MISSING: row('the node has no volume {name}, so there is nothing to back up', 'NOT_FOUND'),
   BACKUP_COMMAND_FAILED: row('the command "{role}" {how}', 'ABORTED'),
   BACKUP_NOT_LOADED: row('cannot load the backup: {why}', 'FAILED_PRECONDITION'),
+  RESTORE_TEST_QUERY: row('the database was restored, but its "test_query" {how}', 'FAILED_PRECONDITION'),
+  RESTORE_TEST_NO_SPACE: row(
+    'the test needs {needed}, but the disk has only {free} free, of which {reserve} must stay so. Make room, or test on another node with --node',
+    'RESOURCE_EXHAUSTED',
+  ),
   EXEC_OUTPUT_DOUBTFUL: row(
     'the node was too busy to read the output of the command "{name}" in time, so the engine may have dropped its end. Try again',
     'ABORTED',

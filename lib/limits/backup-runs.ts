@@ -34,6 +34,18 @@ export const backupRuns = {
   restore_after_loss_ms: 10 * 60_000,
   /** The pauses before a failed automatic restore is tried again. The last one repeats. */
   restore_retry_ms: [60_000, 5 * 60_000, 15 * 60_000],
+  /** The pauses before a scheduled test that has not succeeded is tried again. Few, since each reads the whole backup. */
+  restore_test_retry_ms: [5 * 60_000, 3600_000],
+  /** After this time, a scheduled test gives way to a backup. So that is not overdue because of a test. */
+  restore_test_undisturbed_ms: 30 * 60_000,
+  /** A test is overdue this long after its time. The tests of a node take turns, and each may be tried again. */
+  restore_test_overdue_ms: 12 * 3600_000,
+  /** A test leaves this share of the disk free, or `disk_free_advised_bytes` if that is less. */
+  restore_test_free_share: 0.1,
+  /** How often it looks. A fast disk takes some hundred megabytes meanwhile. */
+  restore_test_disk_ms: 250,
+  /** Of `test_query`. It is an argument of a command. */
+  restore_test_query_bytes_max: 16 * 1024,
   /** Default of `max_log_size`. Days of a small shop's writes, and four times what PostgreSQL keeps anyway. */
   archive_log_default_bytes: 4 * 2 ** 30,
   /** The least `max_log_size`: four segments of the usual size. */

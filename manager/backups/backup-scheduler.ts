@@ -1,9 +1,9 @@
 /**
- * The backup scheduler: requests the backups of volumes at their times.
+ * The backup scheduler: requests the backups of volumes, and the tests of their restores, at their times.
  *
- * - Owns: `last_turn` of a volume.
+ * - Owns: `last_turn` and `test_turn` of a volume.
  * - Watches: volumes with a schedule; their nodes.
- * - Writes: that field, and the request for a backup.
+ * - Writes: these fields; the request for a backup or a test; the end of a test that keeps a backup waiting.
  * - Never: has a timer for a volume without a schedule; runs a backup, which volumes/operations.ts does.
  */
 import { newId } from '../../lib/id.js';
@@ -12,6 +12,9 @@ import { KeyedLoop } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { updated } from '../volumes/operation.js';
 import { followSchedule, isScheduled } from './schedule.js';
+import { followTests, hasTests } from './test-schedule.js';
+
+const isFollowed = (volume: Volume): boolean => isScheduled(volume) || hasTests(volume);
 
 /** Its keys are ids of volumes. */
 export class BackupScheduler extends KeyedLoop {
@@ -22,8 +25,11 @@ export class BackupScheduler extends KeyedLoop {
     await store.update((view) => {
       const volume = view.volumes.get(id);
       if (!volume) return [];
-      const { next, wait } = followSchedule({ view, now: clock.now(), newId: () => newId(random) }, volume);
-      if (wait !== undefined) this.markAfter(id, wait);
+      const context = { view, now: clock.now(), newId: () => newId(random) };
+      const backup = followSchedule(context, volume);
+      const { next, wait = Infinity } = backup.next ? backup : followTests(context, volume);
+      const soonest = Math.min(wait, backup.wait ?? Infinity);
+      if (soonest !== Infinity) this.markAfter(id, soonest);
       return next ? [updated(next)] : [];
     });
   }
@@ -32,8 +38,7 @@ export class BackupScheduler extends KeyedLoop {
   }
   protected readonly watches: Watches = {
     volume: (event) => {
-      if (isScheduled(event.object) || (event.action === 'update' && isScheduled(event.old)))
-        this.mark(event.object.id);
+      if (isFollowed(event.object) || (event.action === 'update' && isFollowed(event.old))) this.mark(event.object.id);
     },
     node: (event) => {
       if (event.action === 'update' && event.old.status.state !== event.object.status.state)
@@ -42,6 +47,6 @@ export class BackupScheduler extends KeyedLoop {
   };
   #markWhere(isMeant: (volume: Volume) => boolean): void {
     for (const volume of this.options.store.view.volumes.values())
-      if (isScheduled(volume) && isMeant(volume)) this.mark(volume.id);
+      if (isFollowed(volume) && isMeant(volume)) this.mark(volume.id);
   }
 }

@@ -1,4 +1,4 @@
-/** The steps of a restore, and of its test. */
+/** The steps of a restore. */
 import { must } from '../../lib/assert.js';
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -26,21 +26,6 @@ export const restoreProcedure = (options: StageOptions): Procedure => ({
   cleanUp: (run, signal) => discard(run, options, signal),
   keepsHold: true,
 });
-
-export const testProcedure = (options: StageOptions): Procedure => ({
-  run: (run) => test(run, options),
-  cleanUp: (run, signal) => discard(run, options, signal),
-});
-
-async function test(run: Run, options: StageOptions): Promise<Outcome> {
-  const staged = await stage(run, options);
-  const now = run.clock.now();
-  const node = shownNode(run.view, run.operation.node_id);
-  return {
-    message: `${described(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`,
-    change: (volume) => (staged.backup.suspect ? volume : withStatus(volume, { tested_at: rfc3339(now) })),
-  };
-}
 
 async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   const { volume, operation, view, clock, signal } = run;

@@ -15,7 +15,7 @@ import { withStatus } from './backup.js';
 import { isUp } from './nodes.js';
 
 /** How often a backup that waits for another one, or for its service, looks whether it may begin. */
-const LOOK_SOON: Millis = 10_000;
+export const LOOK_SOON: Millis = 10_000;
 
 /**
  * Returns the first time of the schedule that has not been handled. All times that have passed count as one turn,

@@ -31,6 +31,7 @@ export interface Staged extends Found {
   /** RFC 3339: the data has all that was written up to then. */
   moment: string;
   replayed: Replayed | undefined;
+  checked: string | undefined;
 }
 
 const FILES = { step: 'restoring the files' };
@@ -59,12 +60,13 @@ export function stage(run: Run, { callNode, random }: StageOptions): Promise<Sta
       staging,
       ...(loader && { loader }),
       ...(log && { replay: log.replay }),
+      ...(operation.kind === 'test' && { test: { query: volume.policy.backup?.test_query ?? '' } }),
     };
-    const { replayed } = await callNode(wish.node_id, 'backup-restore', request, {
+    const { replayed, checked } = await callNode(wish.node_id, 'backup-restore', request, {
       signal,
       onProgress: progressOf(run),
     });
-    return { ...found, staging, replayed, choice: choiceOf(found), moment: momentOf(found, replayed) };
+    return { ...found, staging, replayed, checked, choice: choiceOf(found), moment: momentOf(found, replayed) };
   });
 }
 

@@ -3,8 +3,11 @@ import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
+import { archiveOf } from '../../model/volume/archive.js';
+import type { ArchivePart } from '../../model/volume/calls/archive.js';
 import type { Repository } from '../../model/volume/calls/backup.js';
 import { MANAGERS, type RepositoryName } from '../../model/volume/repository.js';
+import { spansOf, withStoredUntil } from '../../model/volume/spans.js';
 import { reservedFor } from '../../model/volume/target-passwords.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
@@ -23,7 +26,7 @@ import { resolveNode } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
 import { resolveVolume, shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
-import { checkIdle, updated, withOperation } from '../volumes/operation.js';
+import { checkFree, updated, withOperation } from '../volumes/operation.js';
 
 interface Options {
   store: Store;
@@ -47,7 +50,7 @@ export class BackupApi {
     const { clock, random } = this.#options;
     return this.#write((view) => {
       const volume = resolveVolume(view, ref);
-      checkIdle(volume);
+      checkFree(volume);
       planBackup(view, volume);
       return withOperation(volume, { id: newId(random), kind: 'backup', accept }, clock.now());
     });
@@ -127,14 +130,26 @@ export class BackupApi {
         node,
         suspect,
       }));
-      return [{ ...place, backups, err: '' }];
+      if (!found.backups.some(({ base }) => base)) return [{ ...place, backups, spans: [], err: '' }];
+      // The backups are worth showing, even if their log cannot be read.
+      const log = await this.#partsOf(repository, nodeId, signal).then(
+        (parts) => ({ parts, err: '' }),
+        (error: unknown) => ({ parts: [], err: `its log: ${messageOf(error)}` }),
+      );
+      return [{ ...place, backups, spans: spansOf(found.backups, log.parts), err: log.err }];
     } catch (error) {
       signal.throwIfAborted();
       // The index still has the managers' backups after a user has deleted them, to free the target for volumes.
       const isEnded = repository.volumeId === MANAGERS && repository.target.managers_schedule === '';
       if (isEnded && hasCode(error, 'REPOSITORY_MISSING')) return [];
-      return [{ ...place, backups: [], err: messageOf(error) }];
+      return [{ ...place, backups: [], spans: [], err: messageOf(error) }];
     }
+  }
+
+  async #partsOf(repository: Repository, nodeId: string, signal: AbortSignal): Promise<ArchivePart[]> {
+    const { store, callNode } = this.#options;
+    const { parts } = await callNode(nodeId, 'archive-list', { repository: archiveOf(repository) }, { signal });
+    return withStoredUntil(parts, store.view.volumes.get(repository.volumeId)?.backup_status.archive);
   }
 
   async #repositoriesOf(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
@@ -188,7 +203,7 @@ function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: Re
 
 /** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
 function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVolumeRequest): Node {
-  checkIdle(volume);
+  checkFree(volume);
   if (volume.shared && !test)
     throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
   const wish = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');

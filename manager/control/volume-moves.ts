@@ -11,7 +11,7 @@ import { resolveNode } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
 import { resolveVolume, shownNode } from '../volumes/find.js';
 import { planMove } from '../volumes/move-plan.js';
-import { checkIdle, updated, withOperation } from '../volumes/operation.js';
+import { checkFree, updated, withOperation } from '../volumes/operation.js';
 
 /** Stores a move, which the leader then carries out. If such a move is under way, it changes nothing. */
 export async function moveVolume(
@@ -25,7 +25,7 @@ export async function moveVolume(
     answer = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(answer, nodeId)) return [];
-    checkIdle(answer);
+    checkFree(answer);
     const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
     const wish = { id: newId(random), kind: 'move' as const, node_id, max_pause, volumes: volumes.map(({ id }) => id) };
     const moving = volumes.map((volume) => withOperation(volume, wish, clock.now()));
@@ -40,7 +40,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
-  if (!isUnderWay) checkIdle(volume);
+  if (!isUnderWay) checkFree(volume);
   const { nodeId, volumes, followers } = planMove(view, volume, (isUnderWay && volume.operation?.node_id) || asked);
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
   const tasks = followers.map(({ task }) => task);

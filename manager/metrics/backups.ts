@@ -20,6 +20,8 @@ export function backedUp({ volumes, backupTargets }: StoreView) {
   ];
 }
 
+const secondsOf = (time: string): number => (time === '' ? 0 : Math.floor(parseTime(time) / 1000));
+
 const ofBackups = (name: string, help: string, valueOf: (status: BackupStatus) => number | boolean) =>
   gauge(name, BACKUP, help, (view: StoreView) => backedUp(view).map(({ labels, status }) => [labels, valueOf(status)]));
 
@@ -27,7 +29,7 @@ export const BACKUP_METRICS: Reading<StoreView>[] = [
   ofBackups(
     'swarm_backup_last_success_timestamp_seconds',
     `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS}\``,
-    ({ last_good_at: time }) => (time === '' ? 0 : Math.floor(parseTime(time) / 1000)),
+    ({ last_good_at: time }) => secondsOf(time),
   ),
   ofBackups('swarm_backup_failed', 'Whether the last backup of a volume has failed', ({ failure }) => failure !== ''),
   ofBackups(
@@ -39,6 +41,11 @@ export const BACKUP_METRICS: Reading<StoreView>[] = [
     'swarm_backup_damaged',
     'Whether the last check of its repository has found damage',
     ({ damage }) => damage !== '',
+  ),
+  ofBackups(
+    'swarm_backup_last_test_timestamp_seconds',
+    'When a restore of a volume was last tested with success; 0 if never',
+    ({ tested_at: time }) => secondsOf(time),
   ),
   gauge(
     'swarm_volume_split',

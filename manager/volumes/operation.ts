@@ -3,6 +3,7 @@ import { millisToNanos, parseTime, rfc3339, type Millis } from '../../lib/clock.
 import { cut } from '../../lib/cut.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { isScheduledTest } from '../../model/volume/restore-tests.js';
 import { makeVolumeOperation } from '../../proto/blank.js';
 import type { VolumeOperationInput } from '../../proto/gen/swarm/v1/VolumeOperation.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
@@ -26,11 +27,17 @@ export function checkIdle({ name, operation }: Volume): void {
   if (operation) throw swarmError('VOLUME_BUSY', { name, kind: operation.kind });
 }
 
-/** Returns the volume with a new operation, which the leader then begins. Throws VOLUME_BUSY. */
+/** Throws VOLUME_BUSY unless a new operation can begin. */
+export function checkFree(volume: Volume): void {
+  if (volume.operation && !isScheduledTest(volume.operation)) checkIdle(volume);
+}
+
+/** Returns the volume with a new operation, which the leader then begins. Ends a scheduled test. Throws VOLUME_BUSY. */
 export function withOperation(volume: Volume, wish: VolumeOperationInput & { id: string }, now: Millis): Volume {
-  checkIdle(volume);
+  checkFree(volume);
+  const free = ended(volume, { state: 'cancelled', message: `it has given way to a ${wish.kind ?? 'move'}` }, now);
   const progress = { step: 'waiting for its turn' };
-  return { ...volume, operation: makeVolumeOperation({ ...wish, requested_at: rfc3339(now), progress }) };
+  return { ...free, operation: makeVolumeOperation({ ...wish, requested_at: rfc3339(now), progress }) };
 }
 
 /** Returns the volume with its tasks free to run. */

@@ -56,11 +56,11 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
   };
 
   /**
-   * Scheduled backups have their own turns, so that no restore waits for them. An operation that has begun may hold
-   * tasks.
+   * Scheduled backups and tests each have their own turns, so that no restore waits for them. An operation that has
+   * begun may hold tasks.
    */
   #hasRoomFor(operation: VolumeOperation): boolean {
-    const alike = [...this.#runs.values()].filter((run) => isScheduled(run.operation) === isScheduled(operation));
+    const alike = [...this.#runs.values()].filter((run) => queueOf(run.operation) === queueOf(operation));
     return operation.attempts > 0 || alike.length < limits.volume_operations_max;
   }
 
@@ -113,4 +113,4 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
   }
 }
 
-const isScheduled = ({ kind, automatic }: VolumeOperation): boolean => kind === 'backup' && automatic;
+const queueOf = ({ kind, automatic }: VolumeOperation): string => (automatic && kind !== 'restore' ? kind : 'urgent');

@@ -97,6 +97,7 @@ function hiddenBackup(backup: BackupPolicy, hide: Hide): BackupPolicy {
     ready: words('ready', backup.ready),
     before: words('before', backup.before),
     after: words('after', backup.after),
+    test_query: backup.test_query && hide('test_query', backup.test_query),
   };
 }
 

@@ -24,7 +24,7 @@ const OPEN_KEYS = [
   '(secrets|configs).*', '(secrets|configs).*.(uid|gid|mode)',
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss)', 'volumes.*.(bind|tmpfs).*',
   'volumes.*.volume.(nocopy|subpath|driver)',
-  'volumes.*.x-backup.(to|schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
+  'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
   // How it is deployed
   'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-keep-logs)',
   'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary|x-route).*',

@@ -80,6 +80,14 @@ export const FEATURES: readonly Feature[] = [
     level: 11,
     marks: ['BackupPolicy.method=postgres', 'BackupPolicy.max_log_size', 'BackupStatus.archive'],
   },
+  {
+    name: 'scheduled tests of restores',
+    level: 11,
+    marks: [
+      ...['BackupPolicy.test_schedule', 'BackupPolicy.test_query'],
+      ...['BackupStatus.test_turn', 'BackupStatus.untested_since', 'BackupStatus.test_failure'],
+    ],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

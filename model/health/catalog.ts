@@ -52,6 +52,8 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   backup_suspect: 'the last backup of a volume is empty, or much smaller than the last good one',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
+  restore_test_failed: 'the test of a restore has failed',
+  restore_test_overdue: 'the test of a restore is overdue',
   backup_password_shared: "the managers' backups have a password that workers get, or need for volumes",
   dns_stale: 'an address at which no proxy works cannot be taken out of DNS',
   dns_denied: 'the provider of a zone does not accept its credential',

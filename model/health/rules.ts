@@ -86,6 +86,8 @@ const BACKUP_RULES = [
   { code: 'backup_suspect', topic: 'size', severity: 'warning', waits: 1, find: backupRule('suspect') },
   { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('failed') },
   { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
+  { code: 'restore_test_failed', topic: 'test', severity: 'warning', waits: 1, find: backupRule('test failed') },
+  { code: 'restore_test_overdue', topic: 'test', severity: 'warning', waits: 1, find: backupRule('test overdue') },
 ] as const satisfies readonly Rule<BackupState>[];
 
 const TARGET_RULES = [

@@ -1,12 +1,14 @@
 /** Whether the backups of a volume, or of the managers, need a user's attention. */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { nextTime } from '../service/schedule.js';
+import { testProblem, type TestProblem } from './restore-tests.js';
 import { suspectAdvice, suspectSizes } from './suspect.js';
 
 export interface BackupProblem {
-  kind: 'failed' | 'overdue' | 'suspect' | 'damaged' | 'not restored' | 'log not stored' | 'gap';
+  kind: 'failed' | 'overdue' | 'suspect' | 'damaged' | 'not restored' | 'log not stored' | 'gap' | TestProblem['kind'];
   /** For users. */
   text: string;
   /** Sentences with the commands that end it, if the text does not tell. */
@@ -24,6 +26,9 @@ export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.i
     problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
   }
   if (status.archive) problems.push(...archiveProblems(status.archive));
+  const untested = testProblem(volume, now);
+  if (untested)
+    problems.push({ ...untested, advice: `Use "swarm volume restore --test ${shellQuote(ref)}" to test it again` });
   if (status.restore_failure === '') return problems;
   return [
     { kind: 'not restored', text: `its node is lost, and it was not restored: ${status.restore_failure}` },
@@ -34,7 +39,8 @@ export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.i
 function archiveProblems({ failure, stored_until: until, gap_since: gap }: ArchiveStatus): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = until === '' ? '' : ` since ${until.replace(/\.\d+/, '')}`;
-  if (failure !== '') problems.push({ kind: 'log not stored', text: `its log has not been stored${since}: ${failure}` });
+  if (failure !== '')
+    problems.push({ kind: 'log not stored', text: `its log has not been stored${since}: ${failure}` });
   if (gap !== '')
     problems.push({
       kind: 'gap',

@@ -36,7 +36,7 @@ export async function withMoves(access: Access, node: Node, drain: () => Promise
       const volume = await access.cluster.moveVolume({ ref: exactRef(record), node: '', max_pause: 0 }, access.call);
       const isAlone = volumes.every(({ id, name }) => id === record.id || name !== record.name);
       moves.push({ volume, ref: isAlone ? record.name : `${nodeName(node)}:${record.name}` });
-      if (!record.operation) begun.push(record);
+      if (record.operation?.kind !== 'move') begun.push(record);
     }
   } catch (error) {
     await cancel(access, begun);

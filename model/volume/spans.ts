@@ -14,6 +14,9 @@ export interface Span {
 /** Drops the fraction of a time in RFC 3339. */
 export const toSecond = (time: string): string => time.replace(/\.\d+/, '');
 
+/** Rounds a time in RFC 3339 up. */
+export const nextSecond = (time: string): string => toSecond(rfc3339(Math.ceil(parseTime(time) / SECOND) * SECOND));
+
 /** `b` may be "". */
 export const later = (a: string, b: string): string => (parseTime(b) > parseTime(a) ? b : a);
 
@@ -50,8 +53,8 @@ export function withStoredUntil(parts: readonly ArchivePart[], archive?: Archive
 /** Returns "from A to B, and from C to D". Each time is within its span, so that `--at` takes it as it is printed. */
 export function spansText(spans: readonly Span[]): string {
   const words = spans.map((span) => {
-    const from = rfc3339(Math.ceil(parseTime(span.from) / SECOND) * SECOND);
-    return covers(span, from) ? `from ${toSecond(from)} to ${toSecond(span.until)}` : `at ${span.from}`;
+    const from = nextSecond(span.from);
+    return covers(span, from) ? `from ${from} to ${toSecond(span.until)}` : `at ${span.from}`;
   });
   return words.join(', and ');
 }

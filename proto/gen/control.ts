@@ -271,6 +271,7 @@ import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, 
 import type { ResourceRequirementsInput as _swarm_v1_ResourceRequirementsInput, ResourceRequirements as _swarm_v1_ResourceRequirements } from './swarm/v1/ResourceRequirements.js';
 import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1_Resources } from './swarm/v1/Resources.js';
 import type { RestartPolicyInput as _swarm_v1_RestartPolicyInput, RestartPolicy as _swarm_v1_RestartPolicy } from './swarm/v1/RestartPolicy.js';
+import type { RestorableSpanInput as _swarm_v1_RestorableSpanInput, RestorableSpan as _swarm_v1_RestorableSpan } from './swarm/v1/RestorableSpan.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from './swarm/v1/RestoreVolumeRequest.js';
 import type { RevisionNeedsInput as _swarm_v1_RevisionNeedsInput, RevisionNeeds as _swarm_v1_RevisionNeeds } from './swarm/v1/RevisionNeeds.js';
 import type { RevisionNumbersInput as _swarm_v1_RevisionNumbersInput, RevisionNumbers as _swarm_v1_RevisionNumbers } from './swarm/v1/RevisionNumbers.js';
@@ -661,6 +662,7 @@ export interface ProtoGrpcType {
       ResourceRequirements: MessageTypeDefinition<_swarm_v1_ResourceRequirementsInput, _swarm_v1_ResourceRequirements>
       Resources: MessageTypeDefinition<_swarm_v1_ResourcesInput, _swarm_v1_Resources>
       RestartPolicy: MessageTypeDefinition<_swarm_v1_RestartPolicyInput, _swarm_v1_RestartPolicy>
+      RestorableSpan: MessageTypeDefinition<_swarm_v1_RestorableSpanInput, _swarm_v1_RestorableSpan>
       RestoreVolumeRequest: MessageTypeDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestoreVolumeRequest>
       RevisionNeeds: MessageTypeDefinition<_swarm_v1_RevisionNeedsInput, _swarm_v1_RevisionNeeds>
       RevisionNumbers: MessageTypeDefinition<_swarm_v1_RevisionNumbersInput, _swarm_v1_RevisionNumbers>

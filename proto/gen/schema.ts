@@ -2639,6 +2639,14 @@ export const schema: object = {
         "max_log_size": {
          "type": "int64",
          "id": 13
+        },
+        "test_schedule": {
+         "type": "string",
+         "id": 14
+        },
+        "test_query": {
+         "type": "string",
+         "id": 15
         }
        },
        "nested": {
@@ -2936,6 +2944,18 @@ export const schema: object = {
         "archive": {
          "type": "ArchiveStatus",
          "id": 14
+        },
+        "test_turn": {
+         "type": "string",
+         "id": 15
+        },
+        "untested_since": {
+         "type": "string",
+         "id": 16
+        },
+        "test_failure": {
+         "type": "string",
+         "id": 17
         }
        }
       },
@@ -6473,6 +6493,23 @@ export const schema: object = {
         "err": {
          "type": "string",
          "id": 5
+        },
+        "spans": {
+         "rule": "repeated",
+         "type": "RestorableSpan",
+         "id": 6
+        }
+       }
+      },
+      "RestorableSpan": {
+       "fields": {
+        "from": {
+         "type": "string",
+         "id": 1
+        },
+        "until": {
+         "type": "string",
+         "id": 2
         }
        }
       },

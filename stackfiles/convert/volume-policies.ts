@@ -43,7 +43,7 @@ export function runnersOf(volumeKey: string, project: Project): string[] {
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {
   const { defaults } = methodOf(backup);
   const { to = '', schedule = defaults?.schedule ?? '', keep = defaults?.keep ?? null, method = 'unset' } = backup;
-  const { max_pause = 0, max_log_size = 0, timeout = 0 } = backup;
+  const { max_pause = 0, max_log_size = 0, timeout = 0, test_schedule = '', test_query = '' } = backup;
   return {
     target: to,
     schedule,
@@ -58,6 +58,8 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
     max_pause,
     max_log_size,
     timeout,
+    test_schedule,
+    test_query,
   };
 }
 

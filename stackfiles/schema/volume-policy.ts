@@ -66,6 +66,11 @@ const backupKeys = record({
     'For the method `postgres`: how much log may wait for the target, on the node of the database and on that of the receiver. Default: 4G, or a quarter of the free disk.',
   ),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
+  test_schedule: field(schedule, 'When a restore of the last backup is tested. Default: only on request.'),
+  test_query: field(
+    text,
+    'For the method `postgres`: SQL that each test runs in the restored database. It fails on an error, or if it returns no row, false, 0 or null.',
+  ),
 });
 export type BackupConfig = NonNullable<ReturnType<typeof backupKeys>>;
 

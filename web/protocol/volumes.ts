@@ -38,6 +38,12 @@ export interface Operation extends Pick<VolumeOperation, 'id' | 'kind' | 'automa
   share: number | null;
 }
 
+/** A restore can go back to any moment in it. */
+export interface Span {
+  from: string;
+  until: string;
+}
+
 export interface VolumeDetail extends VolumeSummary {
   /** How commands and actions name it. */
   ref: string;
@@ -50,6 +56,10 @@ export interface VolumeDetail extends VolumeSummary {
   suspectBackup: { at: string; bytes: number } | null;
   checkedAt: string;
   testedAt: string;
+  /** Null: it has no schedule for tests of its restore. */
+  tests: { schedule: string; nextAt: string; hasFailed: boolean } | null;
+  /** Null: its method keeps no log. `span` is null until the log has a base backup. */
+  log: { span: Span | null; receivedUntil: string } | null;
   /** The operations that have ended, the newest first. */
   history: Operation[];
 }
@@ -68,5 +78,5 @@ export interface VolumeCalls {
   volumes: Call<Nothing, VolumeSummary[]>;
   volume: Call<{ name: string }, VolumeDetail>;
   /** Slow, since a node reads the repository. The newest first. */
-  'volume.backups': Call<{ id: string }, { backups: Backup[]; errors: string[] }>;
+  'volume.backups': Call<{ id: string }, { backups: Backup[]; spans: Span[]; errors: string[] }>;
 }

@@ -42,9 +42,15 @@ test('volume: its backups come newest first, without the address of their target
   const snapshot = (id: string) => ({ id, time: '', kind: 'files', bytes: 1, node: 'h1', suspect: id === 'b' });
   const repository = { cluster_id: '', volume_id: 'data', address: 'sftp:ana@far:/x', err: '' };
   const listBackups = ({ ref }: { ref: string }) =>
-    Promise.resolve({ repositories: ref === ':data' ? [{ ...repository, backups: ['a', 'b'].map(snapshot) }] : [] });
+    Promise.resolve({
+      repositories: ref === ':data' ? [{ ...repository, spans: [], backups: ['a', 'b'].map(snapshot) }] : [],
+    });
   const tab = await pageOn(t, world, { ...apiOf(world), listBackups })('view');
-  assert.deepEqual(await tab.ask('volume.backups', { id: 'data' }), { backups: ['b', 'a'].map(snapshot), errors: [] });
+  assert.deepEqual(await tab.ask('volume.backups', { id: 'data' }), {
+    backups: ['b', 'a'].map(snapshot),
+    spans: [],
+    errors: [],
+  });
 });
 
 test('volume: a suspect backup is no success, and lost data is no true copy', async (t) => {

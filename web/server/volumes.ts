@@ -10,6 +10,8 @@ import { isTerminal, isWanted } from '../../model/task/state.js';
 import { onLossOf, volumesUsedBy } from '../../model/volume/binding.js';
 import { exactRef } from '../../model/volume/names.js';
 import { operationDoing, operationResult } from '../../model/volume/operation-words.js';
+import { restorableOf } from '../../model/volume/restorable.js';
+import { nextTestAt } from '../../model/volume/restore-tests.js';
 import { retentionText } from '../../model/volume/policy.js';
 import { volumeRef } from '../../model/volume/refs.js';
 import type { Task, Volume, VolumeOperation } from '../../proto/types.js';
@@ -40,6 +42,7 @@ export const volumeRows: Rows<VolumeCalls> = {
           backups.map(({ id, time, kind, bytes, node, suspect }) => ({ id, time, kind, bytes, node, suspect })),
         )
         .reverse(),
+      spans: repositories.flatMap(({ spans }) => spans).reverse(),
       errors: repositories.flatMap(({ err }) => err || []),
     };
   }),
@@ -97,6 +100,8 @@ function operationOf(operation: VolumeOperation): Operation {
   };
 }
 
+const timeOf = (time: number): string => (Number.isFinite(time) ? rfc3339(time) : '');
+
 async function detailOf(ref: string, { cluster, call, clock, mirror }: Context): Promise<VolumeDetail> {
   const [{ volumes }, swarm] = await Promise.all([cluster.listVolumes({}, call), cluster.getCluster({}, call)]);
   // An id comes first: as a name, it may stand for another record.
@@ -119,12 +124,16 @@ async function detailOf(ref: string, { cluster, call, clock, mirror }: Context):
       method: backup.method,
       schedule: backup.schedule,
       keep: retentionText(backup.keep),
-      nextAt: Number.isFinite(next) ? rfc3339(next) : '',
+      nextAt: timeOf(next),
     },
     lastBackupBytes: status.last_bytes,
     suspectBackup: status.suspect && { at: status.suspect.began_at, bytes: status.suspect.bytes },
     checkedAt: status.checked_at,
     testedAt: status.tested_at,
+    tests: backup?.test_schedule
+      ? { schedule: backup.test_schedule, nextAt: timeOf(nextTestAt(volume)), hasFailed: status.test_failure !== '' }
+      : null,
+    log: status.archive && { span: restorableOf(status) ?? null, receivedUntil: status.archive.received_until },
     history: volume.history.map(operationOf).reverse(),
   };
 }

@@ -3,25 +3,20 @@
  * puts the files in place, since it is root. The server of the service's image replays them, as their owner.
  */
 import { posix } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { archiveOf, PART_PATH } from '../../../model/volume/archive.js';
 import type { Base } from '../../../model/volume/calls/backup.js';
 import { repositoryFolder } from '../../../model/volume/repository.js';
-import { execute, type Exec } from '../../exec/exec.js';
 import { stagedPath } from '../loader-config.js';
 import { withLoader, type RunningLoader } from '../loader.js';
 import { Restic } from '../restic.js';
 import { contentOf, notLoaded, RESTORE, STAGED, type Restorer, type Restoring } from '../restorer.js';
-import { isFatal, lastCommitIn, logTime, majorVersionIn, missingSegment, stopIn, type Stop } from './recover-output.js';
+import { checkDatabase, MODEST } from './check.js';
+import { lastCommitIn, logTime, majorVersionIn, missingSegment, stopIn, type Stop } from './recover-output.js';
 import { CLOSE_LOG, FIND_STOP, RECOVER, UNPACK } from './recover-scripts.js';
-
-/** The folder of the data, as one container sees it. */
-export interface Place extends Pick<Exec, 'containerId' | 'user'> {
-  folder: string;
-}
+import { runScript, type Place } from './run-script.js';
 
 /** Throws BACKUP_NOT_LOADED, the errors of restic, and those with which a task is refused. */
 export const recoverDatabase: Restorer = (restoring) =>
@@ -36,7 +31,9 @@ export const recoverDatabase: Restorer = (restoring) =>
     if (at && missing) throw notLoaded(`its log lacks the segment ${missing}, which may be from before ${at}`);
     const lastCommit = await replay(restoring, database, stop);
     if (at && parseTime(lastCommit) > parseTime(at)) throw notLoaded(`pg_waldump has not found ${at} in its log`);
-    return { replayed: { lastCommit, missing } };
+    const replayed = { lastCommit, missing };
+    const { test } = restoring.request;
+    return test ? { replayed, checked: await checkDatabase(restoring, database, test.query) } : { replayed };
   });
 
 /** Returns where the service looks for its data, and creates that folder. Checks first that its image can read them. */
@@ -75,32 +72,7 @@ async function fetchLog(restoring: Restoring, staged: Place, parts: readonly str
 async function replay(restoring: Restoring, database: Place, stop: Stop): Promise<string> {
   let { lastCommit } = stop;
   const onError = (line: string): void => void (lastCommit = lastCommitIn(line) ?? lastCommit);
-  await runScript(restoring, database, { script: RECOVER, args: stop.settings, onError });
+  const args = [...stop.settings, ...(restoring.request.test ? MODEST : [])];
+  await runScript(restoring, database, { script: RECOVER, args, onError });
   return lastCommit;
-}
-
-interface Script extends Pick<Exec, 'input' | 'onError'> {
-  script: string;
-  args?: string[];
-}
-
-/** Returns the output. Throws BACKUP_NOT_LOADED, with the server's reason if it has given one. */
-export function runScript(
-  { deps, context }: Restoring,
-  { folder, ...place }: Place,
-  { script, args = [], input, onError }: Script,
-): Promise<string> {
-  let fatal = '';
-  const exec: Exec = {
-    ...place,
-    command: ['sh', '-ec', `export LC_ALL=C TZ=UTC; cd "$0"; ${script}`, folder, ...args],
-    name: 'recovery',
-    input,
-    onError: (line) => {
-      if (isFatal(line)) fatal ||= line;
-      onError?.(line);
-    },
-    failure: (code, said) => notLoaded(`its recovery ended with exit code ${code}: ${fatal || said}`),
-  };
-  return text(execute(deps, exec, context.signal));
 }

@@ -101,6 +101,17 @@ test('volume backups: shows the last good backup and a failure, and lists what t
   assert.deepEqual((await swarm('volume backups data')).code, 1);
 });
 
+test('volume backups: only a method with a log adds the span that can be restored, and the lag', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const swarm = await commandsFor(t, world);
+  await world.backUp();
+  assert.match((await swarm('volume backups')).out, /TESTED +STATE\n/);
+  const times = { restorable_from: '2026-01-01T00:00:05.123Z', stored_until: '2026-01-01T11:59:30.000Z' };
+  const archive = { ...times, has_base: true };
+  await world.cluster.putVolume({ backup_status: { ...world.cluster.volume().backup_status, archive } });
+  assert.match((await swarm('volume backups')).out, /STATE +RESTORABLE FROM +LAG\n.* 2026-01-01T00:00:06Z +30 s\n/);
+});
+
 test('volume restore: it replaces the data of a node that is up only after a yes, or with --replace', async (t) => {
   const world = await BackupWorld.withDatabase();
   const swarm = await commandsFor(t, world);

@@ -9,6 +9,7 @@ import {
   problemLine,
   renderBackupStates,
   renderSnapshots,
+  spanLines,
   type BackupState,
 } from '../../render/volume-backups.js';
 import { asLines, exact } from '../../render/visible.js';
@@ -61,6 +62,7 @@ async function showStored(app: App, wish: Required<Options> & { ref: string }): 
   const { repositories } = await unary(app.control, 'ListBackups', { ref, target, cluster_id }, THROUGH_NODE);
   const isOwn = ref !== '' && target + cluster_id === '' && repositories.length === 1;
   app.io.out(exact(renderSnapshots(repositories, { format, withOrigin: !isOwn }, app.io.clock.now())));
+  if (format === '') app.io.out(asLines(spanLines(repositories, !isOwn)));
   const unread = repositories.filter(({ err }) => err !== '');
   app.io.err(asLines(unread.map(({ address, err }) => `Error: cannot read ${address}: ${err}`)));
   return unread.length > 0 ? exitCodes.failed : exitCodes.done;

@@ -1,6 +1,6 @@
 // Tier: promises
 // Promise: Tasks stay with their data
-// Failure: nodes with data are down or cut off, and a volume is removed
+// Failure: nodes with data are down or cut off, a volume is removed, and a backup is damaged
 /** What worried people do to a database at night. None of it may lose a confirmed write while all looks well. */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
@@ -14,6 +14,7 @@ import { folder } from '../folder.js';
 import { Ledger, type Changes } from '../ledger.js';
 
 const BACKED_UP = { 'x-backup': { to: 'vault', method: 'live', keep: { last: 2 } } };
+const TESTED = { 'x-backup': { ...BACKED_UP['x-backup'], test_schedule: '@yearly' } };
 
 type Story = (db: Ledger, cluster: Cluster, t: TestContext) => Promise<void>;
 
@@ -90,6 +91,29 @@ const emptied: Story = async (db, cluster) => {
   await db.hasAllOn('h3');
   await cluster.swarm('volume', 'backup', db.name);
   assert.equal(await db.status(), '');
+};
+
+const damaged: Story = async (db, cluster) => {
+  const shown = (field: string) => cluster.swarm('volume', 'backups', '--format', `{{.Volume}} {{.${field}}}`);
+  const state = async (field: string) => new RegExp(`^${db.name} (.*)`, 'm').exec(await shown(field))?.[1] ?? '';
+  const containers = await cluster.containers('h3', db.name);
+  await cluster.swarm('volume', 'backup', db.name);
+  await until('the first backup is tested', async () => (await state('Tested')) !== '');
+
+  // Cuts off the packs. No backup would notice, since restic reads only its index for that.
+  const packs = `${await state('Repository')}/data`;
+  await cluster.lab.must('h3', ['sh', '-ec', 'cp -a "$0" "$0.good"; truncate -s 9 "$0"/*/*', packs]);
+  assert.match((await cluster.trySwarm('volume', 'restore', '--test', db.name)).stderr, /the test of .* has failed/);
+  const status = await db.status();
+  assert.match(status, /test of a restore of volume damaged_db has failed/);
+  assert.equal(await state('State'), 'test failed');
+
+  await cluster.lab.must('h3', ['sh', '-ec', 'rm -r "$0"; mv "$0.good" "$0"', packs]);
+  await db.follow(status, 'volume restore');
+  assert.equal(await db.status(), '');
+  assert.deepEqual(await cluster.containers('h3', db.name), containers);
+  const staging = ['docker', 'volume', 'ls', '--quiet', '--filter', 'name=incoming'];
+  await until('nothing is left', async () => (await cluster.lab.must('h3', staging)) === '');
 };
 
 const cutOff: Story = async (db, cluster) => {
@@ -173,6 +197,7 @@ const STORIES: [string, string, Story, Changes?][] = [
   ['scaled', 'a second replica while its node is down does not take the place of its data', scaled],
   ['looked', 'a look into a volume that was removed does not let it start empty', lookedInto],
   ['emptied', 'empty backups are reported, and cost no good one', emptied],
+  ['damaged', 'restores are tested by themselves, and a failed test is reported', damaged, { settings: TESTED }],
   ['cut', 'writes on a node that was cut off are reported, and only removed by force', cutOff],
   ['renamed', 'plans say what they leave behind', renamed, { settings: {} }],
   ['rejoined', 'after its host has left and joined again, the advice leads to the data', rejoined],

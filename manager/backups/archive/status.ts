@@ -1,6 +1,7 @@
 /** How the archive of a volume's log changes in its record. Pure. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { isScheduledTest } from '../../../model/volume/restore-tests.js';
 import type { Base } from '../../../model/volume/calls/backup.js';
 import { makeArchiveStatus } from '../../../proto/blank.js';
 import type { ArchiveStatus, Volume } from '../../../proto/types.js';
@@ -48,7 +49,7 @@ export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<Ar
 /** Returns when the chain's first base backup is tried next. Unlike a turn of the schedule, it is never given up. */
 export function baseDueAt(volume: Volume, now: Millis): Millis {
   const { has_base, began_at } = statusOf(volume);
-  if (has_base || volume.operation) return Infinity;
+  if (has_base || (volume.operation && !isScheduledTest(volume.operation))) return Infinity;
   const tries = volume.history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= began_at);
   const last = tries.at(-1);
   const pause = limits.backup_retry_ms.slice(0, tries.length).at(-1) ?? 0;

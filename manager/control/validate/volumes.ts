@@ -1,4 +1,5 @@
 import { messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
 import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
@@ -47,12 +48,21 @@ function faultOf(spec: ServiceSpec, { source, on_loss, backup }: VolumePolicy): 
   return settingsFault(backup) ?? keysFault(backup) ?? commandsFault(spec, backup);
 }
 
-function settingsFault({ target, method, keep, schedule }: BackupPolicy): string | undefined {
+function settingsFault({
+  target,
+  method,
+  keep,
+  schedule,
+  test_schedule,
+  test_query,
+}: BackupPolicy): string | undefined {
   if (target === '') return 'its backups need a target';
   if (method === 'unset') return `its backups need a method: ${METHODS_TEXT}`;
   if (keep && Object.values(keep).every((count) => count === 0)) return '"keep" would keep no backup';
+  if (Buffer.byteLength(test_query) > limits.restore_test_query_bytes_max)
+    return `"test_query" has more than ${limits.restore_test_query_bytes_max} bytes`;
   try {
-    if (schedule !== '') nextTime(schedule, 0);
+    for (const times of [schedule, test_schedule]) if (times !== '') nextTime(times, 0);
     return undefined;
   } catch (error) {
     return messageOf(error);
@@ -60,7 +70,7 @@ function settingsFault({ target, method, keep, schedule }: BackupPolicy): string
 }
 
 function keysFault(backup: BackupPolicy): string | undefined {
-  const has = (key: OwnKey): boolean => [backup[key]].flat().some((value) => value !== 0);
+  const has = (key: OwnKey): boolean => [backup[key]].flat().some((value) => value !== 0 && value !== '');
   const quoted = (keys: readonly string[]): string => keys.map((key) => `"${key}"`).join(' and ');
   const needed = commandsOf(methodOf(backup)).map(([key]) => key);
   if (!needed.every(has)) return `the method "${backup.method}" needs the commands ${quoted(needed)}`;

@@ -133,7 +133,10 @@ export interface BackupCalls {
       staging: string;
       loader?: Loader;
       replay?: Replay;
+      /** It will be discarded. So it leaves room on the disk, and a database is started and asked. `query` may be "". */
+      test?: { query: string };
     };
-    result: { bytes: number; replayed?: Replayed };
+    /** `checked`: a sentence about what a test has found in the data. */
+    result: { bytes: number; replayed?: Replayed; checked?: string };
   };
 }

@@ -9,7 +9,7 @@ export const RECEIVER = 'swarm_archive';
 
 export const postgres: BackupMethod = {
   summary: 'stores PostgreSQL and its log without a pause, so that it can be restored to any moment',
-  options: ['max_log_size'],
+  options: ['max_log_size', 'test_query'],
   // The log stays as long as the oldest base backup, and that of half a year is large.
   defaults: { schedule: '@daily', keep: { last: 3, daily: 7 } },
   runsInTask: true,

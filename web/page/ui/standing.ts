@@ -53,6 +53,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',
   backup_overdue: 'Backup overdue',
+  restore_test_failed: 'Test failed',
+  restore_test_overdue: 'Test overdue',
   backup_password_shared: 'Password shared',
   network_full: 'Nearly full',
   dns_stale: 'Dead address',

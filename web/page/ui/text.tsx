@@ -93,6 +93,11 @@ export function Ago({ time }: { time: string | Millis }) {
 
 const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
 
+/** A time to the second, in the reader's zone. */
+export const Moment = ({ time }: { time: string }) => (
+  <time dateTime={time}>{dateAndTime.format(parseTime(time))}</time>
+);
+
 export const Differences = ({ differences }: { differences: readonly Difference[] }) => (
   <dl class="differences">
     {differences.map(({ key, old, new: next }, index) => (

@@ -1,14 +1,14 @@
 /** The backups of a volume. Their list is read only on request, since a node must start restic for it. */
 import { Archive, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import type { Backup, VolumeDetail } from '../../protocol/volumes.js';
+import type { Backup, Span, VolumeDetail } from '../../protocol/volumes.js';
 import { useAnswer } from '../link/calls.js';
 import { Button } from '../ui/button.js';
 import { Card, Facts } from '../ui/layout.js';
 import { Answered, Empty } from '../ui/states.js';
 import { Notice, Status } from '../ui/status.js';
 import { Table, type Column } from '../ui/table.js';
-import { Ago, Command, Sentence } from '../ui/text.js';
+import { Ago, Command, Moment, Sentence } from '../ui/text.js';
 import { bytesText } from '../ui/words.js';
 
 const METHODS = {
@@ -20,7 +20,7 @@ const METHODS = {
 };
 
 export function Backups({ volume }: { volume: VolumeDetail }) {
-  const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, testedAt } = volume;
+  const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, tests, log } = volume;
   const [isListed, setListed] = useState(false);
   if (!policy && lastBackupAt === '') return <Unprotected />;
   const last = (
@@ -45,18 +45,53 @@ export function Backups({ volume }: { volume: VolumeDetail }) {
           facts={[
             ['Last good', lastBackupAt ? last : 'None yet'],
             ['Suspect', suspect],
+            ['Restorable', log && (log.span ? <Moments {...log.span} /> : 'Not until the next base backup')],
+            ['Lag', log?.span && <Lag stored={log.span.until} received={log.receivedUntil} />],
             ['Next', policy?.nextAt && <Ago time={policy.nextAt} />],
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
             ['Target', policy?.target],
             ['Method', policy && METHODS[policy.method]],
             ['Keeps', policy?.keep],
             ['Checked', checkedAt && <Ago time={checkedAt} />],
-            ['Restore tested', testedAt ? <Ago time={testedAt} /> : 'Never'],
+            ['Restore tested', <Tested key="tested" {...volume} />],
+            ['Test schedule', tests && <code>{tests.schedule}</code>],
+            ['Next test', tests && (tests.nextAt ? <Ago time={tests.nextAt} /> : 'After the first backup')],
           ]}
         />
       </Card>
       {isListed && <Stored key={suspectBackup?.at ?? lastBackupAt} id={id} />}
     </div>
+  );
+}
+
+const Moments = ({ from, until }: Span) => (
+  <span>
+    Any moment from <Moment time={from} /> to <Moment time={until} />
+  </span>
+);
+
+const Lag = ({ stored, received }: { stored: string; received: string }) => (
+  <>
+    The target has all up to <Ago time={stored} />
+    {received > stored && (
+      <>
+        , and the receiver up to <Ago time={received} />
+      </>
+    )}
+  </>
+);
+
+function Tested({ testedAt, tests }: VolumeDetail) {
+  if (!tests?.hasFailed) return testedAt ? <Ago time={testedAt} /> : <>Never</>;
+  return (
+    <span class="row">
+      <Status tone="warn" word="Failed" />
+      {testedAt && (
+        <span class="soft">
+          The last good test was <Ago time={testedAt} />
+        </span>
+      )}
+    </span>
   );
 }
 
@@ -82,13 +117,22 @@ function Stored({ id }: { id: string }) {
   return (
     <Card title="Stored backups" isFlush aside={isReading && <span class="soft">A node reads the repository</span>}>
       <Answered answer={answer}>
-        {({ backups, errors }) => (
+        {({ backups, spans, errors }) => (
           <>
             {errors.map((text) => (
               <Notice key={text} tone="warn">
                 The repository cannot be read: <Sentence text={text} />
               </Notice>
             ))}
+            {spans.length > 0 && (
+              <ul class="list">
+                {spans.map((span) => (
+                  <li key={span.from}>
+                    <Moments {...span} />
+                  </li>
+                ))}
+              </ul>
+            )}
             {backups.length > 0 ? (
               <Table label="Stored backups" columns={COLUMNS} rows={backups} keyOf={(one) => one.id} most={20} />
             ) : (

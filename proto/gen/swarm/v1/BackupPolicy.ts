@@ -41,6 +41,8 @@ export interface BackupPolicyInput {
   'max_pause'?: (number | string | Long);
   'timeout'?: (number | string | Long);
   'max_log_size'?: (number | string | Long);
+  'test_schedule'?: (string);
+  'test_query'?: (string);
 }
 
 export interface BackupPolicy {
@@ -57,4 +59,6 @@ export interface BackupPolicy {
   'max_pause': (number);
   'timeout': (number);
   'max_log_size': (number);
+  'test_schedule': (string);
+  'test_query': (string);
 }

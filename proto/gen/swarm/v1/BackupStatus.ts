@@ -20,6 +20,9 @@ export interface BackupStatusInput {
   'suspect'?: (_swarm_v1_SuspectBackupInput | null);
   'empty_accepted'?: (boolean);
   'archive'?: (_swarm_v1_ArchiveStatusInput | null);
+  'test_turn'?: (string);
+  'untested_since'?: (string);
+  'test_failure'?: (string);
 }
 
 export interface BackupStatus {
@@ -37,4 +40,7 @@ export interface BackupStatus {
   'suspect': (_swarm_v1_SuspectBackup | null);
   'empty_accepted': (boolean);
   'archive': (_swarm_v1_ArchiveStatus | null);
+  'test_turn': (string);
+  'untested_since': (string);
+  'test_failure': (string);
 }

@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SimClock, sleep } from '../../lib/clock.js';
+import { withDiskReserve } from './disk-reserve.js';
+
+const GIB = 2 ** 30;
+
+function filling(bytes: number) {
+  const [clock, disk] = [new SimClock(), { size: 10 * GIB, free: 3 * GIB }];
+  const options = { clock, space: () => disk, bytes, signal: new AbortController().signal };
+  return { clock, disk, done: withDiskReserve(options, (signal) => sleep(clock, 60_000, signal)) };
+}
+
+test('a test that would leave less than a tenth of the disk does not begin', async () => {
+  await assert.rejects(filling(2.5 * GIB).done, /needs 2.5 ?GiB.* 3 ?GiB free.* 1 ?GiB/);
+});
+
+test('a test that takes more than its backup ends before the disk is full', async () => {
+  const { clock, disk, done } = filling(GIB);
+  const ended = assert.rejects(done, /needs more than 2 ?GiB/);
+  await clock.advance(5000);
+  disk.free = 0.9 * GIB;
+  await clock.advance(1000);
+  await ended;
+});
+
+test('a test that fits runs to its end', async () => {
+  const { clock, disk, done } = filling(GIB);
+  disk.free = 1.1 * GIB;
+  await clock.advance(60_000);
+  await done;
+});

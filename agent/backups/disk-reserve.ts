@@ -1,0 +1,41 @@
+/** Keeps the test of a restore from filling the disk on which the service runs. */
+import type { Clock } from '../../lib/clock.js';
+import type { DiskSpace } from '../../lib/disk.js';
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
+
+export interface Filling {
+  clock: Clock;
+  /** Of the disk with the staging volume. */
+  space: () => DiskSpace;
+  /** Of the backup. The restore may need more, as for the indexes that a dump leaves out. */
+  bytes: number;
+  signal: AbortSignal;
+}
+
+/** Runs `work`, and aborts it when the disk becomes nearly full. Throws RESTORE_TEST_NO_SPACE. */
+export async function withDiskReserve<Result>(
+  { clock, space, bytes, signal }: Filling,
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const { size, free } = space();
+  const reserve = Math.min(limits.restore_test_free_share * size, limits.disk_free_advised_bytes);
+  const noSpace = (needed: string): SwarmError =>
+    swarmError('RESTORE_TEST_NO_SPACE', { needed, free: formatBytes(free), reserve: formatBytes(reserve) });
+  if (free - bytes < reserve) throw noSpace(formatBytes(bytes));
+  const full = new AbortController();
+  const look = (): void => {
+    if (space().free < reserve) full.abort(noSpace(`more than ${formatBytes(free - reserve)}`));
+    else cancel = clock.after(limits.restore_test_disk_ms, look);
+  };
+  let cancel = clock.after(limits.restore_test_disk_ms, look);
+  try {
+    return await work(AbortSignal.any([signal, full.signal]));
+  } catch (error) {
+    full.signal.throwIfAborted();
+    throw error;
+  } finally {
+    cancel();
+  }
+}

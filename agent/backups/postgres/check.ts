@@ -1,0 +1,67 @@
+/** Tests a recovered database: starts it, reads all its tables, and runs the user's query. */
+import { swarmError } from '../../../lib/errors.js';
+import { counted } from '../../../lib/format.js';
+import type { Restoring } from '../restorer.js';
+import { SERVER } from './recover-scripts.js';
+import { runScript, type Place } from './run-script.js';
+
+/** Settings for a server beside the one that serves, which may have most of the node's memory. */
+export const MODEST = ['-c', 'shared_buffers=128MB', '-c', 'huge_pages=off'];
+
+/** Prints the superuser and the database, as the official image chooses them. Only its first user may read the files. */
+const NAMES = `
+user=\${POSTGRES_USER:-$(cat "\${POSTGRES_USER_FILE:-/dev/null}")}
+database=\${POSTGRES_DB:-$(cat "\${POSTGRES_DB_FILE:-/dev/null}")}
+printf '%s\\n' "\${user:=postgres}" "\${database:-$user}"`;
+
+const COUNT_ROWS = `
+SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) FROM pg_class
+  WHERE relkind = 'r' AND relpersistence = 'p'
+  AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema') \\gexec`;
+
+/**
+ * Takes the superuser, its database and the query. Prints the numbers of tables and rows, and the query's first row, or
+ * "failed" and its error. No client but this one can reach the server, and its folder is discarded.
+ */
+const CHECK = `${SERVER}
+export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable
+export PGOPTIONS='-c statement_timeout=0 -c enable_indexonlyscan=off'
+sql() { psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@"; }
+echo 'host all all 127.0.0.1/32 trust' >test.hba
+start -p 5432 -c hba_file="$PWD/test.hba" ${MODEST.join(' ')} -c synchronous_standby_names= >&2
+PGDATABASE=template1 sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2' >test.databases
+: >test.counts
+while IFS= read -r name; do
+  PGDATABASE=$name sql >>test.counts <<'SQL'${COUNT_ROWS}
+SQL
+done <test.databases
+awk '{ rows += $1 } END { printf "%d %.0f\\n", NR, rows }' test.counts
+if [ -z "$3" ]; then :
+elif PGDATABASE=$2 sql -c "$3" >test.rows 2>test.error; then echo returned; head -n 1 test.rows | head -c 100
+else echo failed; tail -n 1 test.error | head -c 500
+fi
+stop >&2`;
+
+/** Returns what was found. Throws RESTORE_TEST_QUERY, and BACKUP_NOT_LOADED if the server or a table fails. */
+export async function checkDatabase(restoring: Restoring, database: Place, query: string): Promise<string> {
+  const { containerId } = database;
+  const [user = '', name = ''] = (await runScript(restoring, { containerId, folder: '/' }, { script: NAMES })).split(
+    '\n',
+  );
+  return verdictOf(await runScript(restoring, database, { script: CHECK, args: [user, name, query] }));
+}
+
+/** `output`: that of CHECK. The query's values are in no message, since the role `view` reads those. */
+export function verdictOf(output: string): string {
+  const [counts = '', outcome = '', line = ''] = output.split('\n');
+  const [tables = 0, rows = 0] = counts.split(' ').map(Number);
+  const read = `PostgreSQL has started, and has read ${counted(rows, 'row')} in ${counted(tables, 'table')}`;
+  if (outcome === '') return read;
+  if (outcome === 'failed')
+    throw swarmError('RESTORE_TEST_QUERY', { how: `has failed: ${line.replace(/^ERROR: +/, '')}` });
+  const [value = ''] = line.split('|');
+  if (value === '') throw swarmError('RESTORE_TEST_QUERY', { how: 'has returned no value' });
+  if (value === 'f' || Number(value) === 0)
+    throw swarmError('RESTORE_TEST_QUERY', { how: `has returned ${value === 'f' ? 'false' : '0'}` });
+  return `${read}. Its "test_query" has passed`;
+}

@@ -1,0 +1,36 @@
+/** Runs a script in the folder of a database that is restored. */
+import { text } from 'node:stream/consumers';
+import { execute, type Exec } from '../../exec/exec.js';
+import { notLoaded, type Restoring } from '../restorer.js';
+import { isFatal } from './recover-output.js';
+
+/** The folder of the data, as one container sees it. */
+export interface Place extends Pick<Exec, 'containerId' | 'user'> {
+  folder: string;
+}
+
+interface Script extends Pick<Exec, 'input' | 'onError'> {
+  script: string;
+  args?: string[];
+}
+
+/** Returns the output. Throws BACKUP_NOT_LOADED, with the server's reason if it has given one. */
+export function runScript(
+  { deps, context }: Restoring,
+  { folder, ...place }: Place,
+  { script, args = [], input, onError }: Script,
+): Promise<string> {
+  let fatal = '';
+  const exec: Exec = {
+    ...place,
+    command: ['sh', '-ec', `export LC_ALL=C TZ=UTC; cd "$0"; ${script}`, folder, ...args],
+    name: 'recovery',
+    input,
+    onError: (line) => {
+      if (isFatal(line)) fatal ||= line;
+      onError?.(line);
+    },
+    failure: (code, said) => notLoaded(`its recovery ended with exit code ${code}: ${fatal || said}`),
+  };
+  return text(execute(deps, exec, context.signal));
+}

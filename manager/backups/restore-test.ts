@@ -1,0 +1,59 @@
+/** The steps of the test of a restore. test-schedule.ts decides when one is due. */
+import { rfc3339 } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { makeBackupChoice } from '../../proto/blank.js';
+import type { Volume } from '../../proto/types.js';
+import type { StoreView } from '../store/types.js';
+import { shownNode } from '../volumes/find.js';
+import type { Outcome, Procedure, Run } from '../volumes/run.js';
+import { withStatus } from './backup.js';
+import { clusterIdOf } from './repository.js';
+import { described, discard, stage, type StageOptions } from './stage.js';
+
+export const testProcedure = (options: StageOptions & { store: { view: StoreView } }): Procedure => ({
+  run: (run) => test(run, options),
+  failed: (volume, test_failure) =>
+    counts(options.store.view, volume) ? withStatus(volume, { test_failure }) : volume,
+  cleanUp: (run, signal) => discard(run, options, signal),
+});
+
+async function test(run: Run, options: StageOptions): Promise<Outcome> {
+  const { volume, operation, view, clock } = run;
+  const staged = await stage(run, options);
+  const { backup, replayed, checked } = staged;
+  if (replayed?.missing) {
+    const why = `its log lacks the segment ${replayed.missing}, so all after it would be missing. Make a new backup with "swarm volume backup"`;
+    throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+  }
+  const now = clock.now();
+  const node = shownNode(view, operation.node_id);
+  const done = `${described(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
+  const passed = (stored: Volume): Volume =>
+    withStatus(stored, {
+      tested_at: rfc3339(now),
+      ...(isOfLatest(view, stored) && { test_failure: '', untested_since: '' }),
+    });
+  return {
+    message: checked ? `${done}. ${checked}` : done,
+    change: (stored) => (backup.suspect ? stored : passed(stored)),
+  };
+}
+
+/** Whether a failure of the volume's test is a problem for others than the user who has asked for it. */
+function counts(view: StoreView, volume: Volume): boolean {
+  const { policy, operation, node_id } = volume;
+  // Another node may lack the room or the image.
+  return Boolean(policy.backup?.test_schedule) && operation?.node_id === node_id && isOfLatest(view, volume);
+}
+
+/** Whether the volume's test takes what a restore after the loss of its node would. */
+function isOfLatest(view: StoreView, { id, policy, operation }: Volume): boolean {
+  const { target, cluster_id, volume_id, snapshot, at } = operation?.backup ?? makeBackupChoice();
+  const isOwn = (chosen: string, own: string | undefined): boolean => chosen === '' || chosen === own;
+  return (
+    snapshot + at === '' &&
+    isOwn(target, policy.backup?.target) &&
+    isOwn(cluster_id, clusterIdOf(view)) &&
+    isOwn(volume_id, id)
+  );
+}

@@ -1,0 +1,12 @@
+// Original file: proto/backup.proto
+
+
+export interface RestorableSpanInput {
+  'from'?: (string);
+  'until'?: (string);
+}
+
+export interface RestorableSpan {
+  'from': (string);
+  'until': (string);
+}
