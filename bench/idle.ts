@@ -7,79 +7,112 @@ import { messageOf } from '../lib/errors.js';
 import { TICKS_PER_SECOND, useOf, type Use } from './use.js';
 
 /*
- * Measures what a cluster costs while it is idle, and while it deploys: `npm run bench:idle -- --seconds 60`.
+ * Measures what a cluster costs at rest, and while it deploys: `npm run bench:idle -- --seconds 60`.
  *
- * Uses four lab hosts, three of them managers, with ten tasks in a network. For each host it prints the processor time
- * of `swarmd` with the programs that it starts, and of the container engine (`dockerd`, `containerd` and its shims),
- * both in percent of one core. It also prints their memory, and how often `swarmd` woke up per second. Then it repeats
- * this while the service is updated three times.
+ * Our cluster and a Docker Swarm run side by side. Each has four lab hosts, three of them managers, and twelve tasks
+ * in a network behind a published port. For each host it prints the processor time of `swarmd` with the programs that
+ * it starts, and of the engine (`dockerd`, `containerd` and its shims), both in percent of one core. It also prints
+ * their memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated.
  */
 
-const HOSTS = ['h1', 'h2', 'h3', 'h4'] as const;
-const SETTLING_MS = 20_000;
-
-interface Row {
-  host: string;
-  swarmd: Use;
-  engine: Use;
+interface Cluster {
+  name: string;
+  /** The last one is the worker. */
+  hosts: readonly [string, ...string[]];
+  /** What comes before `init` and `join`, and before `service`. */
+  commands: { swarm: readonly string[]; other: readonly string[] };
 }
-const look = (lab: Lab): Row[] =>
-  HOSTS.map((host) => ({ host, swarmd: useOf(lab, host, 'swarmd'), engine: useOf(lab, host, 'engine') }));
 
-/** Prints the resources that each host used during `work`. */
-async function measure(lab: Lab, title: string, work: () => Promise<unknown>): Promise<void> {
-  const { stdout } = await lab.exec('h1', ['swarm', 'node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}']);
-  const roles = new Map(
-    stdout
-      .trim()
-      .split('\n')
-      .map((line) => line.split(' ') as [string, string]),
-  );
-  const before = look(lab);
+const OURS: Cluster = {
+  name: 'swarm-ts',
+  hosts: ['h1', 'h2', 'h3', 'h4'],
+  commands: { swarm: ['swarm'], other: ['swarm'] },
+};
+const DOCKERS: Cluster = {
+  name: 'Docker Swarm',
+  hosts: ['h5', 'h6', 'h7', 'h8'],
+  commands: { swarm: ['docker', 'swarm'], other: ['docker'] },
+};
+const CLUSTERS = [OURS, DOCKERS];
+/** Both clusters collect the garbage of their start in this time. */
+const SETTLING_MS = 60_000;
+
+const ask = (lab: Lab, { hosts: [first], commands }: Cluster, ...args: string[]): Promise<string> =>
+  lab.must(first, [...commands.other, ...args]);
+
+async function form(lab: Lab, cluster: Cluster): Promise<void> {
+  const [first, ...others] = cluster.hosts;
+  const on = (host: string, ...args: string[]): Promise<string> => lab.must(host, [...cluster.commands.swarm, ...args]);
+  await on(first, 'init', '--advertise-addr', lab.address(first));
+  for (const host of others) {
+    const token = await on(first, 'join-token', '-q', host === others.at(-1) ? 'worker' : 'manager');
+    await on(host, 'join', '--token', token.trim(), `${lab.address(first)}:2377`);
+  }
+  await ask(lab, cluster, 'network', 'create', '--driver', 'overlay', 'net');
+  const flags = ['--name', 'web', '--network', 'net', '--replicas', '12', '--publish', '8080:80', '--no-resolve-image'];
+  await ask(lab, cluster, 'service', 'create', '--quiet', ...flags, LOCAL_IMAGE, 'sleep', '100000');
+}
+
+async function update(lab: Lab, cluster: Cluster): Promise<void> {
+  const how = ['--quiet', '--update-parallelism', '2', '--update-monitor', '0s', '--stop-grace-period', '0s'];
+  for (const version of ['1', '2', '3'])
+    await ask(lab, cluster, 'service', 'update', ...how, '--no-resolve-image', '--env-add', `V=${version}`, 'web');
+}
+
+/** Returns the hosts, each with its cluster and its role. */
+async function labelsOf(lab: Lab, cluster: Cluster): Promise<[host: string, label: string][]> {
+  const listed = await ask(lab, cluster, 'node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}');
+  const roles = new Map(listed.split('\n').map((line) => line.split(' ') as [string, string]));
+  const names: Record<string, string> = { Leader: 'leader', Reachable: 'follower' };
+  return cluster.hosts.map((host) => [host, `${cluster.name}, ${names[roles.get(host) ?? ''] ?? 'worker'}`]);
+}
+
+/** Prints what each host of these clusters has used during `work`. */
+async function measure(lab: Lab, clusters: readonly Cluster[], title: string, work: () => Promise<unknown>) {
+  const hosts = (await Promise.all(clusters.map((cluster) => labelsOf(lab, cluster)))).flat();
+  const look = (host: string) => ({ swarmd: useOf(lab, host, 'swarmd'), engine: useOf(lab, host, 'engine') });
+  const starts = hosts.map(([host, label]) => ({ host, label, was: look(host) }));
   const since = performance.now();
   await work();
   const seconds = (performance.now() - since) / 1000;
+  const cells = (ticks: number, bytes: number): string[] => [
+    `${((100 * ticks) / TICKS_PER_SECOND / seconds).toFixed(2)} %`,
+    `${(bytes / 2 ** 20).toFixed(0)} MiB`,
+  ];
+  const print = (label: string, row: string[]): void =>
+    console.log(label.padEnd(24), ...row.map((cell) => cell.padStart(8)));
   console.log(`\n${title}, ${seconds.toFixed(0)} s`);
-  console.log('host                swarmd   memory  wakes/s   engine   memory');
-  for (const [i, { host, swarmd, engine }] of look(lab).entries()) {
-    const was = before[i] ?? { swarmd, engine };
-    const cores = (now: Use, then: Use): string =>
-      `${((100 * (now.ticks - then.ticks)) / TICKS_PER_SECOND / seconds).toFixed(2)} %`.padStart(8);
-    const memory = ({ memory }: Use): string => `${(memory / 2 ** 20).toFixed(0)} MiB`.padStart(8);
-    const wakes = ((swarmd.wakes - was.swarmd.wakes) / seconds).toFixed(0).padStart(8);
-    const name = `${host}, ${roles.get(host)?.toLowerCase() || 'worker'}`.padEnd(17);
-    console.log(name, cores(swarmd, was.swarmd), memory(swarmd), wakes, cores(engine, was.engine), memory(engine));
+  print('host', ['swarmd', 'memory', 'wakes/s', 'engine', 'memory', 'both', 'memory']);
+  for (const { host, label, was } of starts) {
+    const now = look(host);
+    const used = (program: keyof typeof now): Use => ({
+      ticks: now[program].ticks - was[program].ticks,
+      wakes: now[program].wakes - was[program].wakes,
+      memory: now[program].memory,
+    });
+    const [swarmd, engine] = [used('swarmd'), used('engine')];
+    print(label, [
+      ...cells(swarmd.ticks, swarmd.memory),
+      (swarmd.wakes / seconds).toFixed(0),
+      ...cells(engine.ticks, engine.memory),
+      ...cells(swarmd.ticks + engine.ticks, swarmd.memory + engine.memory),
+    ]);
   }
 }
 
 async function run(lab: Lab, seconds: number): Promise<void> {
-  await Promise.all(HOSTS.map((host) => lab.startSwarmd(host)));
-  await lab.swarm('h1', ['init', '--advertise-addr', '10.77.0.1']);
-  for (const [host, role] of [
-    ['h2', 'manager'],
-    ['h3', 'manager'],
-    ['h4', 'worker'],
-  ] as const) {
-    const token = (await lab.swarm('h1', ['join-token', '-q', role])).trim();
-    await lab.swarm(host, ['join', '--token', token, '10.77.0.1:2377']);
-  }
-  await lab.swarm('h1', ['network', 'create', 'net']);
-  const flags = ['--name', 'web', '--network', 'net', '--replicas', '10', '--publish', '8080:80'];
-  await lab.swarm('h1', ['service', 'create', ...flags, LOCAL_IMAGE, 'sleep', '100000']);
+  await Promise.all(OURS.hosts.map((host) => lab.startSwarmd(host)));
+  await Promise.all(CLUSTERS.map((cluster) => form(lab, cluster)));
   await sleep(SETTLING_MS);
-  await measure(lab, 'nothing to do', () => sleep(seconds * 1000));
-  await measure(lab, 'three updates of all tasks', async () => {
-    for (const version of ['1', '2', '3']) {
-      const how = ['--update-parallelism', '2', '--update-monitor', '0s', '--stop-grace-period', '0s'];
-      await lab.swarm('h1', ['service', 'update', ...how, '--env-add', `VERSION=${version}`, 'web']);
-    }
-  });
+  await measure(lab, CLUSTERS, 'at rest', () => sleep(seconds * 1000));
+  await measure(lab, [OURS], 'three updates of all tasks', () => update(lab, OURS));
 }
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { seconds: { type: 'string', default: '60' } } });
   const stopped = stopSignal();
-  const lab = await Lab.up({ name: `idle-${process.pid}`, hosts: HOSTS.length, owned: true });
+  const hosts = CLUSTERS.flatMap((cluster) => cluster.hosts).length;
+  const lab = await Lab.up({ name: `idle-${process.pid}`, hosts, owned: true });
   try {
     const signal = await Promise.race([run(lab, Number(values.seconds)), stopped]);
     if (signal !== undefined) throw new Error(`ended by ${signal}`);
