@@ -3,7 +3,7 @@
  *
  * Owns: the engine's networks with our label and their devices, the table `inet swarm`, our rules in the host's
  * firewall, the name servers on the gateways, the record on disk. Watches: records (`update`), the engine's network
- * events, deleted rules. Reports: what is in force (`applied`, `facts`), containers that users run by hand
+ * events, the kernel's notices. Reports: what is in force (`applied`, `facts`), containers that users run by hand
  * (`onAttached`), containers that leave a network (`onLeft`). Never: removes a network or a device that is not in the
  * record before a manager has sent a full set since this process started, or touches rules, routes and devices of
  * others.
@@ -38,6 +38,7 @@ import { Kernel } from './kernel.js';
 import { listenersOn } from './listeners.js';
 import { WIREGUARD } from './names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
+import { Notices } from './notices.js';
 import { ownPortsPart } from './own-ports.js';
 import { checkPaths, type PathReport } from './paths.js';
 import type { Device } from './readback.js';
@@ -47,7 +48,6 @@ import { RecordStore } from './record-store.js';
 import { Records } from './records.js';
 import { Repairs } from './repairs.js';
 import { Retry } from './retry.js';
-import { watchRules } from './rule-events.js';
 import { probeByUdp, silentMembers, type SilentMembersOptions } from './silent-members.js';
 import { TABLE } from './table.js';
 import { attachmentsOf, networkingOf } from './task-networking.js';
@@ -107,6 +107,7 @@ export class Networks {
   readonly #reconciler: DeviceReconciler;
   readonly #hairpins = new SingleFlight(() => this.#applier.hairpins());
   readonly #retry: Retry;
+  readonly #notices: Notices;
   readonly #repairs: Repairs;
   readonly #stop = new AbortController();
   /** Whether a manager has sent a full set since this process started. */
@@ -176,9 +177,11 @@ export class Networks {
         noteOutcome(err);
       },
     });
+    this.#notices = new Notices({ commands, clock, random, log, onLoss: () => this.#repairs.noticed() });
     this.#repairs = new Repairs({
       clock,
       random,
+      notices: this.#notices,
       hasNetworks: () => this.#records.networks.size > 0,
       checkAll: () => this.check(),
       checkKernelFirst: () => this.#reconciler.checkKernelFirst(),
@@ -205,7 +208,7 @@ export class Networks {
     this.#watching = [
       this.#watchEngine(new Backoff({ ...RETRY, random })),
       this.#ability.watch(this.#stop.signal),
-      watchRules({ ...this.#options, onLoss: () => this.#repairs.noticed() }, this.#stop.signal),
+      this.#notices.watch(this.#stop.signal),
     ];
     if (this.#records.networks.size > 0) void this.check();
     this.#repairs.start();

@@ -8,15 +8,22 @@ import { changesOf, expected, node, WEB } from '../testing/network.js';
 
 const PERIOD = limits.network_check_period_ms;
 const DELETE_TABLE = 'table inet swarm\ndelete table inet swarm';
+const WITH_NFTABLES = 'iptables v1.8.9 (nf_tables)';
 const OUR_RULE = 'delete rule inet swarm pre handle 70';
 
-/** Opens a node with networks. `monitors` are the runs of `nft monitor` so far. */
-async function watchedNode(t: TestContext) {
+/** Opens a node with networks. `monitors` are the runs of `nft monitor` so far, and `ofDevices` those of `ip monitor`. */
+async function watchedNode(t: TestContext, iptables = 'iptables v1.8.9 (legacy)') {
   const made = node(t);
-  const monitors: { say: (line: string) => void; end: (reason: string) => void }[] = [];
-  const follow: Commands['follow'] = (_, say, signal) =>
+  type Monitor = { say: (line: string) => void; end: (reason: string) => void };
+  const [monitors, ofDevices]: [Monitor[], Monitor[]] = [[], []];
+  const run = made.host.run.bind(made.host);
+  made.host.run = (argv, input) =>
+    argv.join(' ') === 'iptables --version'
+      ? Promise.resolve({ code: 0, stdout: iptables, stderr: '' })
+      : run(argv, input);
+  const follow: Commands['follow'] = ([program], say, signal) =>
     new Promise((end) => {
-      monitors.push({ say, end });
+      (program === 'nft' ? monitors : ofDevices).push({ say, end });
       signal.addEventListener('abort', () => end(''));
     });
   Object.assign(made.host, { follow });
@@ -28,7 +35,7 @@ async function watchedNode(t: TestContext) {
   /** Returns the number of checks of the kernel since the last call. */
   const checks = (): number => made.host.ran('bridge -json fdb show').length;
   checks();
-  return { ...made, networks, monitors, say, checks };
+  return { ...made, networks, monitors, ofDevices, say, checks };
 }
 
 test('repairs: a flushed ruleset is restored within a second, and the table does not wait for the engine', async (t) => {
@@ -71,6 +78,38 @@ test('repairs: a program that deletes rules all the time causes few checks, and 
   say(OUR_RULE);
   await clock.advance(100);
   assert.equal(checks(), 1);
+});
+
+test('repairs: a host at rest is checked once a minute, and soon after a notice that may concern us', async (t) => {
+  const { clock, say, ofDevices, checks } = await watchedNode(t, WITH_NFTABLES);
+  await clock.advance(PERIOD);
+  checks();
+  await clock.advance(3 * limits.network_check_period_max_ms);
+  assert.equal(checks(), 3);
+  const sayOfDevices = must(ofDevices[0], 'the monitor').say;
+  for (const [tell, line, count] of [
+    [say, 'insert rule ip filter DOCKER-USER counter drop', 1],
+    [sayOfDevices, '[NEIGH]10.77.0.9 dev eth0 FAILED', 0],
+    [sayOfDevices, '[NEIGH]10.0.1.3 dev sw-1001 lladdr 02:42:0a:00:01:03 STALE', 0],
+    [sayOfDevices, '[NEIGH]Deleted 10.77.0.1 dev vx-1001 lladdr 02:42:0a:00:01:0b NOARP PERMANENT', 1],
+    [sayOfDevices, '[NETCONF]inet all forwarding off', 1],
+  ] as const) {
+    tell(line);
+    await clock.advance(PERIOD);
+    assert.equal(checks(), count, line);
+  }
+});
+
+test('repairs: checks stay frequent with iptables-legacy, and while a monitor does not run', async (t) => {
+  const legacy = await watchedNode(t);
+  await legacy.clock.advance(6 * PERIOD);
+  assert.equal(legacy.checks(), 6);
+
+  const { host, clock, ofDevices, checks } = await watchedNode(t, WITH_NFTABLES);
+  Object.assign(host, { follow: () => Promise.resolve('not found') });
+  must(ofDevices[0], 'the monitor').end('not found');
+  await clock.advance(6 * PERIOD);
+  assert.equal(checks(), 6);
 });
 
 test('repairs: a monitor that ends is started again, and an old one is replaced', async (t) => {

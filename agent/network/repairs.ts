@@ -1,12 +1,17 @@
-/** Decides when a node looks for changes of others and repairs them: regularly, and when rules of ours were deleted. */
+/**
+ * Decides when a node looks for changes of others and repairs them: at once when rules of ours were deleted, soon after
+ * any other notice of the kernel, and else rarely, for what the kernel does not report.
+ */
 import { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
+import type { Notices } from './notices.js';
 
 export interface RepairsOptions {
   clock: Clock;
   random: Random;
+  notices: Pick<Notices, 'takeChange'>;
   hasNetworks: () => boolean;
   /** Checks everything. Begins by asking the engine, which may take a minute. */
   checkAll: () => Promise<unknown>;
@@ -29,6 +34,8 @@ export class Repairs {
   readonly #afterNotice: Backoff;
   #durations: Millis[] = Array.from({ length: SAMPLES }, () => 0);
   #isChecking = false;
+  /** The time since the last regular check. */
+  #unchecked: Millis = 0;
   /** Whether there was a notice since the last regular check. */
   #hadNotice = false;
   #cancelRegular: Cancel | undefined;
@@ -46,7 +53,9 @@ export class Repairs {
     this.#cancelRegular = this.#options.clock.after(period, () => {
       if (!this.#hadNotice) this.#afterNotice.reset();
       this.#hadNotice = false;
-      if (this.#options.hasNetworks()) void this.#checkRegularly();
+      this.#unchecked += period;
+      const isDue = this.#options.notices.takeChange() || this.#unchecked + period > most;
+      if (isDue && this.#options.hasNetworks()) void this.#checkRegularly();
       this.start();
     });
   }
@@ -73,6 +82,7 @@ export class Repairs {
 
   async #checkRegularly(): Promise<void> {
     const { checkAll, checkKernelFirst } = this.#options;
+    this.#unchecked = 0;
     if (this.#isChecking) return void checkKernelFirst();
     this.#isChecking = true;
     await checkAll();

@@ -15,11 +15,11 @@ export const network = {
   /** Output of such a program. A table of 10,000 services with 10 backends each has about 20 MB. */
   network_command_output_bytes_max: 256 * 1024 * 1024,
   /**
-   * Milliseconds between two checks of the networks' state in the kernel. Each check is cheap, and repairs what
+   * Milliseconds between two checks of the networks' state, while the kernel reports changes. Each repairs what
    * somebody has broken.
    */
   network_check_period_ms: 10_000,
-  /** The same on a node whose checks are slow, as with thousands of services. Damage must not last longer. */
+  /** The same while it reports none, or if checks are slow, as with thousands of services. Damage must not last longer. */
   network_check_period_max_ms: 60_000,
   /**
    * Milliseconds for which the node closes connections to a container that has ended, as soon as they send something. A

@@ -93,8 +93,7 @@ test('never stale: a task that does not serve is removed from all names and maps
   });
 
   await chapter('what somebody else breaks is found, and repaired', async () => {
-    // The node checks its networks every ten seconds, and may repair the damage before the test sees it. Then the test
-    // repeats the damage.
+    // The node may repair the damage before the test sees it. Then the test repeats the damage.
     await until('it is found', async () => {
       await cluster.lab.must('h2', ['nft', 'flush', 'map', 'inet', 'swarm', 'vips']);
       return /virtual address/.test(await differences(cluster));

@@ -36,7 +36,7 @@ test('repairs: steady senders follow their ports, and deleted rules return', asy
     sender.say('hello');
     return sender.next();
   };
-  const monitors = async (): Promise<string> => (await lab.exec('h1', ['pgrep', '-f', 'nft monitor'])).stdout;
+  const monitors = async (): Promise<string> => (await lab.exec('h1', ['pgrep', '-f', '(nft|ip -oneline) monitor'])).stdout;
 
   await chapter('a port that is given to another service, changed or removed', async () => {
     await publish({ service: 'old', target: 80 });
@@ -67,7 +67,7 @@ test('repairs: steady senders follow their ports, and deleted rules return', asy
   });
 
   await chapter('a killed agent leaves no process', async () => {
-    assert.doesNotMatch(stage.node('h1').log, /cannot watch the firewall/);
+    assert.doesNotMatch(stage.node('h1').log, /cannot watch the/);
     assert.notEqual(await monitors(), '');
     await stage.node('h1').kill();
     await until('its monitor has ended', async () => (await monitors()) === '');

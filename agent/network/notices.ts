@@ -1,0 +1,127 @@
+/**
+ * Listens for the kernel's notices of changes in this host's networks. Listening needs no processor time while nothing
+ * changes, but reading the state starts a dozen programs.
+ */
+import { Backoff } from '../../lib/backoff.js';
+import type { Clock, Millis } from '../../lib/clock.js';
+import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
+import { pause } from '../pause.js';
+import { outputIfAny, type Commands } from './commands.js';
+import { Complaint } from './complaint.js';
+import { mayHaveOurRules } from './firewall.js';
+import { isOwnDevice } from './names-of-devices.js';
+import { isOwnChain, TABLE } from './table.js';
+
+/** `loss`: rules of ours may be gone, as after a firewall's reload. Published ports are dead until they are back. */
+type Meaning = 'loss' | 'change' | 'nothing';
+
+interface Monitor {
+  argv: readonly string[];
+  meaningOf: (line: string) => Meaning;
+  /** For the log, when it does not run. */
+  complaint: string;
+}
+
+const MONITORS: readonly Monitor[] = [
+  {
+    // Newer versions of nft cannot be asked for deletions alone. If it also prints the elements of sets, it can crash.
+    argv: ['nft', 'monitor', 'rules'],
+    meaningOf: (line) => (mayBeLoss(line) ? 'loss' : 'change'),
+    complaint: 'cannot watch the firewall: only the regular checks find deleted rules',
+  },
+  {
+    argv: ['ip', '-oneline', 'monitor', 'label', 'link', 'address', 'route', 'neigh', 'netconf'],
+    meaningOf: (line) => (isOthersNeighbour(line) ? 'nothing' : 'change'),
+    complaint: 'cannot watch the devices: checking them more often',
+  },
+];
+/** nft keeps about 300 bytes for each element that is added to any set while it runs, so it is replaced regularly. */
+const LIFETIME: Millis = 600_000;
+const RESTART: { first: Millis; most: Millis } = { first: 1_000, most: 60_000 };
+
+export interface NoticesOptions {
+  commands: Commands;
+  clock: Clock;
+  random: Random;
+  log: Log;
+  /** Called when rules of ours may be gone, often many times for one change. */
+  onLoss: () => void;
+}
+
+export class Notices {
+  readonly #options: NoticesOptions;
+  readonly #running = new Set<Monitor>();
+  #hasChanged = true;
+  /** The kernel says nothing about the rules of iptables-legacy. */
+  #mayBeLegacy = true;
+
+  constructor(options: NoticesOptions) {
+    this.#options = options;
+  }
+
+  /** Whether the kernel has reported a change since the last call, or could not have reported one. */
+  takeChange(): boolean {
+    const hasChanged = this.#hasChanged;
+    this.#hasChanged = this.#running.size < MONITORS.length;
+    return hasChanged || this.#hasChanged || this.#mayBeLegacy;
+  }
+
+  /** Runs until `signal` is aborted. */
+  async watch(signal: AbortSignal): Promise<void> {
+    if (!this.#options.commands.follow) return;
+    await Promise.all([this.#lookAtIptables(), ...MONITORS.map((monitor) => this.#keep(monitor, signal))]);
+  }
+
+  async #lookAtIptables(): Promise<void> {
+    this.#mayBeLegacy = await outputIfAny(this.#options.commands, ['iptables', '--version']).then(
+      (version) => version !== undefined && !version.includes('nf_tables'),
+      () => true,
+    );
+  }
+
+  async #keep(monitor: Monitor, signal: AbortSignal): Promise<void> {
+    const { commands, clock, random, log, onLoss } = this.#options;
+    const backoff = new Backoff({ ...RESTART, random });
+    const complaint = new Complaint(log, monitor.complaint);
+    const onLine = (line: string): void => {
+      const meaning = monitor.meaningOf(line);
+      this.#hasChanged ||= meaning !== 'nothing';
+      if (meaning === 'loss') onLoss();
+    };
+    while (commands.follow && !signal.aborted) {
+      const run = new AbortController();
+      const end = (): void => run.abort();
+      const cancel = clock.after(LIFETIME, end);
+      signal.addEventListener('abort', end);
+      this.#running.add(monitor);
+      const reason = await commands.follow(monitor.argv, onLine, run.signal);
+      this.#running.delete(monitor);
+      this.#hasChanged = true;
+      signal.removeEventListener('abort', end);
+      cancel();
+      if (run.signal.aborted) backoff.reset();
+      else {
+        complaint.about(reason);
+        await pause(clock, backoff.next(), signal);
+      }
+    }
+  }
+}
+
+/**
+ * Reads a line such as "delete rule inet swarm pre handle 70". The kernel also reports each rule of a deleted chain or
+ * table. Chains for a number of backends come and go with our own changes, and the engine deletes rules with each
+ * container. Neither is worth a check at once.
+ */
+function mayBeLoss(line: string): boolean {
+  const [, table, chain] = /^delete rule (\S+ \S+) (\S+)/.exec(line) ?? [];
+  if (chain === undefined) return line.includes('lost some netlink events');
+  return table === TABLE ? !isOwnChain(chain) : mayHaveOurRules(chain);
+}
+
+/** Reads a line such as "[NEIGH]10.0.0.3 dev eth0 lladdr 02:00:00:00:00:01 STALE". These change all the time. */
+function isOthersNeighbour(line: string): boolean {
+  const [, device] = /^\[NEIGH\].*\bdev (\S+)/.exec(line) ?? [];
+  return device !== undefined && (!isOwnDevice(device) || /\b(REACHABLE|STALE|DELAY|PROBE)\b/.test(line));
+}
