@@ -2,17 +2,16 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import { Liveness } from '../sessions/liveness.js';
-import { connectPatience, graceOf, heartbeatPeriod } from '../sessions/timing.js';
+import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
 import type { StoreView } from '../store/types.js';
 import { Brake } from './brake.js';
 
 /**
  * A node that has lost its manager gets more time, since it must find another. Its agent notices the loss within 2.5
- * periods (agent/answers.ts), or is sent away after RELAY_PATIENCE. It then spends one `connectPatience` on each other
+ * periods (agent/answers.ts), or is sent away within SEARCH_PERIODS. It then spends one `connectPatience` on each other
  * manager that is gone too (at most three of seven, or there is no leader), and up to 1 s at one that is cut off from the
  * leader (uplink.ts).
  */
-const SEARCH_PERIODS = 3;
 const SEARCH_MIN: Millis = 4_000;
 const MANAGERS_GONE = 3;
 /** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */

@@ -88,6 +88,19 @@ test('relays: a follower that is only slow keeps its agents', async () => {
   assert.deepEqual([agent.ended, agent.assignments.length], [undefined, 11]);
 });
 
+test('relays: in a large cluster, a follower keeps its agents while a new leader is slow to answer', async () => {
+  const { faults, pass, store, lead, join, down } = await sessionGroup(['n1']);
+  for (let more = 0; more < 1_000; more += 200)
+    await store().update(() => names(200).map((id) => newNode(`${more}${id}`, 'down')));
+  const agent = await join('n1', 'm2');
+  await lead('m3');
+  faults.cut.add('m3');
+  await pass(12_000);
+  assert.equal(agent.ended, undefined);
+  await pass(4_000);
+  assert.deepEqual([sentTo(agent), down()], [addrOf('m3'), []], 'in time to find another manager');
+});
+
 test('relays: under a leader of an earlier version, followers send all agents there at once', async () => {
   const { faults, lead, member, join } = await sessionGroup(['n1']);
   const agent = await join('n1', 'm2');

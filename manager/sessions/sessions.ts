@@ -104,6 +104,7 @@ export class Sessions {
     this.#log = log;
     this.#uplink = new Uplink({
       ...shared,
+      period: () => heartbeatPeriod(store.view),
       lateSessions: () => this.#liveness.late,
       onLinked: () => this.#announceAll(),
       onMessage: (message) => this.#obey(message),

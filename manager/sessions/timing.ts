@@ -24,6 +24,8 @@ export const RELAY_BEAT: Millis = 500;
 export const RELAY_GRACE: Millis = 2_500;
 /** A manager that has no answer from a leader for this long sends its agents to the others. */
 export const RELAY_PATIENCE: Millis = 3_000;
+/** The leader waits for this many periods until nodes have noticed that their manager is lost. */
+export const SEARCH_PERIODS = 3;
 
 export function heartbeatPeriod(view: StoreView): Millis {
   const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
@@ -37,3 +39,9 @@ export const connectPatience = (view: StoreView): Millis =>
 
 /** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
+
+/**
+ * The patience of a manager that raft still connects with the leader. A new leader of many nodes is busy with the agents
+ * of the old one, and more of them would only slow it down.
+ */
+export const patienceWithLeader = (period: Millis): Millis => Math.max(RELAY_PATIENCE, SEARCH_PERIODS * period);

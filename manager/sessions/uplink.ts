@@ -13,7 +13,7 @@ import type { ToLeader } from '../../proto/gen/swarm/v1/ToLeader.js';
 import { WRITES_FIRST } from '../leadership.js';
 import type { IndexWaiters } from './index-waiters.js';
 import { toLeader, type Dial, type Link } from './link.js';
-import { RELAY_BEAT, RELAY_PATIENCE } from './timing.js';
+import { patienceWithLeader, RELAY_BEAT, RELAY_PATIENCE } from './timing.js';
 
 /** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
 const REDIAL = { first: 20, most: 2_000 };
@@ -40,6 +40,8 @@ export interface UplinkOptions {
   leader: () => LeaderRoute | undefined;
   /** Returns by how much the managers are late at present, beyond the usual delay. */
   delay: () => Millis;
+  /** Returns the time between two heartbeats that agents are told. */
+  period: () => Millis;
   lateSessions: () => number;
   /** Called when a link begins to work. Its leader knows nothing of this manager's sessions. */
   onLinked: () => void;
@@ -192,11 +194,16 @@ export class Uplink {
     const { clock, delay, onLost } = this.#options;
     this.#stopBeating = clock.after(RELAY_BEAT, () => {
       this.#keepBeating();
-      if (++this.#unanswered * RELAY_BEAT <= RELAY_PATIENCE + 2 * delay()) return this.beat();
+      if (++this.#unanswered * RELAY_BEAT <= this.#patience + 2 * delay()) return this.beat();
       this.#unanswered = 0;
       this.#dial();
       onLost();
     });
+  }
+  /** A store that stands still is this manager's own fault. */
+  get #patience(): Millis {
+    const { leader, period } = this.#options;
+    return leader() && !this.#current?.stopWaiting ? patienceWithLeader(period()) : RELAY_PATIENCE;
   }
   #answerArrivals(): void {
     for (const end of [...this.#arrivals]) end();

@@ -162,7 +162,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'keeps its agents while it is cut off from the leader',
     file: 'manager/sessions/uplink.ts',
-    find: 'RELAY_PATIENCE + 2 * delay()',
+    find: 'this.#patience + 2 * delay()',
     replace: 'Infinity',
     seed: 157,
   },
