@@ -2,6 +2,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { plural } from '../../lib/format.js';
 import { taskName } from '../../model/task/name.js';
+import { isReceiver } from '../../model/volume/archive.js';
 import type { AttachedContainer, Network, Node, Service, Task } from '../../proto/types.js';
 import { attachedFault } from '../attached.js';
 import { holdsAddresses, usesMesh } from '../../model/network/needs.js';
@@ -19,9 +20,12 @@ export function servicesIn(view: StoreView, { id, spec }: Network): Service[] {
   return [...view.services.values()].filter((service) => usesMesh(service.spec));
 }
 
-/** Returns the services that need the network. None needs an extension: new tasks get their addresses elsewhere. */
+/**
+ * Returns the services that need the network. None needs an extension: new tasks get their addresses elsewhere. The
+ * receiver of a database's log leaves after that database, so only its task counts.
+ */
 const dependentsOf = (view: StoreView, network: Network): Service[] =>
-  network.spec.extension ? [] : servicesIn(view, network);
+  network.spec.extension ? [] : servicesIn(view, network).filter(({ spec }) => !isReceiver(spec.labels));
 
 /** Returns the ids of the networks that `network rm` would refuse: see checkNetworkUnused. */
 export function networksInUse(view: StoreView): Set<string> {

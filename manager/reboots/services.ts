@@ -6,6 +6,7 @@ import { isUp } from '../../model/service/canary.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
+import { isReceiver } from '../../model/volume/archive.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { isStartFirst } from '../orchestrator/relocate.js';
 import { isLost, movesInTurn } from '../orchestrator/task.js';
@@ -49,7 +50,8 @@ export function hasOtherPlace(view: StoreView, task: Task): boolean {
 /** Returns a sentence for each service that will not answer for a time. */
 export function interruptions(view: StoreView, node: Node): string[] {
   return onlyOn(view, node).flatMap(({ service, tasks }) => {
-    const { name } = service.spec;
+    const { name, labels } = service.spec;
+    if (isReceiver(labels)) return []; // the leader gives it another node
     const moving = tasks.find((task) => hasOtherPlace(view, task));
     if (!moving) {
       const hasData = localVolumes(service.spec.task_template).length > 0;

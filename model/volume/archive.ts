@@ -1,4 +1,5 @@
 /** Where the log of a database is stored, and which parts of it a restore needs. Pure. */
+import { ARCHIVE_LABEL, STACK_LABEL } from '../labels.js';
 import type { ArchivePart } from './calls/archive.js';
 import type { Base } from './calls/backup.js';
 import type { RepositoryName } from './repository.js';
@@ -11,6 +12,10 @@ export const archiveOf = <Name extends RepositoryName>(repository: Name): Name =
   ...repository,
   volumeId: `${PREFIX}${repository.volumeId}`,
 });
+
+/** Whether these labels are those of a receiver or its secret. They belong to no stack. */
+export const isReceiver = (labels: Record<string, string>): boolean =>
+  labels[ARCHIVE_LABEL] !== undefined && labels[STACK_LABEL] === undefined;
 
 /** Where containers have the receiver's volume. It has a folder for each chain. */
 export const SPOOL = '/archive';

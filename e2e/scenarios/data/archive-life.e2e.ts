@@ -33,7 +33,7 @@ test('archive: PostGIS keeps one chain through a move, a drain and a removal of 
     assert.match(await connect(PASSWORD, 'user=keeper replication=true'), /no pg_hba.conf entry for replication/);
   });
 
-  await chapter("the receiver makes way when the database moves to its node, and joins it after a drain", async () => {
+  await chapter('the receiver makes way when the database moves to its node, and joins it after a drain', async () => {
     const [database, receiver] = [await shop.place(), await shop.place(RECEIVER)];
     await cluster.swarm('volume', 'move', 'shop_db', receiver.host);
     await shop.reaches('the receiver has moved', ({ node_id }) => node_id === cluster.node(database.host).id);
@@ -47,7 +47,8 @@ test('archive: PostGIS keeps one chain through a move, a drain and a removal of 
 
   await chapter('the receiver goes with the stack, and the chain goes on after the next deploy', async () => {
     await addPoint();
-    await cluster.swarm('stack', 'rm', '--detach=false', 'shop');
+    // Unlike ours, Docker's command tries only once to remove the network.
+    await cluster.lab.must('h1', ['docker', '--host', 'unix:///run/swarm/docker.sock', 'stack', 'rm', 'shop']);
     await shop.reaches('no node has a receiver', (status) => status.node_id === '' && status.left_nodes.length === 0);
     assert.deepEqual(cluster.services, []);
     assert.equal(await cluster.swarm('secret', 'ls', '-q'), '');

@@ -9,6 +9,7 @@
 import { hasCode, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { ARCHIVE_LABEL } from '../../../model/labels.js';
+import { isLeaving } from '../../../model/node/reboot.js';
 import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Node, Secret, Service, Task, Volume } from '../../../proto/types.js';
@@ -27,7 +28,11 @@ const ofVolume = ({ in_use, policy, generation, backup_status }: Volume) => ({
   snapshot: backup_status.last_snapshot,
 });
 const ofTask = ({ desired_state, status }: Task) => ({ desired_state, state: status.state });
-const ofNode = ({ spec, status }: Node) => ({ availability: spec.availability, state: status.state });
+const ofNode = (node: Node) => ({
+  availability: node.spec.availability,
+  state: node.status.state,
+  leaves: isLeaving(node),
+});
 
 type Event<Kind> = { action: 'update'; object: Kind; old: Kind } | { action: 'create' | 'remove' };
 const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): boolean =>
@@ -70,13 +75,10 @@ export class ArchiveLoop extends KeyedLoop<TurnOptions> {
     service: ({ action, object }) => action === 'remove' && this.#markOwner(object),
     node: (event) => this.#memories.size > 0 && changes(event, ofNode) && this.#markVolumes(),
     task: (event) => {
-      if (this.#memories.size === 0) return;
+      if (this.#memories.size === 0 || !changes(event, ofTask)) return;
       const { object: task } = event;
-      // The end of a receiver frees its volume.
-      const owner = event.action === 'remove' ? task.service_labels[ARCHIVE_LABEL] : undefined;
-      if (owner !== undefined && this.#memories.has(owner)) this.mark(owner);
-      const volumes = volumesUsedBy(task, this.options.store.view).filter(isConcerned);
-      if (volumes.length > 0 && changes(event, ofTask)) for (const { id } of volumes) this.mark(id);
+      const used = volumesUsedBy(task, this.options.store.view).map(({ id }) => id);
+      for (const id of [...used, task.service_labels[ARCHIVE_LABEL] ?? '']) if (this.#memories.has(id)) this.mark(id);
     },
   };
 

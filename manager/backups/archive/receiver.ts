@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import { ARCHIVE_LEVEL } from '../../../model/features/table.js';
 import { suitsPlatforms } from '../../../model/image/platform.js';
-import { ARCHIVE_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import { ARCHIVE_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
+import { isLeaving } from '../../../model/node/reboot.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { containerName } from '../../../model/task/name.js';
-import { SPOOL } from '../../../model/volume/archive.js';
+import { isReceiver, SPOOL } from '../../../model/volume/archive.js';
 import { hasStore, reservedFor } from '../../../model/volume/target-passwords.js';
 import { makeSecret } from '../../../proto/objects.js';
 import type { ArchiveStatus, BackupTarget, Node, Secret, Service, ServiceSpec, Task } from '../../../proto/types.js';
@@ -36,10 +37,10 @@ export const spoolName = (volumeId: string, nodeId: string): string => `${receiv
 /** Returns the name by which the database knows the receiver. */
 export const sessionName = ({ chain, node_id }: ArchiveStatus): string => `${chain}-${node_id}`;
 
-/** Returns the id of the volume for which the leader has made it. A user's stack may have any label. */
+/** Returns the id of the volume for which the leader has made it. */
 export const ownerOf = ({ spec: { name, labels } }: Service | Secret): string | undefined => {
   const id = labels[ARCHIVE_LABEL];
-  return id !== undefined && labels[STACK_LABEL] === undefined && name === receiverName(id) ? id : undefined;
+  return id !== undefined && isReceiver(labels) && name === receiverName(id) ? id : undefined;
 };
 
 export function receiverOf(view: StoreView, volumeId: string): { service?: Service; secret?: Secret } {
@@ -80,6 +81,7 @@ export function nodeForReceiver(view: StoreView, status: ArchiveStatus, database
   // It gets all data, and the target's password. The service's own nodes and the managers are trusted with these.
   const rank = (node: Node): number[] =>
     [
+      isLeaving(node),
       node.id === database.node_id,
       node.id !== status.node_id,
       !(service && fitsPlacement(node, service)),
@@ -134,7 +136,9 @@ export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceS
         stop_signal: 'SIGTERM',
         healthcheck: { test: ['NONE'] },
         mounts: [{ type: 'volume', source: spoolName(volumeId, '{{.Node.ID}}'), target: SPOOL }],
-        secrets: [{ secret_id: secret.id, secret_name: name, file: { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o400 } }],
+        secrets: [
+          { secret_id: secret.id, secret_name: name, file: { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o400 } },
+        ],
       },
       networks: storedNetworks(database.spec).map(({ target }) => ({ target })),
       placement: { constraints: [`node.id==${status.node_id}`] },

@@ -110,8 +110,8 @@ export class Turn {
     const receiver = isSameReceiver ? report.receiver : 'absent';
     if (receiver === 'current') await this.#write({ received_until: rfc3339(began) });
     await this.#store({ ...report, receiver });
-    await this.#clearLeftNodes();
     if (receiver === 'absent' && this.#status.next_segment < report.oldest) return this.#noteGap(report);
+    await this.#clearLeftNodes();
     if (receiver === 'absent') return this.#wait(whyAbsent(this.#flusher.view, this.#volume.id));
     if (receiver === 'behind') return this.#wait('its receiver does not keep up with the database');
     this.#memory.waitsSince = undefined;

@@ -69,6 +69,9 @@ export interface Examined {
   segment_bytes: number;
 }
 
+/** Newer versions take the end of a segment for a part of the next one, which no receiver has yet. 13 cannot subtract. */
+const LAST_BYTE = `(SELECT to_hex(at >> 32) || '/' || to_hex(at & 4294967295) FROM (SELECT (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint AS at) AS last)::pg_lsn`;
+
 /** Gives the receiver some seconds to get all that is written now. */
 export function examination(receiver: string): string {
   const session = `pg_stat_replication WHERE usename = '${RECEIVER}' AND application_name = ${literal(receiver)}`;
@@ -88,7 +91,7 @@ SELECT json_build_object(
   'folder', current_setting('data_directory'),
   'port', current_setting('port')::int,
   'position', :'position',
-  'segment', pg_walfile_name(:'position'),
+  'segment', pg_walfile_name(${LAST_BYTE}),
   'oldest', (SELECT min(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
   'current', ${isCurrent},
   'limit_mb', :limit_mb,
