@@ -22,7 +22,11 @@ const HOST = 'archive';
 /** Their ids must fit into a command line. */
 const REMOVALS_MAX = 1000;
 
-type InRepository = <Result>(repository: Repository, signal: AbortSignal, use: (restic: Restic) => Promise<Result>) => Promise<Result>;
+type InRepository = <Result>(
+  repository: Repository,
+  signal: AbortSignal,
+  use: (restic: Restic) => Promise<Result>,
+) => Promise<Result>;
 
 export function archiveCalls(deps: BackupDeps, inRepository: InRepository): CallHandlers<keyof ArchiveCalls> {
   return {
@@ -42,7 +46,9 @@ const writing = new Map<string, Promise<unknown>>();
 function inTurn<Result>(repository: Repository, work: () => Promise<Result>): Promise<Result> {
   const key = repositoryFolder(repository);
   const done = (writing.get(key) ?? Promise.resolve()).then(work);
-  const over: Promise<unknown> = Promise.allSettled([done]).then(() => writing.get(key) === over && writing.delete(key));
+  const over: Promise<unknown> = Promise.allSettled([done]).then(
+    () => writing.get(key) === over && writing.delete(key),
+  );
   writing.set(key, over);
   return done;
 }
@@ -66,7 +72,10 @@ async function ship(deps: BackupDeps, request: Shipment, signal: AbortSignal): P
   return { next };
 }
 
-async function storeChains(restic: Restic, { chain: present, until, segmentsMax = Infinity }: Shipment): Promise<string> {
+async function storeChains(
+  restic: Restic,
+  { chain: present, until, segmentsMax = Infinity }: Shipment,
+): Promise<string> {
   const spool = new Spool(restic.container);
   let next = '';
   for (const chain of await spool.chains()) {
@@ -88,9 +97,10 @@ async function storeChains(restic: Restic, { chain: present, until, segmentsMax 
 }
 
 async function forget(restic: Restic, snapshots: readonly string[]): Promise<object> {
+  const alone = (...args: string[]) => pastLocks(restic, { exclusive: true }, () => restic.run(args));
+  await alone('forget', '--', ...snapshots.slice(0, REMOVALS_MAX));
   // No log is stored meanwhile, so it moves little data.
-  const args = ['forget', '--prune', '--max-repack-size', '256M', '--', ...snapshots.slice(0, REMOVALS_MAX)];
-  await pastLocks(restic, { exclusive: true }, () => restic.run(args));
+  await alone('prune', '--max-repack-size', '256M');
   return {};
 }
 

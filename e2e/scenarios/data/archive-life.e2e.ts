@@ -25,9 +25,14 @@ test('archive: PostGIS keeps one chain through a move, a drain and a removal of 
     await shop.sql('CREATE TABLE places (at geometry)');
     await addPoint();
     const connect = (password: string, settings: string): Promise<string> =>
-      shop.exec(RECEIVER, 'sh', '-c', `PGPASSWORD="${password}" psql -w 'host=db ${settings}' -c '' 2>&1 || :`);
+      shop.exec(
+        RECEIVER,
+        'sh',
+        '-c',
+        `PGPASSWORD="${password}" psql -w 'host=db ${settings}' -c IDENTIFY_SYSTEM 2>&1 || :`,
+      );
     const own = '$(cat /run/secrets/password)';
-    assert.equal(await connect(own, 'user=swarm_archive replication=true'), '');
+    assert.match(await connect(own, 'user=swarm_archive replication=true'), /systemid/);
     assert.match(await connect('wrong', 'user=swarm_archive replication=true'), /password authentication failed/);
     assert.match(await connect(own, 'user=swarm_archive dbname=keeper'), /pg_hba.conf rejects/);
     assert.match(await connect(PASSWORD, 'user=keeper replication=true'), /no pg_hba.conf entry for replication/);

@@ -11,12 +11,23 @@ import { containerName } from '../../../model/task/name.js';
 import { isReceiver, SPOOL } from '../../../model/volume/archive.js';
 import { hasStore, reservedFor } from '../../../model/volume/target-passwords.js';
 import { makeSecret } from '../../../proto/objects.js';
-import type { ArchiveStatus, BackupTarget, Node, Secret, Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type {
+  ArchiveStatus,
+  BackupTarget,
+  Node,
+  Secret,
+  Service,
+  ServiceSpec,
+  Task,
+  Volume,
+} from '../../../proto/types.js';
 import { readSpec } from '../../control/service-writes.js';
 import { nodeLevel } from '../../features/levels.js';
+import { serves } from '../../orchestrator/task.js';
 import type { StoreView } from '../../store/types.js';
 import type { Archiver, Report } from '../driver.js';
 import { first } from '../nodes.js';
+import { statusOf } from './status.js';
 
 /** Has a digest of all that the service was made for. With another one, it is made again. */
 const PLAN_LABEL = `${ARCHIVE_LABEL}.plan`;
@@ -68,12 +79,14 @@ export function receiversOn(view: StoreView, volumeId: string, nodeId: string): 
  * Returns another node than the database's, if one can do it. The receiver stays where it is, unless that is the
  * database's node. Throws ARCHIVE_FAILED.
  */
-export function nodeForReceiver(view: StoreView, status: ArchiveStatus, database: Task, target: BackupTarget): Node {
+export function nodeForReceiver(view: StoreView, volume: Volume, database: Task, target: BackupTarget): Node {
+  const status = statusOf(volume);
   const service = view.services.get(database.service_id);
   const isForManagers = reservedFor(view, target) !== undefined;
+  const hasReceiver = ({ id }: Node): boolean => receiversOn(view, volume.id, id).some((task) => serves(task, view));
   const isFit = (node: Node): boolean =>
     node.status.state === 'ready' &&
-    node.spec.availability === 'active' &&
+    (node.spec.availability === 'active' || (node.spec.availability === 'pause' && hasReceiver(node))) &&
     nodeLevel(node) >= ARCHIVE_LEVEL &&
     suitsPlatforms(database.spec.placement?.platforms ?? [], node) &&
     (hasStore(node) || !isForManagers) &&

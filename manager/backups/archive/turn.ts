@@ -154,7 +154,7 @@ export class Turn {
     await this.#write({ ...marks, ...(!continues && this.#newChain(report)), target: name, task_id: task.id, facts });
 
     if (before.node_id === '' || before.left_nodes.length > 0) await Promise.allSettled([this.#clearLeftNodes()]);
-    const { id: node_id } = nodeForReceiver(view, this.#status, task, target);
+    const { id: node_id } = nodeForReceiver(view, this.#volume, task, target);
     if (node_id !== before.node_id) await this.#write({ ...receiverLeft(this.#status), node_id });
     return continues && node_id === before.node_id;
   }
