@@ -4,7 +4,7 @@
 export const UNPACK = `
 tar -x --numeric-owner && cat >/dev/null
 owner=$(stat -c %u:%g PG_VERSION)
-chown "$owner" . && chmod 700 .
+chown "$owner" . backup_manifest && chmod 700 .
 echo "$owner"`;
 
 /** Gives the open segment its final name, unless it is empty or exists whole. Prints the size of a segment, and all names. */
@@ -25,8 +25,9 @@ ls`;
  * would repeat a DROP DATABASE, which removes its files first.
  */
 export const FIND_STOP = `
-field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest | tail -n 1; }
-pg_waldump --path pg_wal --timeline "$(field Timeline)" --start "$(field End-LSN)" --rmgr Transaction 2>/dev/null |
+field() { sed -n "s|.*\\"$1\\": \\"*\\([0-9A-F/]*\\).*|\\1|p" backup_manifest; }
+timeline=$(field Timeline) start=$(field End-LSN)
+pg_waldump --path pg_wal --timeline "$timeline" --start "$start" --rmgr Transaction 2>/dev/null |
   awk -v moment="$1" -v last=immediate '/desc: COMMIT/ {
     match($0, /[0-9]+-[0-9]+-[0-9]+ [0-9:.]+/)
     time = substr($0, RSTART, RLENGTH)

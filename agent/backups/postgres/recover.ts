@@ -70,9 +70,10 @@ async function fetchLog(restoring: Restoring, staged: Place, parts: readonly str
 
 /** Returns the time of the last commit, or "". */
 async function replay(restoring: Restoring, database: Place, stop: Stop): Promise<string> {
-  let { lastCommit } = stop;
+  let lastCommit = '';
   const onError = (line: string): void => void (lastCommit = lastCommitIn(line) ?? lastCommit);
   const args = [...stop.settings, ...(restoring.request.test ? MODEST : [])];
   await runScript(restoring, database, { script: RECOVER, args, onError });
-  return lastCommit;
+  // The server does not count the commit at which it stops.
+  return stop.lastCommit || lastCommit;
 }
