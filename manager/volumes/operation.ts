@@ -43,7 +43,8 @@ export function withOperation(volume: Volume, wish: VolumeOperationInput & { id:
 /** Returns the volume with its tasks free to run. */
 export function released(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;
-  if (!hold || !operation) return { ...volume, hold: null };
+  // A new volume is held too, but no task waits for it.
+  if (!hold || !operation || !volume.in_use) return { ...volume, hold: null };
   const paused = operation.paused + millisToNanos(Math.max(0, now - parseTime(hold.since)));
   return { ...volume, hold: null, operation: { ...operation, paused } };
 }
