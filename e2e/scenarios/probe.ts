@@ -26,7 +26,7 @@ export async function createProbe(
 }
 
 /** Returns the name of the host on which the task runs. */
-export function hostOf(cluster: Cluster, task: Task): string {
+export function hostOf(cluster: Cluster, task: Pick<Task, 'node_id'>): string {
   const node = must(
     cluster.nodes.find(({ id }) => id === task.node_id),
     'the node of a task',
