@@ -8,6 +8,12 @@ export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 export const ROUTE_LABEL = 'swarm-ts.route';
 /** Marks the receiver of a database's log, and its secret. The value is the id of the database's volume. */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
+/** A node with this label and the value "off" runs no receiver for the database of another node. */
+export const RECEIVERS_LABEL = 'swarm.archive';
+
+export const areReceiversOff = (labels: Record<string, string>): boolean =>
+  labels[RECEIVERS_LABEL]?.toLowerCase() === 'off';
+
 /** A service with this label and the value "off" allows no access to its containers through the managers. */
 export const EXEC_LABEL = 'swarm.exec';
 

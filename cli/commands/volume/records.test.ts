@@ -104,7 +104,7 @@ test('update --on-loss: the cluster takes wait or empty, but never restore', asy
 test('update --exec=off: names the volumes whose backups need commands', async () => {
   record({ policy: { backup: { method: 'stop' } } });
   assert.equal((await swarm('update --exec=off')).err, '');
-  record({ policy: { backup: { dump: ['pg_dump'] } } });
+  record({ policy: { backup: { method: 'dump', dump: ['pg_dump'] } } });
   assert.match((await swarm('update --exec=off')).err, /^Warning: the backups of data will fail/);
 });
 

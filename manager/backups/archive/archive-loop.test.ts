@@ -134,6 +134,22 @@ test('archive: the database keeps what the target lacks, so another receiver con
   assert.deepEqual([shop.status.node_id, shop.status.left_nodes], ['h2', []]);
 });
 
+test('archive: a label sends the receiver away, and its successor claims nothing before it has caught up', async () => {
+  const shop = await Shop.open();
+  const { cluster, nodes } = shop.world;
+  const node = cluster.view.nodes.get('h3')!;
+  Object.assign(shop, { isCutOff: true, written: 3 });
+  await cluster.write({
+    action: 'update',
+    kind: 'node',
+    object: { ...node, spec: { ...node.spec, labels: { 'swarm.archive': 'OFF' } } },
+  });
+  await shop.world.pass(3 * MINUTE);
+  const ships = nodes.calls.filter(({ name, node }) => name === 'archive-ship' && node === 'h2');
+  assert.ok(ships.length > 0 && ships.every(({ request }) => 'until' in request && request.until === ''));
+  assert.notEqual(shop.status.stored_until, '');
+});
+
 test('archive: a gap is a problem until a base backup ends it, however often that fails', async () => {
   const shop = await Shop.open();
   const { world, status: before } = shop;

@@ -29,7 +29,7 @@ const ofVolume = ({ in_use, policy, generation, backup_status }: Volume) => ({
 });
 const ofTask = ({ desired_state, status }: Task) => ({ desired_state, state: status.state });
 const ofNode = (node: Node) => ({
-  availability: node.spec.availability,
+  spec: node.spec,
   state: node.status.state,
   leaves: isLeaving(node),
 });

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import { ARCHIVE_LEVEL } from '../../../model/features/table.js';
 import { suitsPlatforms } from '../../../model/image/platform.js';
-import { ARCHIVE_LABEL } from '../../../model/labels.js';
+import { ARCHIVE_LABEL, areReceiversOff } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -90,6 +90,7 @@ export function nodeForReceiver(view: StoreView, volume: Volume, database: Task,
     nodeLevel(node) >= ARCHIVE_LEVEL &&
     suitsPlatforms(database.spec.placement?.platforms ?? [], node) &&
     (hasStore(node) || !isForManagers) &&
+    (node.id === database.node_id || !areReceiversOff(node.spec.labels)) &&
     !status.left_nodes.includes(node.id);
   // It gets all data, and the target's password. The service's own nodes and the managers are trusted with these.
   const rank = (node: Node): number[] =>

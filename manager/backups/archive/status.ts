@@ -40,9 +40,10 @@ export const withSameChain = (before: Volume, moved: Volume): Volume =>
     ? withArchive(moved, { generation: moved.generation })
     : moved;
 
-/** Returns the fields after the receiver has left its node. */
+/** Returns the fields after the receiver has left its node. The next one must not pass for having what this one had. */
 export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
   node_id: '',
+  received_until: '',
   left_nodes: node_id === '' ? left_nodes : [...left_nodes, node_id],
 });
 

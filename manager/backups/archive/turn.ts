@@ -166,9 +166,9 @@ export class Turn {
 
   /** The database has removed a segment that no receiver has got. */
   async #noteGap(report: Report): Promise<Millis> {
-    const { gap_since, received_until, began_at } = this.#status;
+    const { gap_since, stored_until, began_at } = this.#status;
     this.#memory.waitsSince = undefined;
-    await this.#write({ ...this.#newChain(report), gap_since: gap_since || received_until || began_at, failure: '' });
+    await this.#write({ ...this.#newChain(report), gap_since: gap_since || stored_until || began_at, failure: '' });
     return 0;
   }
 
@@ -193,9 +193,10 @@ export class Turn {
 
   /** Takes the log to the target, unless nothing has changed. */
   async #store({ position, segment, oldest, receiver, logBytes, segmentBytes }: Report): Promise<void> {
-    const { chain, node_id, next_segment, received_until: until } = this.#status;
+    const { chain, node_id, next_segment, received_until, stored_until } = this.#status;
+    const until = received_until || stored_until;
     const isStarting = receiver === 'absent' && next_segment >= oldest && this.#status.failure === '';
-    if (isStarting && until === this.#status.stored_until) return;
+    if (isStarting && until === stored_until) return;
     const content = `${chain} ${node_id} ${position}`;
     if (receiver !== 'current' || content !== this.#memory.shipped) {
       // A receiver pauses at `logBytes`, so it must not keep that much for a part.
@@ -265,7 +266,7 @@ export class Turn {
     const content = `${taskId} ${hasEnded}`;
     if (taskId !== '' && isUp(view, nodeId) && this.#memory.shipped !== content && isWanted) {
       if ((await ship(this.#flusher, this.#volume)) !== '')
-        await this.#write({ stored_until: this.#status.received_until });
+        await this.#write({ stored_until: this.#status.received_until || this.#status.stored_until });
       this.#memory.shipped = content;
     }
     if (!isWanted) await this.#write(receiverLeft(this.#status));

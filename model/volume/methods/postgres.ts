@@ -1,6 +1,7 @@
 /** The method that stores base backups of PostgreSQL, and its log. manager/backups/postgres/ does the work. */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';
+import { RECEIVERS_LABEL } from '../../labels.js';
 import { storedNetworks } from '../../network/needs.js';
 import type { BackupMethod } from './method.js';
 
@@ -29,7 +30,8 @@ export const postgres: BackupMethod = {
         : `${formatSize(limits.archive_log_default_bytes)} or a quarter of the free disk, unless it is set`;
     return (
       `PostgreSQL gets the role and the replication slot ${RECEIVER}, and two lines in pg_hba.conf that admit this role to replication only. ` +
-      `max_slot_wal_keep_size, which limits all slots, becomes ${limit}. It needs no restart`
+      `max_slot_wal_keep_size, which limits all slots, becomes ${limit}. It needs no restart. ` +
+      `A receiver on another node gets the data and the target's password: the label ${RECEIVERS_LABEL}=off keeps it off a node`
     );
   },
 };
