@@ -32,7 +32,7 @@ export async function outliveReceiver(shop: ArchivedShop): Promise<void> {
 
 export async function awayForDays(t: TestContext, version: 15 | 18): Promise<void> {
   const shop = await ArchivedShop.up(t, 2, [postgresImage(version)]);
-  if (!shop) return;
+  if (!shop?.s3) return;
   const { cluster, s3 } = shop;
   const chapter = chapters(t);
 

@@ -14,6 +14,7 @@ import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
 
 export const RECEIVER = 'swarm-archive-shop_db';
+const FOLDER = '/run/vault';
 const USER = 'keeper';
 export const PASSWORD = 'open sesame';
 
@@ -27,10 +28,11 @@ export interface Shape {
 
 export class ArchivedShop {
   readonly cluster: Cluster;
-  readonly s3: S3Store;
+  /** The target. A single host has a folder instead. */
+  readonly s3: S3Store | undefined;
   readonly #write: ReturnType<typeof folder>;
 
-  private constructor(cluster: Cluster, s3: S3Store, write: ReturnType<typeof folder>) {
+  private constructor(cluster: Cluster, s3: S3Store | undefined, write: ReturnType<typeof folder>) {
     this.cluster = cluster;
     this.s3 = s3;
     this.#write = write;
@@ -42,15 +44,15 @@ export class ArchivedShop {
     if (!images) return undefined;
     const cluster = await Cluster.up(t, hosts);
     const { lab } = cluster;
-    const [s3] = await Promise.all([
-      available(t, S3Store.start(lab, 'h1')),
-      ...images.map((one) => loadImage(lab, one)),
-    ]);
-    if (!s3) return undefined;
+    await Promise.all(images.map((one) => loadImage(lab, one)));
+    const s3 = hosts > 1 ? await available(t, S3Store.start(lab, 'h1')) : undefined;
+    if (hosts > 1 && !s3) return undefined;
     const write = folder(t);
-    const files = { 'access-key-id': ACCESS_KEY_ID, 'secret-access-key': SECRET_ACCESS_KEY, password: BACKUP_PASSWORD };
-    const access = Object.entries(files).flatMap(([name, text]) => [`--${name}-file`, write(name, text)]);
-    await cluster.swarm('volume', 'target', 'create', ...access, 'vault', s3.address);
+    const keys = s3 && { 'access-key-id': ACCESS_KEY_ID, 'secret-access-key': SECRET_ACCESS_KEY };
+    const files = Object.entries({ ...keys, password: BACKUP_PASSWORD });
+    const access = files.flatMap(([name, text]) => [`--${name}-file`, write(name, text)]);
+    if (!s3) await lab.must('h1', ['mkdir', FOLDER]);
+    await cluster.swarm('volume', 'target', 'create', ...access, 'vault', s3?.address ?? FOLDER);
     return new ArchivedShop(cluster, s3, write);
   }
 
