@@ -12,6 +12,7 @@ import { exactRef } from '../../model/volume/names.js';
 import { operationDoing, operationResult } from '../../model/volume/operation-words.js';
 import { restorableOf } from '../../model/volume/restorable.js';
 import { nextTestAt } from '../../model/volume/restore-tests.js';
+import { nextSecond, type Span } from '../../model/volume/spans.js';
 import { retentionText } from '../../model/volume/policy.js';
 import { volumeRef } from '../../model/volume/refs.js';
 import type { Task, Volume, VolumeOperation } from '../../proto/types.js';
@@ -42,7 +43,7 @@ export const volumeRows: Rows<VolumeCalls> = {
           backups.map(({ id, time, kind, bytes, node, suspect }) => ({ id, time, kind, bytes, node, suspect })),
         )
         .reverse(),
-      spans: repositories.flatMap(({ spans }) => spans).reverse(),
+      spans: repositories.flatMap(({ spans }) => spans.map(shownSpan)).reverse(),
       errors: repositories.flatMap(({ err }) => err || []),
     };
   }),
@@ -100,6 +101,9 @@ function operationOf(operation: VolumeOperation): Operation {
   };
 }
 
+/** The page shows seconds, and `--at` must take the first one. */
+const shownSpan = ({ from, until }: Span): Span => ({ from: nextSecond(from), until });
+
 const timeOf = (time: number): string => (Number.isFinite(time) ? rfc3339(time) : '');
 
 async function detailOf(ref: string, { cluster, call, clock, mirror }: Context): Promise<VolumeDetail> {
@@ -111,6 +115,7 @@ async function detailOf(ref: string, { cluster, call, clock, mirror }: Context):
   const names = new Map([...state.nodes].map(([id, node]) => [id, nodeName(node)]));
   const { policy, backup_status: status } = volume;
   const { backup } = policy;
+  const span = restorableOf(status);
   const next = backup?.schedule && volume.in_use ? nextTime(backup.schedule, clock.now()) : Infinity;
   return {
     ...summaryOf(volume),
@@ -133,7 +138,7 @@ async function detailOf(ref: string, { cluster, call, clock, mirror }: Context):
     tests: backup?.test_schedule
       ? { schedule: backup.test_schedule, nextAt: timeOf(nextTestAt(volume)), hasFailed: status.test_failure !== '' }
       : null,
-    log: status.archive && { span: restorableOf(status) ?? null, receivedUntil: status.archive.received_until },
+    log: status.archive && { span: span ? shownSpan(span) : null, receivedUntil: status.archive.received_until },
     history: volume.history.map(operationOf).reverse(),
   };
 }

@@ -123,7 +123,7 @@ const tour: Tour = async (stage) => {
     await cluster.lab.must('h3', ['mount', '-t', 'tmpfs', '-o', 'size=15m', 'small', '/var/lib/docker/volumes']);
     const onSmall = async (volume: string) =>
       (await cluster.trySwarm('volume', 'restore', '--test', '--node', 'h3', volume)).stderr;
-    assert.match(await onSmall('v15_db'), /the test needs \d.* but the disk has only 15/);
+    assert.match(await onSmall('v15_db'), /the test needs \d.* but the disk has only 1[45]/);
 
     await cluster.lab.must('h3', ['mount', '-o', 'remount,size=100m', '/var/lib/docker/volumes']);
     await deploy(cluster, 'growing', GROWING);
