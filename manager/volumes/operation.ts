@@ -44,7 +44,8 @@ export function withOperation(volume: Volume, wish: VolumeOperationInput & { id:
 export function released(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;
   // A new volume is held too, but no task waits for it.
-  if (!hold || !operation || !volume.in_use) return { ...volume, hold: null };
+  const isUnused = !volume.in_use && volume.services.length === 0;
+  if (!hold || !operation || isUnused) return { ...volume, hold: null };
   const paused = operation.paused + millisToNanos(Math.max(0, now - parseTime(hold.since)));
   return { ...volume, hold: null, operation: { ...operation, paused } };
 }
