@@ -7,7 +7,6 @@ import type { ArchivePart } from '../../model/volume/calls/archive.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { BackupChoiceInput } from '../../proto/gen/swarm/v1/BackupChoice.js';
-import type { BackupStatusInput } from '../../proto/gen/swarm/v1/BackupStatus.js';
 import { makeVolume } from '../../proto/objects.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { searchBackup } from './search.js';
@@ -48,7 +47,7 @@ async function archive(level = FEATURE_LEVEL) {
   };
   const callNode = ((_, name) => Promise.resolve(name).then(answer)) as CallNode;
   /** Returns the snapshots that a restore would read, and what it would say about the receiver. */
-  const search = async (choice: BackupChoiceInput, { automatic = false, status = {} as BackupStatusInput } = {}) => {
+  const search = async (choice: BackupChoiceInput, { automatic = false, restore_failure = '' } = {}) => {
     const volume = makeVolume({
       id: 'data',
       name: 'data',
@@ -56,7 +55,7 @@ async function archive(level = FEATURE_LEVEL) {
       backup_status: {
         repository: '/backups/c/data',
         archive: { target: 'vault', node_id: 'h2', chain: 'new', stored_until: at(13) },
-        ...status,
+        restore_failure,
       },
     });
     const wish = { kind: 'restore', automatic, node_id: 'h3', backup: makeBackupChoice(choice) } as const;
@@ -89,7 +88,7 @@ test('search: without a moment, it takes all that the receiver has, or says why 
   const refusal = /h2 may have later commits, but cannot store them: .*full.*--at \S+T13:00:00Z/;
   await assert.rejects(search({}), refusal);
   await assert.rejects(search({}, { automatic: true }), refusal);
-  assert.match(await search({}, { automatic: true, status: { restore_failure: 'full' } }), /^new-10 new:4-5 The rec/);
+  assert.match(await search({}, { automatic: true, restore_failure: 'full' }), /^new-10 new:4-5 The rec/);
   await cluster.setNode('h2', 'down');
   assert.match(await search({}), /^new-10 new:4-5 The receiver on h2 may have later commits, but its node is down$/);
   await cluster.setNode('h2', 'ready');
