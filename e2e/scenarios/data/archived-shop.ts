@@ -14,7 +14,7 @@ import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
 
 export const RECEIVER = 'swarm-archive-shop_db';
-const FOLDER = '/run/vault';
+const FOLDER = '/var/lib/vault';
 const USER = 'keeper';
 export const PASSWORD = 'open sesame';
 
