@@ -13,9 +13,10 @@ import { refOf, shownNode } from '../volumes/find.js';
 import { markOf } from '../volumes/operation.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import type { Adopted } from '../volumes/transfer.js';
+import { flushArchive } from './archive/flush.js';
 import { withStatus } from './backup.js';
 import { needsRestore } from './loss.js';
-import { companionsOf, futureNodeOf, isGone, whyUnfit } from './nodes.js';
+import { companionsOf, futureNodeOf, isGone, isUp, whyUnfit } from './nodes.js';
 import { described, discard, reservations, stage, type StageOptions } from './stage.js';
 
 const ADOPTING = 'putting the data in place';
@@ -34,6 +35,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   if (!volume.has_data) await run.hold(limits.restore_timeout_ms);
   if (operation.attempts > 1) await discard(run, options, signal);
   const staged = await stage(run, options);
+  await keepLastCommits(run, options);
   checkNeeded(view, volume);
   checkFit(view, volume, nodeId);
   run.report({ step: 'stopping the tasks' });
@@ -66,6 +68,13 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
       return withStatus(filled, { restored: staged.choice, restore_failure: '' });
     },
   };
+}
+
+/** Stores the log of the data that is replaced, so that its last moments can be restored too. It also stays as a copy. */
+async function keepLastCommits({ volume, view, clock, signal }: Run, { callNode }: StageOptions): Promise<void> {
+  const stored = view.volumes.get(volume.id);
+  if (stored?.backup_status.archive && isUp(view, stored.node_id))
+    await Promise.allSettled([flushArchive({ view, callNode, clock, signal }, stored)]);
 }
 
 /** A copy is stale because the true one has its writes. If that one is lost, a backup from before may lack them. */

@@ -21,12 +21,12 @@ export const nextSecond = (time: string): string => toSecond(rfc3339(Math.ceil(p
 export const later = (a: string, b: string): string => (parseTime(b) > parseTime(a) ? b : a);
 
 /** `parts`: all of the archive, oldest first. Without a log, the span is one moment. */
-export const spanOf = (base: Base, parts: readonly ArchivePart[]): Span => ({
-  from: base.ended,
-  until: partsFor(base, parts)
-    .map(({ until }) => until)
-    .reduce(later, base.ended),
-});
+export function spanOf(base: Base, parts: readonly ArchivePart[]): Span {
+  const end = partsFor(base, parts).at(-1)?.last ?? '';
+  // A part that a later one repeats may know a later time.
+  const reached = parts.filter(({ chain, last }) => chain === base.chain && last <= end);
+  return { from: base.ended, until: reached.map(({ until }) => until).reduce(later, base.ended) };
+}
 
 /** Returns the spans of the good base backups, oldest first. Those that overlap are joined. */
 export function spansOf(backups: readonly StoredBackup[], parts: readonly ArchivePart[]): Span[] {
