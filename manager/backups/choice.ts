@@ -129,7 +129,7 @@ function findBackup(
   throw swarmError('BACKUP_NONE', { target: target.name, what });
 }
 
-/** For an earlier moment, it returns the first base backup: the search for its log then names the spans. Throws BACKUP_NONE. */
+/** For an earlier moment, it returns the first base backup, whose search then names the spans. Throws BACKUP_NONE. */
 function lastBefore({ target, volumeId }: Repository, backups: readonly StoredBackup[], at: string): StoredBackup {
   const backup =
     backups.findLast(({ time, base }) => parseTime(base?.ended ?? time) <= parseTime(at)) ??

@@ -70,7 +70,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   };
 }
 
-/** Stores the log of the data that is replaced, so that its last moments can be restored too. It also stays as a copy. */
+/** Stores the log of the data that is replaced, so that its last moments can be restored too. It may fail. */
 async function keepLastCommits({ volume, view, clock, signal }: Run, { callNode }: StageOptions): Promise<void> {
   const stored = view.volumes.get(volume.id);
   if (stored?.backup_status.archive && isUp(view, stored.node_id))

@@ -7,7 +7,7 @@ owner=$(stat -c %u:%g PG_VERSION)
 chown "$owner" . backup_manifest && chmod 700 .
 echo "$owner"`;
 
-/** Gives the open segment its final name, unless it is empty or exists whole. Prints the size of a segment, and all names. */
+/** Gives the open segment its final name, unless it is empty or exists whole. Prints their size, and all names. */
 export const CLOSE_LOG = `
 cd pg_wal
 for open in *.partial; do
