@@ -33,7 +33,7 @@ const ESCAPE_KEYS = 'ctrl-],ctrl-]';
 const HELP = `
 The task has the service's image, entrypoint, variables, secrets, configs and networks, but gets
 no traffic. It also starts while the service crashes or is stopped, and is removed afterwards.
-The exit code is that of the command, or 125 if the swarm could not run it to its end.
+The exit code is that of the command, or 125 if its task does not start or is stopped.
 
 It runs on the node with the service's data. While a service may write to a volume, "auto" mounts
 that read-only. Name a task, such as db.2, to choose among the volumes of several replicas.

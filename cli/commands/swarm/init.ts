@@ -86,6 +86,8 @@ export const addCommand: AddCommand = (command, app) => {
       if (ssh) await (await import('../../hosts/label.js')).rememberAddress(app, node_id, ssh.address.text);
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
       for (const warning of response.warnings) app.io.err(`Warning: ${warning}\n`);
+      if (ssh)
+        app.io.err(`To prepare and add a host by SSH: swarm -H ${shellQuote(app.host)} node add ssh://USER@HOST\n`);
       app.io.err(`${ssh ? contextAdvice(app) : await dockerAdvice(socket, node_id)}\n`);
     }),
   );
