@@ -8,6 +8,9 @@ export const MOMENT_FORMS =
 
 /** As seconds, these would be in 1970. Whoever types 23.00, 2027 or 20261230 means something else. */
 const MISTYPED = /^(\d\d?\.\d\d|\d{4}|\d{8})$/;
+/** As databases print it: "14:05:00.25+01". */
+const ZONE_IN_HOURS = /:[\d.]+[+-]\d\d$/;
+const UNIT_IN_WORDS = /\s*(second|minute|hour|day)s?$/;
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 
 /**
@@ -22,14 +25,17 @@ export function momentOf(text: string, now: Millis, zone: Zone = ownZone): Milli
 export const isTimeOfDay = (text: string): boolean => TIME_OF_DAY.test(text.trim());
 
 function unchecked(text: string, now: Millis, zone: Zone): Millis {
-  if (/^\d{4}-/.test(text)) return parseWrittenTime(text);
+  if (/^\d{4}-/.test(text)) return parseWrittenTime(text.replace(ZONE_IN_HOURS, '$&:00'));
   if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED.test(text) ? NaN : Number(text) * 1000;
   const words = text.toLowerCase();
   if (words === 'now') return now;
   const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
   if (isTimeOfDay(words)) return lastPassed(midnight + sinceMidnight(words), now, zone);
   const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(words) ?? [];
-  if (day === undefined) return now - (spanOf(words.replace(/\s+ago$/, '')) ?? NaN);
+  if (day === undefined)
+    return (
+      now - (spanOf(words.replace(/\s+ago$/, '').replace(UNIT_IN_WORDS, (_, unit: string) => unit.charAt(0))) ?? NaN)
+    );
   return isTimeOfDay(time) ? reachedAt(zone, midnight - (day === 'today' ? 0 : DAY) + sinceMidnight(time)) : NaN;
 }
 

@@ -17,6 +17,9 @@ test('period: times are local, and one without a day is the last that has passed
     'yesterday 22:00': '2026-01-30T21:00',
     '2h': '2026-01-31T19:30',
     '3d ago': '2026-01-28T21:30',
+    '5 Minutes ago': '2026-01-31T21:25',
+    '2026-01-02T15:04:00+01': '2026-01-02T14:04',
+    '2026-01-02 15:04:00.000-05': '2026-01-02T20:04',
     '2026-01-02T15:04:00Z': '2026-01-02T15:04',
   };
   for (const [since, utc] of Object.entries(times))
