@@ -58,7 +58,10 @@ export async function answerOf(
   };
   const input = (): Readable => Readable.from([Buffer.from(text)]);
   try {
-    return { code: 0, output: await executeToEnd(deps, { ...inTask(deps, 'archive', command), input, failure }, signal) };
+    return {
+      code: 0,
+      output: await executeToEnd(deps, { ...inTask(deps, 'archive', command), input, failure }, signal),
+    };
   } catch (error) {
     if (!ended) throw error;
     return ended;

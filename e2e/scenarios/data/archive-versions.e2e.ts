@@ -35,7 +35,10 @@ test('archive: a new major version begins a new base backup', async (t) => {
     const old = await shop.stored();
     assert.notEqual(await shop.sql('SHOW max_slot_wal_keep_size'), '-1');
     await shop.deploy({ image: 'postgres:18', mount, backup });
-    const next = await shop.reaches('18 has a base backup', ({ facts, has_base }) => facts['version'] === '18' && has_base);
+    const next = await shop.reaches(
+      '18 has a base backup',
+      ({ facts, has_base }) => facts['version'] === '18' && has_base,
+    );
     assert.deepEqual([old.facts['version'], next.chain === old.chain], ['15', false]);
   });
 
@@ -44,7 +47,11 @@ test('archive: a new major version begins a new base backup', async (t) => {
     await shop.stored();
     // The receiver's volume would be lost with the only node.
     await cluster.swarm('service', 'scale', `${RECEIVER}=0`);
-    await cluster.lab.must('h1', ['sh', '-c', `rm -r "$(docker volume inspect -f '{{.Mountpoint}}' ${RECEIVER}-${cluster.node('h1').id})"/*`]);
+    await cluster.lab.must('h1', [
+      'sh',
+      '-c',
+      `rm -r "$(docker volume inspect -f '{{.Mountpoint}}' ${RECEIVER}-${cluster.node('h1').id})"/*`,
+    ]);
     await shop.restore();
     assert.equal(await shop.sql('SELECT count(*) FROM orders'), '7');
   });

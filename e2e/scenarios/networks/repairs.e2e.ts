@@ -36,7 +36,8 @@ test('repairs: steady senders follow their ports, and deleted rules return', asy
     sender.say('hello');
     return sender.next();
   };
-  const monitors = async (): Promise<string> => (await lab.exec('h1', ['pgrep', '-f', '(nft|ip -oneline) monitor'])).stdout;
+  const monitors = async (): Promise<string> =>
+    (await lab.exec('h1', ['pgrep', '-f', '(nft|ip -oneline) monitor'])).stdout;
 
   await chapter('a port that is given to another service, changed or removed', async () => {
     await publish({ service: 'old', target: 80 });
