@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import { postgresImage } from '../../images/postgres.js';
+import { LOCAL_IMAGE } from '../../lab/image.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
 import { folder } from '../folder.js';
@@ -47,11 +48,8 @@ test('archive: a new major version begins a new base backup', async (t) => {
     await shop.stored();
     // The receiver's volume would be lost with the only node.
     await cluster.swarm('service', 'scale', `${RECEIVER}=0`);
-    await cluster.lab.must('h1', [
-      'sh',
-      '-c',
-      `rm -r "$(docker volume inspect -f '{{.Mountpoint}}' ${RECEIVER}-${cluster.node('h1').id})"/*`,
-    ]);
+    const spool = ['--volume', `${RECEIVER}-${cluster.node('h1').id}:/spool`];
+    await cluster.lab.must('h1', ['docker', 'run', '--rm', ...spool, LOCAL_IMAGE, 'sh', '-c', 'rm -r /spool/*']);
     await shop.restore();
     assert.equal(await shop.sql('SELECT count(*) FROM orders'), '7');
   });

@@ -102,6 +102,7 @@ const damaged: Story = async (db, cluster) => {
 
   // Cuts off the packs. No backup would notice, since restic reads only its index for that.
   const packs = `${await state('Repository')}/data`;
+  assert.notEqual(packs, '/data', 'the volume has a repository');
   await cluster.lab.must('h3', ['sh', '-ec', 'cp -a "$0" "$0.good"; truncate -s 9 "$0"/*/*', packs]);
   assert.match((await cluster.trySwarm('volume', 'restore', '--test', db.name)).stderr, /the test of .* has failed/);
   const status = await db.status();
