@@ -22,7 +22,7 @@ const NODES_PER_SECOND = 500;
 export const RELAY_BEAT: Millis = 500;
 /** The leader gives up a manager that is silent for this long. */
 export const RELAY_GRACE: Millis = 2_500;
-/** A manager that has no answer from a leader for this long sends its agents to the others. */
+/** A manager that has no leader for this long, or whose store stands still, sends its agents to the others. */
 export const RELAY_PATIENCE: Millis = 3_000;
 /** The leader waits for this many periods until nodes have noticed that their manager is lost. */
 export const SEARCH_PERIODS = 3;
