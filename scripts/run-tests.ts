@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { nextFile, takeStock, type PerCore } from './processor-time.js';
+import { withSourcePlaces } from './source-places.js';
 import { TestFile, type Outcome } from './test-file.js';
 import { Progress } from './test-progress.js';
 import type { Journal, TimeRecord } from './test-record.js';
@@ -62,11 +63,11 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
         console.log(`- ${where}${told.name}: skipped${told.reason && `, ${told.reason}`}`);
         return;
       case 'warned':
-        console.log(told.message);
+        console.log(withSourcePlaces(told.message));
         return;
       case 'failed': {
         tally.failed += 1;
-        const failure = `✖ ${where}${told.name}\n${told.reason.replace(/^/gm, '    ')}\n`;
+        const failure = `✖ ${where}${told.name}\n${withSourcePlaces(told.reason).replace(/^/gm, '    ')}\n`;
         failures.push(failure);
         console.log(failure);
       }

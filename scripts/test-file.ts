@@ -2,10 +2,16 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { PATIENCE_S, Silence, type Waiting } from '../e2e/lab/patience.js';
 import type { UsedByLab } from '../e2e/lab/cgroups.js';
+import { withoutExtraRoots } from '../e2e/lab/extra-roots.js';
 import type { Times } from './test-record.js';
 import type { Told, Used } from './test-reporter.js';
 
 const REPORTER = join(import.meta.dirname, 'test-reporter.js');
+/**
+ * Most test files end before optimized code has paid for its compilation, so only functions that run 30 times as long as
+ * usual get it. Later versions of V8 do not have this flag.
+ */
+const FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=2000000'] : [];
 /** How many characters of a file's output to keep for its failure. */
 const KEPT = 4000;
 /**
@@ -46,10 +52,8 @@ export class TestFile {
   constructor(path: string, output: boolean, onTold: (told: Told) => void) {
     this.#onTold = onTold;
     const begin = performance.now();
-    const flags = ['--enable-source-maps', `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
-    const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-    // Also sets the flag in the environment, for programs that the tests start.
-    env['NODE_OPTIONS'] = '--enable-source-maps';
+    const flags = [...FLAGS, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
+    const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots(process.env);
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });
     this.#child.on('message', (message) => this.hear(message as Message));
     for (const name of ['stdout', 'stderr'] as const) {

@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../lib/errors.js';
 import { cached, SoftwareUnavailable } from './cache.js';
+import { extraRoots } from './extra-roots.js';
 import { must } from './run.js';
 
 /** Returns the folder with the program `node` of a release such as "24". Throws SoftwareUnavailable. */
@@ -12,7 +13,7 @@ export async function nodeOf(release: string, arch: string = process.arch): Prom
   const folder = await cached(`node-${release}-${arch}`, async (draft) => {
     const name = `node-${process.platform}-${arch}@${release}`;
     try {
-      await must(['npm', 'pack', '--silent', '--pack-destination', draft, name], { cwd: draft });
+      await must(['npm', 'pack', '--silent', '--pack-destination', draft, name], { cwd: draft, env: extraRoots() });
     } catch (error) {
       throw new SoftwareUnavailable(`npm cannot fetch ${name}: ${messageOf(error)}`, { cause: error });
     }

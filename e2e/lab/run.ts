@@ -1,4 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
+import { withoutExtraRoots } from './extra-roots.js';
 import { patiently, Wait } from './patience.js';
 
 export interface Result {
@@ -33,7 +34,11 @@ export const shellWord = (text: string): string => `'${text.replaceAll("'", `'\\
 /** Starts a command with pipes to its input and outputs. */
 export function start(argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
   const [command = '', ...args] = argv;
-  return spawn(command, args, { stdio: 'pipe', ...options, env: { ...process.env, PATH, ...options.env } });
+  return spawn(command, args, {
+    stdio: 'pipe',
+    ...options,
+    env: { ...withoutExtraRoots(process.env), PATH, ...options.env },
+  });
 }
 
 /**
