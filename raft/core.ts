@@ -44,6 +44,7 @@ import type { Entry, HardState, Message, MessageOf, Snapshot } from './messages.
 import type { PeerStatus } from './progress.js';
 import { Reads, type ConfirmedReads } from './read-state.js';
 import { areReadsDue, distrustLease, onRead, onReadReply, pursueReads, repeatReads, requestRead } from './reads.js';
+import { idleTicks, tickRest, wakeLeader } from './rest.js';
 import {
   becomeFollower,
   leaderOf,
@@ -149,6 +150,7 @@ export class RaftCore {
       electionElapsed: 0,
       electionTimeout: 0,
       heartbeatElapsed: 0,
+      rest: 0,
       leaderSilence: 0,
       delay: { own: 0, told: 0 },
       reads: new Reads(),
@@ -284,11 +286,17 @@ export class RaftCore {
   get patience(): number {
     return patience(this.#state);
   }
+  /** How many of the next ticks have no effect outside, so that the driver may give them late, before the next input. */
+  get idleTicks(): number {
+    return idleTicks(this.#state);
+  }
   tick(): void {
     const state = this.#state;
     state.leaderSilence++;
     if (this.#writing) this.#writing.ticks++;
     tickForwards(state);
+    if (state.role.name === 'leader') state.role.rounds.ticks++;
+    if (tickRest(state)) return;
     if (state.role.name === 'leader') return tickLeader(state, state.role);
     if (state.leaderSilence % state.config.heartbeatTicks === 0) repeatReads(state);
     if (++state.electionElapsed >= state.electionTimeout) return this.campaign();
@@ -296,6 +304,7 @@ export class RaftCore {
   }
   step(message: Message): void {
     const state = this.#state;
+    wakeLeader(state, message);
     if (message.kind === 'vote' && !message.transfer && this.#hasPromised) return;
     if (message.term > state.term && !this.#meetNewTerm(message)) return;
     if (message.term < state.term) return this.#answerOldTerm(message);
@@ -314,7 +323,8 @@ export class RaftCore {
     const state = this.#state;
     if (message.kind === 'vote') {
       // While this member hears a leader, it does not help to replace it (section 6, last part; thesis, 4.2.3).
-      const hearsLeader = leaderOf(state) !== undefined && state.electionElapsed < patience(state);
+      const silence = state.role.name === 'leader' ? state.electionElapsed : state.leaderSilence;
+      const hearsLeader = leaderOf(state) !== undefined && silence < patience(state);
       if (hearsLeader && !message.transfer) return false;
       if (message.pre) return true;
     }

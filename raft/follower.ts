@@ -3,13 +3,14 @@ import { swarmError } from '../lib/errors.js';
 import type { Pieces } from '../lib/pieces.js';
 import { delayIn, noteToldDelay } from './delay.js';
 import type { Append, Heartbeat, InstallSnapshot } from './messages.js';
+import { restIn } from './rest.js';
 import { SnapshotReceiving } from './snapshot-receiving.js';
 import { becomeFollower, send, type CoreState } from './state.js';
 
 /** Follows the sender, which must be the leader of the current term. A candidate gives way to it (5.2). */
 function follow(state: CoreState, leader: string): void {
   assert(state.role.name !== 'leader', `${leader} and ${state.config.id} do not both lead term ${state.term}`);
-  state.leaderSilence = 0;
+  state.leaderSilence = state.rest = 0;
   if (state.role.name === 'follower' && state.role.leader === leader) state.electionElapsed = 0;
   else becomeFollower(state, state.term, leader);
 }
@@ -37,6 +38,8 @@ export function onAppend(state: CoreState, message: Append): void {
 export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   follow(state, message.from);
   noteToldDelay(state, message.delay);
+  const { restTicks = 0 } = state.config;
+  state.rest = Math.min(message.rest ?? 0, restTicks);
   // The commit index covers only what this member has acknowledged to this leader. With an empty log, it may stem from
   // an earlier member with the same id.
   const { lastIndex } = state.log;
@@ -45,7 +48,7 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
     state.log.commitTo(message.commit);
   }
   const { from, round } = message;
-  const answer = { ...(round !== undefined && { round }), ...delayIn(state.delay.own) };
+  const answer = { ...(round !== undefined && { round }), ...delayIn(state.delay.own), ...restIn(restTicks) };
   send(state, { kind: 'heartbeat-reply', to: from, term: state.term, ...answer });
 }
 

@@ -15,6 +15,7 @@ import { Progress } from './progress.js';
 import { agreedIndex, isQuorum } from './quorum.js';
 import { Rounds } from './read-state.js';
 import { concludeRounds, openRound } from './reads.js';
+import { restAllowed, restIn } from './rest.js';
 import { SnapshotSending } from './snapshot-sending.js';
 import { continueTransfer, tickTransfer } from './transfer.js';
 import { becomeFollower, patience, resetElectionTimer, send, type CoreState, type Leader } from './state.js';
@@ -208,6 +209,7 @@ export function onHeartbeatReply(state: CoreState, message: HeartbeatReply): voi
   const progress = leader.name === 'leader' ? leader.progress.get(message.from) : undefined;
   if (leader.name !== 'leader' || !progress) return;
   progress.delay = message.delay ?? 0;
+  progress.restMax = message.rest ?? 0;
   progress.alive(patience(state), state.log.snapshot.index);
   progress.round = Math.max(progress.round, message.round ?? 0);
   concludeRounds(state, leader);
@@ -229,7 +231,6 @@ function askWhereItStands(state: CoreState, to: string, progress: Progress): voi
 
 export function tickLeader(state: CoreState, leader: Leader): void {
   const { config, term } = state;
-  leader.rounds.ticks++;
   tickTransfer(state, leader);
   for (const progress of leader.progress.values()) progress.tick();
   if (++state.electionElapsed >= patience(state)) {
@@ -248,10 +249,11 @@ export function heartbeat(state: CoreState, leader: Leader): void {
   const { log, term } = state;
   state.heartbeatElapsed = 0;
   noteFollowersDelay(state, leader);
-  const delay = delayIn(Math.max(state.delay.own, state.delay.told));
+  state.rest = restAllowed(state, leader);
+  const timing = { ...delayIn(Math.max(state.delay.own, state.delay.told)), ...restIn(state.rest) };
   const round = openRound(state, leader);
   for (const [to, { match }] of leader.progress) {
-    send(state, { kind: 'heartbeat', to, term, round, commit: Math.min(match, log.committed), ...delay });
+    send(state, { kind: 'heartbeat', to, term, round, commit: Math.min(match, log.committed), ...timing });
   }
   concludeRounds(state, leader);
 }

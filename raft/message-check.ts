@@ -35,9 +35,9 @@ function numbersOf(message: Message): number[] {
     case 'append-reply':
       return [term, message.index, message.conflict?.index ?? 0, message.conflict?.term ?? 0];
     case 'heartbeat':
-      return [term, message.commit, message.round ?? 0, message.delay ?? 0];
+      return [term, message.commit, message.round ?? 0, message.delay ?? 0, message.rest ?? 0];
     case 'heartbeat-reply':
-      return [term, message.round ?? 0, message.delay ?? 0];
+      return [term, message.round ?? 0, message.delay ?? 0, message.rest ?? 0];
     case 'snapshot':
       return [term, message.snapshot.index, message.snapshot.term, message.offset, message.total];
     case 'snapshot-reply':

@@ -91,11 +91,15 @@ export interface Heartbeat extends Envelope<'heartbeat'> {
   readonly round?: number;
   /** Longest delay of members' ticks, in ticks (delay.ts). Default: 0. */
   readonly delay?: number;
+  /** Ticks by which the next heartbeat may come later (rest.ts). Default: 0. */
+  readonly rest?: number;
 }
 export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly round?: number;
   /** The sender's own delay, in ticks. */
   readonly delay?: number;
+  /** The longest rest that the sender allows, in ticks. Default: 0. */
+  readonly rest?: number;
 }
 /** A follower requests the index at which its reads up to `number` may be answered (thesis, 6.4). */
 export interface Read extends Envelope<'read'> {

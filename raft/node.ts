@@ -24,10 +24,9 @@ import { decodeMembership, everybodyIn, isJoint, type MemberChange, type Members
 import type { Entry, Message } from './messages.js';
 import type { Compaction, RaftNodeOptions, RaftStatus } from './node-options.js';
 import { ProposalWaiters } from './proposal-waiters.js';
-import { TickDelay } from './tick-delay.js';
-import { ReadWaiters, Waiters } from './waiters.js';
+import { Ticker, TICK_MS } from './ticker.js';
+import { ReadWaiters, Waiters, type Waiter } from './waiters.js';
 
-const TICK_MS = 50;
 const ELECTION_TICKS = 8; // a follower waits 400 to 800 ms
 /**
  * Callers wait this many election timeouts for a leader. That is enough for an election, even if a few attempts fail.
@@ -39,6 +38,7 @@ const GRACE_MS = 2 * ELECTION_TICKS * TICK_MS;
 const CORE_CONFIG = {
   heartbeatTicks: 1,
   electionTicks: ELECTION_TICKS,
+  restTicks: 9, // two heartbeats a second
   appendBytesMax: limits.raft_append_bytes_max,
   applyBytesMax: limits.raft_apply_bytes_max,
   inflightAppendsMax: limits.raft_inflight_appends_max,
@@ -59,8 +59,7 @@ export class RaftNode<Result> {
   /** Callers that wait for a change of members. */
   readonly #changes = new Waiters<void>();
   readonly #reads = new ReadWaiters();
-  #tickedAt: Millis;
-  readonly #tickDelay: TickDelay;
+  readonly #ticker: Ticker;
   #transfer:
     { readonly to: string; readonly deadline: Millis; resolve(): void; reject(error: Error): void } | undefined;
   readonly #leading = new Announced(false);
@@ -77,7 +76,6 @@ export class RaftNode<Result> {
   #loop = Promise.resolve();
   #encoding = Promise.resolve();
   #wake: () => void = () => undefined;
-  #cancelTick: Cancel = () => undefined;
   #cancelListen: Cancel = () => undefined;
 
   /**
@@ -109,8 +107,12 @@ export class RaftNode<Result> {
     this.#membership = new Announced(this.#core.membership);
     this.group = stored.hardState.group ?? (typeof options.group === 'string' ? options.group : '');
     options.onGroup?.(this.group);
-    this.#tickedAt = options.clock.monotonic();
-    this.#tickDelay = new TickDelay(options.clock);
+    this.#ticker = new Ticker({
+      clock: options.clock,
+      core: this.#core,
+      onTick: () => this.#tell(() => this.#core.tick()),
+      onTime: (now) => this.#expire(now),
+    });
     const { index, term } = stored.snapshot;
     this.#applier = new Applier(options.clock, { index, term }, (entry) => this.#apply(entry));
     this.#compactor = new Compactor(options, this.#core, stored.snapshot);
@@ -124,17 +126,15 @@ export class RaftNode<Result> {
    * RAFT_OUTCOME_UNKNOWN if the leader changes meanwhile.
    */
   propose(data: Uint8Array, { asLeader = false }: { readonly asLeader?: boolean } = {}): Promise<Result> {
-    return new Promise((resolve, reject) => {
+    return this.#ask((waiter) => {
       const limit = limits.raft_entry_bytes_max;
-      if (this.#stopped) throw swarmError('RAFT_STOPPED', {});
       if (data.length > limit) throw swarmError('RAFT_ENTRY_TOO_LARGE', { bytes: data.length, limit });
       if (this.#core.role === 'leader' || asLeader) {
         const { index, term } = this.#core.propose(data);
-        this.#proposals.place(index, term, { resolve, reject });
+        this.#proposals.place(index, term, waiter);
       } else {
-        this.#proposals.forward(this.#core.forward(data), { resolve, reject }, this.#patience);
+        this.#proposals.forward(this.#core.forward(data), waiter, this.#patience);
       }
-      this.#wake();
     });
   }
 
@@ -144,12 +144,9 @@ export class RaftNode<Result> {
    * and with RAFT_STOPPED.
    */
   readBarrier(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.#stopped) throw swarmError('RAFT_STOPPED', {});
-      if (this.#core.leadsAlone && this.#applied.index >= this.#core.commit) return resolve();
-      this.#checkClock();
-      this.#reads.add(this.#core.requestRead(), this.#patience, { resolve, reject });
-      this.#wake();
+    return this.#ask((waiter) => {
+      if (this.#core.leadsAlone && this.#applied.index >= this.#core.commit) return waiter.resolve();
+      this.#reads.add(this.#core.requestRead(), this.#patience, waiter);
     });
   }
 
@@ -176,11 +173,9 @@ export class RaftNode<Result> {
    * RAFT_OUTCOME_UNKNOWN.
    */
   changeMembers(changes: readonly MemberChange[]): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.#stopped) throw swarmError('RAFT_STOPPED', {});
-      this.#changes.add(this.#core.changeMembers(changes).index, { resolve, reject });
+    return this.#ask((waiter) => {
+      this.#changes.add(this.#core.changeMembers(changes).index, waiter);
       this.#noteMembers();
-      this.#wake();
     });
   }
 
@@ -190,13 +185,11 @@ export class RaftNode<Result> {
    * in time. Then this member may continue to lead.
    */
   transferLeadership(to: string): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.#stopped) throw swarmError('RAFT_STOPPED', {});
+    return this.#ask((waiter) => {
       this.#core.transferLeadership(to);
       this.#transfer?.reject(swarmError('RAFT_TRANSFER_FAILED', { to: this.#transfer.to }));
-      this.#transfer = { to, deadline: this.#patience, resolve, reject };
+      this.#transfer = { to, deadline: this.#patience, ...waiter };
       this.#noteTransfer();
-      this.#wake();
     });
   }
 
@@ -240,7 +233,7 @@ export class RaftNode<Result> {
         (peer) => this.#tell(() => this.#core.peerLost(peer)),
       );
       transport.members?.(everybodyIn(this.#core.membership));
-      this.#scheduleTick();
+      this.#ticker.start();
     }
     return new Promise((resolve, reject) => {
       this.#opening = { until: alone ? this.#core.last : this.#core.commit, resolve, reject };
@@ -248,22 +241,10 @@ export class RaftNode<Result> {
     });
   }
 
-  #scheduleTick(): void {
-    this.#cancelTick = this.#options.clock.after(TICK_MS, () => {
-      this.#scheduleTick();
-      this.#checkClock();
-      this.#measureDelay();
-      this.#tickedAt = this.#options.clock.monotonic();
-      this.#tell(() => this.#core.tick());
-      const reason = (): Error => swarmError('RAFT_NO_QUORUM', { seconds: Math.round(this.#patienceMs / 1000) });
-      this.#reads.expire(this.#tickedAt, reason);
-      this.#proposals.expire(this.#tickedAt, (number) => this.#core.withdraw(number), reason);
-    });
-  }
-
-  #measureDelay(): void {
-    this.#tickDelay.note(this.#options.clock.monotonic() - this.#tickedAt - TICK_MS);
-    this.#core.isDelayed(this.#tickDelay.value / TICK_MS);
+  #expire(now: Millis): void {
+    const reason = (): Error => swarmError('RAFT_NO_QUORUM', { seconds: Math.round(this.#patienceMs / 1000) });
+    this.#reads.expire(now, reason);
+    this.#proposals.expire(now, (number) => this.#core.withdraw(number), reason);
   }
 
   get #patienceMs(): Millis {
@@ -278,20 +259,24 @@ export class RaftNode<Result> {
     return (this.#core.patience - ELECTION_TICKS) * TICK_MS;
   }
 
-  /**
-   * Ends the lease after a pause of the process or machine. The member did not notice the pause, and others may have
-   * elected a new leader.
-   */
-  #checkClock(): void {
-    if (this.#options.clock.monotonic() - this.#tickedAt > 2 * TICK_MS) this.#core.distrustLease();
+  /** Passes a caller's request to the core. `request` settles the promise, now or later, or throws. */
+  #ask<T>(request: (waiter: Waiter<T>) => void): Promise<T> {
+    return new Promise((resolve, reject) => {
+      if (this.#stopped) throw swarmError('RAFT_STOPPED', {});
+      this.#ticker.catchUp();
+      request({ resolve, reject });
+      this.#ticker.plan();
+      this.#wake();
+    });
   }
 
   /** Passes an event from outside the loop to the core. */
   #tell(happening: () => void): void {
     if (this.#stopped) return;
     try {
-      this.#checkClock(); // after a pause, queued messages may arrive before the tick
+      this.#ticker.catchUp();
       happening();
+      this.#ticker.plan();
       if (this.#saving) this.#applyStored();
       const urgent = this.#core.takeUrgent();
       if (urgent.length > 0) this.#options.transport?.send(urgent);
@@ -466,7 +451,7 @@ export class RaftNode<Result> {
   #halt(reason: Error): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#cancelTick();
+    this.#ticker.stop();
     this.#cancelListen();
     this.#opening?.reject(reason);
     this.#rejectAll(() => reason);

@@ -7,7 +7,7 @@ export interface PeerStatus {
   readonly match: number;
   /** Whether one append is enough to send all committed entries that the follower lacks. */
   readonly isNear: boolean;
-  /** Ticks since its last message to the leader. */
+  /** Ticks since its last message to the leader, except those of a rest in which none was expected. */
   readonly silentTicks: number;
 }
 
@@ -33,6 +33,8 @@ export class Progress {
   round = 0;
   /** Delay of its ticks, in ticks, as it reports it. */
   delay = 0;
+  /** The longest rest that it allows, in ticks. 0 until it has replied on its current connection. */
+  restMax = 0;
   readonly #window: number;
   readonly #bytesMax: number;
   /** Unanswered appends, in the order of sending. */
@@ -115,6 +117,7 @@ export class Progress {
   }
   /** Notes that the connection broke, so messages on their way may be lost. */
   lost(): void {
+    this.restMax = 0;
     if (this.state === 'replicate') this.suspect();
     this.#sending?.lost();
   }

@@ -14,6 +14,8 @@ export interface CoreConfig {
   /** Shortest election timeout of a follower. The longest is almost twice as long. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
+  /** Most ticks by which heartbeats are further apart while the group has nothing to do (rest.ts). Default: 0. */
+  readonly restTicks?: number;
   /** Maximum bytes of entries in one append. */
   readonly appendBytesMax: number;
   /** Maximum number of unanswered appends to one follower. */
@@ -76,6 +78,8 @@ export interface CoreState {
   electionElapsed: number;
   electionTimeout: number;
   heartbeatElapsed: number;
+  /** Ticks that are left of the rest that the leader has announced (rest.ts). */
+  rest: number;
   /**
    * Delays of ticks (delay.ts), in ticks: this member's own, and the longest in the group, as reported by the leader.
    */
@@ -113,7 +117,7 @@ export function patience({ config, delay }: CoreState): number {
 }
 
 export function resetElectionTimer(state: CoreState): void {
-  state.electionElapsed = 0;
+  state.electionElapsed = state.rest = 0;
   state.electionTimeout = patience(state) + state.config.random.int(state.config.electionTicks);
 }
 

@@ -7,7 +7,7 @@ import type { RaftEntryInput, RaftEntry } from '../proto/gen/swarm/v1/RaftEntry.
 import type { RaftForwardReply } from '../proto/gen/swarm/v1/RaftForwardReply.js';
 import type { RaftMessage, RaftMessageInput } from '../proto/gen/swarm/v1/RaftMessage.js';
 import { membershipIn } from './membership.js';
-import { entryBytes, type Entry, type ForwardReply, type Message } from './messages.js';
+import { entryBytes, type Entry, type ForwardReply, type HeartbeatReply, type Message } from './messages.js';
 
 const OVERHEAD_BYTES = 64; // for each message; more than its numbers need
 
@@ -51,20 +51,10 @@ export function toWire(message: Message): RaftMessageInput {
       const { index, conflict = null } = message;
       return { term, append_reply: { index, conflict } };
     }
-    case 'heartbeat': {
-      const { commit, round, delay } = message;
-      return {
-        term,
-        heartbeat: { commit, ...(round !== undefined && { round }), ...(delay !== undefined && { delay }) },
-      };
-    }
-    case 'heartbeat-reply': {
-      const { round, delay } = message;
-      return {
-        term,
-        heartbeat_reply: { ...(round !== undefined && { round }), ...(delay !== undefined && { delay }) },
-      };
-    }
+    case 'heartbeat':
+      return { term, heartbeat: { commit: message.commit, ...timingOf(message) } };
+    case 'heartbeat-reply':
+      return { term, heartbeat_reply: timingOf(message) };
     case 'snapshot': {
       const { snapshot, offset, data, total } = message;
       const { index, term: lastTerm, members, outgoing = [], learners = [] } = snapshot;
@@ -147,4 +137,14 @@ function forwardReplyFromWire({ session, answers }: RaftForwardReply): Pick<Forw
     return { number, answer: { code: isErrorCode(code) ? code : ('INTERNAL' as const), message } };
   };
   return { session, answers: answers.map(one) };
+}
+
+type Timing = Pick<HeartbeatReply, 'round' | 'delay' | 'rest'>;
+
+function timingOf({ round, delay, rest }: Timing): Timing {
+  return {
+    ...(round !== undefined && { round }),
+    ...(delay !== undefined && { delay }),
+    ...(rest !== undefined && { rest }),
+  };
 }

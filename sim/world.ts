@@ -45,7 +45,7 @@ export interface Options {
 /** Chooses small numbers, so that limits are reached often, or the values of real managers. */
 function chooseConfig(dice: Dice): MemberConfig {
   const limits = chooseLimits(dice);
-  return { ...limits, leaseTicks: dice.chance(300) ? limits.electionTicks - 2 : 0 };
+  return { ...limits, leaseTicks: dice.chance(300) ? limits.electionTicks - 2 : 0, restTicks: dice.pick([0, 3, 9, 9]) };
 }
 
 function chooseLimits(dice: Dice): MemberConfig {

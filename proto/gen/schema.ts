@@ -10676,6 +10676,11 @@ export const schema: object = {
          "oneof": [
           "delay"
          ]
+        },
+        "_rest": {
+         "oneof": [
+          "rest"
+         ]
         }
        },
        "fields": {
@@ -10696,6 +10701,13 @@ export const schema: object = {
          "options": {
           "proto3_optional": true
          }
+        },
+        "rest": {
+         "type": "uint64",
+         "id": 4,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },
@@ -10710,6 +10722,11 @@ export const schema: object = {
          "oneof": [
           "delay"
          ]
+        },
+        "_rest": {
+         "oneof": [
+          "rest"
+         ]
         }
        },
        "fields": {
@@ -10723,6 +10740,13 @@ export const schema: object = {
         "delay": {
          "type": "uint64",
          "id": 2,
+         "options": {
+          "proto3_optional": true
+         }
+        },
+        "rest": {
+         "type": "uint64",
+         "id": 3,
          "options": {
           "proto3_optional": true
          }

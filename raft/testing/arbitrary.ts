@@ -41,8 +41,8 @@ const bodies: { [K in Message['kind']]: fc.Arbitrary<object> } = {
     { index: number, conflict: record({ index: number, term: number }) },
     { requiredKeys: ['index'] },
   ),
-  heartbeat: record({ commit: number, round: number, delay: number }, { requiredKeys: ['commit'] }),
-  'heartbeat-reply': record({ round: number, delay: number }, { requiredKeys: [] }),
+  heartbeat: record({ commit: number, round: number, delay: number, rest: number }, { requiredKeys: ['commit'] }),
+  'heartbeat-reply': record({ round: number, delay: number, rest: number }, { requiredKeys: [] }),
   snapshot: record({
     snapshot: record(
       { index: number, term: number, members: ids, outgoing: someIds, learners: someIds },

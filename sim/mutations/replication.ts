@@ -26,8 +26,8 @@ export const replication: readonly Mutation[] = [
     title: 'tells followers of commits further than it knows their logs to agree',
     section: '5.3',
     file: 'raft/leader.ts',
-    find: 'commit: Math.min(match, log.committed), ...delay }',
-    replace: 'commit: log.committed, ...delay }',
+    find: 'commit: Math.min(match, log.committed), ...timing }',
+    replace: 'commit: log.committed, ...timing }',
   },
   {
     title: 'takes all that it has sent for acknowledged',

@@ -6,12 +6,15 @@ export interface RaftHeartbeatInput {
   'commit'?: (number | string | Long);
   'round'?: (number | string | Long);
   'delay'?: (number | string | Long);
+  'rest'?: (number | string | Long);
   '_round'?: "round";
   '_delay'?: "delay";
+  '_rest'?: "rest";
 }
 
 export interface RaftHeartbeat {
   'commit': (number);
   'round'?: (number);
   'delay'?: (number);
+  'rest'?: (number);
 }
