@@ -11,7 +11,6 @@ import { runs, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import type { Wireguard } from './wireguard.js';
 
-/** Pause between checks. Each starts a few programs. */
 const PERIOD: Millis = 30_000;
 
 interface Program {

@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { ProgramFiles } from './program-files.js';
 
 export interface Outcome {
   code: number;
@@ -29,6 +30,8 @@ export interface Commands {
    * SIGKILL. Resolves with the reason of its end. Simulated hosts have no such programs.
    */
   follow?(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string>;
+  /** Whether a program would run, as far as that is known without starting it. */
+  wouldRun?(program: string): boolean | undefined;
 }
 
 /** Returns the program's standard output. Throws COMMAND_FAILED with the program's own message. */
@@ -53,7 +56,7 @@ export async function outputIfAny(commands: Commands, argv: readonly string[]): 
 /** Whether the program exists and runs. Undefined if the host could not try it at present. */
 export async function runs(commands: Commands, argv: readonly string[]): Promise<boolean | undefined> {
   try {
-    return (await commands.run(argv)).code === 0;
+    return commands.wouldRun?.(argv[0] ?? '') ?? (await commands.run(argv)).code === 0;
   } catch (error) {
     return isMissing(error) ? false : undefined;
   }
@@ -70,8 +73,8 @@ const commandFailed = (argv: readonly string[], detail: string, cause?: unknown)
 const DETAIL_MAX = 1000;
 
 /** Folders of administrators' programs. Not every daemon has them on its path. */
-const SBIN = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'].join(':');
-const ENV = { PATH: SBIN, LC_ALL: 'C' };
+const SBIN = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
+const ENV = { PATH: SBIN.join(':'), LC_ALL: 'C' };
 
 /**
  * Runs a program for as long as the shell's input is open. The kernel closes that when this process ends, however it
@@ -82,12 +85,23 @@ const WHILE_INPUT_IS_OPEN = '"$@" & trap "" HUP INT QUIT TERM; exec >&- 2>&-; re
 
 export class SystemCommands implements Commands {
   readonly #clock: Clock;
+  readonly #files = new ProgramFiles(SBIN);
 
   constructor(options: { clock: Clock }) {
     this.#clock = options.clock;
   }
 
-  run(argv: readonly string[], input = ''): Promise<Outcome> {
+  wouldRun(program: string): boolean | undefined {
+    return this.#files.wouldRun(program);
+  }
+
+  async run(argv: readonly string[], input = ''): Promise<Outcome> {
+    const succeeded = this.#files.starts(argv[0] ?? '');
+    const outcome = await this.#run(argv, input);
+    if (outcome.code === 0) succeeded();
+    return outcome;
+  }
+  #run(argv: readonly string[], input: string): Promise<Outcome> {
     const [program = '', ...args] = argv;
     return new Promise((resolve, reject) => {
       const stdin = input === '' ? 'ignore' : fileOf(input, argv);

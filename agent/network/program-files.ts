@@ -1,0 +1,45 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+/**
+ * Tells from a program's file whether it would run. Starting one from a large process takes a thousand times as long as
+ * a look at its file.
+ */
+export class ProgramFiles {
+  readonly #folders: readonly string[];
+  /** By program: its files, as they were when its last run succeeded. */
+  readonly #proven = new Map<string, string>();
+
+  /** `folders`: where programs are searched. */
+  constructor(folders: readonly string[]) {
+    this.#folders = folders;
+  }
+
+  /** Call it before each run. Returns a function to call if the run succeeds. */
+  starts(program: string): () => void {
+    const files = this.#filesOf(program);
+    this.#proven.delete(program);
+    return () => void this.#proven.set(program, files);
+  }
+
+  /** Undefined if the program has changed or failed since it last succeeded. */
+  wouldRun(program: string): boolean | undefined {
+    const files = this.#filesOf(program);
+    if (files === '') return false;
+    return files === this.#proven.get(program) ? true : undefined;
+  }
+
+  /** Returns a text that changes with the content and the mode of each file of this name; "" if there is none. */
+  #filesOf(program: string): string {
+    return this.#folders.flatMap((folder) => versionOf(resolve(folder, program)) ?? []).join();
+  }
+}
+
+function versionOf(path: string): string | undefined {
+  try {
+    const file = statSync(path, { throwIfNoEntry: false });
+    return file && `${file.dev}:${file.ino}:${file.mode}:${file.ctimeMs}`;
+  } catch {
+    return 'unreadable'; // only a run can tell
+  }
+}
