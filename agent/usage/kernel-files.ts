@@ -1,13 +1,13 @@
 /** Reads the kernel's files, any of which may be missing or vanish: that gives `undefined`. */
-import { close, open, read } from 'node:fs';
+import { closeSync, openSync, read, readSync } from 'node:fs';
 import { readlink, statfs } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 
-const [openFile, readPart, closeFile] = [promisify(open), promisify(read), promisify(close)];
+const readPart = promisify(read);
 const missing = (): undefined => undefined;
 
-/** The calls are not synchronous, since `memory.stat` can take many milliseconds. Make one at a time. */
+/** Make one call at a time. */
 export class KernelFiles {
   readonly #root: string;
   readonly #buffer = Buffer.allocUnsafeSlow(16_384);
@@ -17,19 +17,23 @@ export class KernelFiles {
     this.#root = root;
   }
 
-  /** `readFile` would allocate 64 KiB for each of these files, since they report no size. */
+  /**
+   * `readFile` would allocate 64 KiB for each of these files, since they report no size, and wake two threads for each
+   * step. Only the first read can take long: for `memory.stat`, many milliseconds.
+   */
   async text(path: string): Promise<string | undefined> {
-    const file = await openFile(this.#root + path, 'r').catch(missing);
-    if (file === undefined) return undefined;
+    const buffer = this.#buffer;
+    let file: number | undefined;
     try {
-      for (let text = ''; ;) {
-        const part = await readPart(file, this.#buffer, 0, this.#buffer.length, null).catch(missing);
-        if (!part) return undefined;
-        if (part.bytesRead === 0) return text;
-        text += this.#buffer.toString('latin1', 0, part.bytesRead);
-      }
+      file = openSync(this.#root + path, 'r');
+      let text = '';
+      let { bytesRead } = await readPart(file, buffer, 0, buffer.length, null);
+      for (; bytesRead > 0; bytesRead = readSync(file, buffer)) text += buffer.toString('latin1', 0, bytesRead);
+      return text;
+    } catch {
+      return undefined;
     } finally {
-      await closeFile(file);
+      if (file !== undefined) closeSync(file);
     }
   }
 
