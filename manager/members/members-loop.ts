@@ -17,11 +17,13 @@ import type { LeaderTerm } from '../leadership.js';
 import type { Store } from '../store/types.js';
 import type { Watches } from '../store/watches.js';
 import type { GroupLeader } from './group.js';
-import { nextStep, statusChanges, type MembersFacts } from './plan.js';
+import { isCalm, nextStep, statusChanges, type MembersFacts } from './plan.js';
 
 const KEY = 'members';
 /** Silence causes no event that could be watched. */
 const LOOK_EVERY: Millis = 250;
+/** While all members answer. It is shorter than the silence after which one is unreachable. */
+const CALM_LOOK_EVERY: Millis = 1_000;
 
 /** The sources of the facts. */
 export interface MembersSource {
@@ -53,8 +55,9 @@ export class MembersLoop extends KeyedLoop<Options> {
     const { store, group, log, term } = this.options;
     await store.update(() => statusChanges(membersFacts(this.options)));
     term.assertCurrent(); // the write took some time
-    const step = nextStep(membersFacts(this.options));
-    if (!step) return this.markAfter(KEY, LOOK_EVERY);
+    const facts = membersFacts(this.options);
+    const step = nextStep(facts);
+    if (!step) return this.markAfter(KEY, isCalm(facts) ? CALM_LOOK_EVERY : LOOK_EVERY);
     log.info({ loop: this.name, ...step }, 'a step of the managers');
     if (step.kind === 'change') await group.changeMembers([step.change]);
     else await group.transferLeadership(step.to);

@@ -45,6 +45,11 @@ export function nextStep(facts: MembersFacts): MembersStep | undefined {
   return to === undefined ? undefined : { kind: 'hand-over', to };
 }
 
+/** Whether all members answer and have the log. Then only a silence that has yet to begin can call for a step. */
+export function isCalm(facts: MembersFacts): boolean {
+  return [...facts.peers.keys()].every((id) => isLevel(facts, id));
+}
+
 /** Returns the voter that should lead instead of this one: of those that answer, the one with most of the log. */
 export function successor(facts: MembersFacts): string | undefined {
   const { self, membership, peers } = facts;

@@ -48,7 +48,7 @@ const pings = (every: Millis): ChannelOptions => ({
   'grpc.keepalive_timeout_ms': 6_000,
   'grpc.keepalive_permit_without_calls': 1,
 });
-const PING_EVERY = { often: 1_000, seldom: 5_000 };
+const PING_EVERY = { often: 2_500, seldom: 5_000 };
 const ALWAYS: ChannelOptions = {
   'grpc.max_receive_message_length': limits.message_bytes_max,
   'grpc.max_send_message_length': limits.message_bytes_max,
