@@ -15,7 +15,7 @@ import { Writers } from './writers.js';
 
 /*
  * Measures how long the cluster accepts no writes after its leader fails:
- * `npm run bench:failover -- --kills 50 --cuts 50 --load-minutes 10`.
+ * `npm run bench:failover -- --kills 50 --cuts 50 --rests 20 --load-minutes 10`.
  *
  * Uses three lab hosts. All are managers, and also run a service. Four clients write continuously, through any manager
  * that answers. Then these tests run repeatedly:
@@ -24,6 +24,7 @@ import { Writers } from './writers.js';
  *   cut    The leader's network cable is disconnected, and connected again after the next accepted write. The returning
  *          manager must change neither the leader nor the duration of writes.
  *   load   Four processes keep both cores busy for some minutes. No other leader may be elected.
+ *   rest   Like cut, but nobody has written for seconds, so raft rests. One client writes right after the cut.
  * A time runs from just before the signal or the cut to the first acknowledgement of a write that started after it, as
  * the client sees it. At the end, every acknowledged write must be stored, and every container must be the same one,
  * without a restart. Exit code 1 if any of this fails, or if a time is above its limit.
@@ -39,6 +40,7 @@ const P99_MAX_MS = 1_000;
 const RETURN_MAX_MS = 350;
 /** Pause after a cut. TCP retransmits at growing intervals, so some connections stay silent for longer (RFC 6298). */
 const LINKS_REST_MS = 3_000;
+const QUIET_MS = 1_000;
 
 type Host = (typeof HOSTS)[number];
 
@@ -100,6 +102,23 @@ class Bench {
     this.#open(before);
     await this.#settled();
     return { time, returning, deposed: (await this.leader()) !== leader };
+  }
+
+  /** Does the same for a cluster at rest. */
+  async cutAtRest(): Promise<number> {
+    await this.writers.stop();
+    const leader = await this.leader();
+    this.#leave(leader);
+    await sleep(QUIET_MS * (1 + Math.random())); // ends at any point between two heartbeats
+    const since = Date.now();
+    await this.#lab.cut(leader);
+    await this.writers.writeOnce();
+    const time = Date.now() - since;
+    await this.#lab.heal(leader);
+    await sleep(LINKS_REST_MS);
+    this.#open(leader);
+    await this.#settled();
+    return time;
   }
 
   /** Returns the number of elections while both cores were busy, and the slowest write. */
@@ -223,15 +242,17 @@ function report(what: string, times: readonly number[]): boolean {
 interface Plan {
   kills: number;
   cuts: number;
+  rests: number;
   loadMinutes: number;
 }
 
-async function run(lab: Lab, { kills, cuts, loadMinutes }: Plan): Promise<boolean> {
+async function run(lab: Lab, { kills, cuts, rests, loadMinutes }: Plan): Promise<boolean> {
   const bench = new Bench(lab);
   try {
     await bench.makeCluster();
     const killed: number[] = [];
     const cutOff: number[] = [];
+    const atRest: number[] = [];
     let isGood = true;
     for (let round = 1; round <= kills; round++) {
       killed.push(await bench.kill());
@@ -249,11 +270,16 @@ async function run(lab: Lab, { kills, cuts, loadMinutes }: Plan): Promise<boolea
       console.log(`load, ${loadMinutes} min: ${leaders} elections, ${writes} writes, the longest took ${longest} ms`);
       isGood &&= leaders === 0;
     }
+    for (let round = 1; round <= rests; round++) {
+      atRest.push(await bench.cutAtRest());
+      console.log(`rest ${round}: a write was accepted after ${atRest.at(-1)?.toFixed(0)} ms`);
+    }
     await bench.check();
     console.log(`acknowledged writes: ${bench.writers.acknowledged}, all there; refused: ${bench.writers.refusals}`);
     console.log('containers: the same as before, none restarted');
     isGood = report('leader killed', killed) && isGood;
-    return report('leader cut off', cutOff) && isGood;
+    isGood = report('leader cut off', cutOff) && isGood;
+    return report('leader cut off at rest', atRest) && isGood;
   } finally {
     await bench.writers.stop();
     bench.close();
@@ -265,10 +291,17 @@ function plan(): Plan {
     options: {
       kills: { type: 'string', default: '50' },
       cuts: { type: 'string', default: '50' },
+      rests: { type: 'string', default: '20' },
       'load-minutes': { type: 'string', default: '10' },
     },
   });
-  return { kills: Number(values.kills), cuts: Number(values.cuts), loadMinutes: Number(values['load-minutes']) };
+  const { kills, cuts, rests } = values;
+  return {
+    kills: Number(kills),
+    cuts: Number(cuts),
+    rests: Number(rests),
+    loadMinutes: Number(values['load-minutes']),
+  };
 }
 
 async function main(): Promise<void> {

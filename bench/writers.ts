@@ -1,4 +1,5 @@
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
+import { must } from '../lib/assert.js';
 import { hasCode, SwarmError } from '../lib/errors.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';
@@ -51,12 +52,18 @@ export class Writers {
   async start(): Promise<void> {
     const [client] = this.#clients();
     for (const { name } of this.#writers) if (client) await unary(client, 'CreateService', { spec: specOf(name, 0) });
-    this.#loops = this.#writers.map((writer, index) => this.#run(writer, index));
+    this.#loops = this.#writers.map((writer, index) => this.#run(writer, index, () => this.#stopped));
   }
 
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#loops);
+  }
+
+  /** Makes one more write, after `stop`. Resolves when it is acknowledged. */
+  async writeOnce(): Promise<void> {
+    const before = this.acknowledged;
+    await this.#run(must(this.#writers[0], 'a writer'), 0, () => this.acknowledged > before);
   }
 
   /** Resolves to the time of the first acknowledged write that started after `since` (milliseconds of the epoch). */
@@ -95,8 +102,8 @@ export class Writers {
     }
   }
 
-  async #run(writer: Writer, first: number): Promise<void> {
-    for (let turn = first; !this.#stopped;) {
+  async #run(writer: Writer, first: number, isDone: () => boolean): Promise<void> {
+    for (let turn = first; !isDone();) {
       const clients = this.#clients();
       const client = clients[turn % clients.length];
       if (!client) throw new Error('no manager is left to write to');
