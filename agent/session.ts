@@ -24,6 +24,7 @@ import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import { joinedNetworkChanges } from '../proto/network-changes.js';
+import { Unpacker } from '../proto/packed-records.js';
 import type { FarewellInput } from '../proto/gen/swarm/v1/Farewell.js';
 import type { NodeDescription } from '../proto/types.js';
 import { Answers } from './answers.js';
@@ -316,7 +317,8 @@ export class Sessions {
       const why = 'this node has a certificate of another root';
       const renewed = swarmError('SESSION_RENEWED', { why }, { leader: addr });
       this.#current = { stream, end, renew: () => end(renewed) };
-      stream.send({ hello: { description: this.#description ?? null, network_position: this.#position } });
+      const description = this.#description ?? null;
+      stream.send({ hello: { description, network_position: this.#position, unpacks_records: true } });
     });
     signal.removeEventListener('abort', onAbort);
     timer();
@@ -337,6 +339,7 @@ export class Sessions {
     reply: Reply;
   }): (message: ManagerMessage) => void {
     const { reporter, handlers } = this.#options;
+    const unpacker = new Unpacker();
     let sequence = 0;
     let parts: Assignments[] = []; // of a full set that is not complete yet
     return (message) => {
@@ -353,6 +356,12 @@ export class Sessions {
         const fits = assignments.sequence === sequence + 1 && isExpected;
         if (!fits) return session.end(swarmError('OUT_OF_SEQUENCE', { got: assignments.sequence, last: sequence }));
         sequence = assignments.sequence;
+        try {
+          if (assignments.networks) unpacker.unpack(assignments.packed_records, assignments.networks);
+        } catch (error) {
+          const detail = `its network records cannot be read: ${messageOf(error)}`;
+          return session.end(swarmError('UNREACHABLE', { addr: session.addr, detail }));
+        }
         parts.push(assignments);
         if (assignments.kind === 'part') return;
         const whole = joined(parts);

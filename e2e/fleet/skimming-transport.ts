@@ -18,6 +18,7 @@ const PATH = [fieldsOf('ManagerMessage')['assignments']?.id, fieldsOf('Assignmen
 const LISTS = new Set(
   Object.values(fieldsOf('NetworkChanges')).flatMap(({ id, rule }) => (rule === 'repeated' ? [id] : [])),
 );
+const PACKED = fieldsOf('Assignments')['packed_records']?.id;
 
 /** Returns an encoded `ManagerMessage` without its records of networks. */
 function withoutRecords(message: Buffer, depth = 0): Buffer {
@@ -32,7 +33,8 @@ function withoutRecords(message: Buffer, depth = 0): Buffer {
       continue;
     }
     reader.skipType(tag & 7);
-    if (depth < PATH.length || !LISTS.has(tag >>> 3)) kept.push(message.subarray(start, reader.pos));
+    const isRecords = depth === PATH.length ? LISTS.has(tag >>> 3) : depth === 1 && tag >>> 3 === PACKED;
+    if (!isRecords) kept.push(message.subarray(start, reader.pos));
   }
   return Buffer.concat(kept);
 }

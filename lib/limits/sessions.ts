@@ -55,6 +55,11 @@ export const sessions = {
    */
   assignments_bytes_max: 4 * 1024 * 1024,
   /**
+   * Values that packed network records share: one for each node, and one for each service in each of its networks. A
+   * manager and its agents keep them, also those of removed objects. At this number, they begin again.
+   */
+  packed_words_max: 32_768,
+  /**
    * A node's description of itself, and of containers that were started there by hand. Its labels and plugins have some
    * hundred bytes, and a container slightly more. Both are stored with the node in one raft entry, which may also
    * contain reports of other nodes.

@@ -184,7 +184,13 @@ const reportSize = rule(
 );
 
 const message = fields<AgentMessage>({
-  hello: optional(fields<AgentHello>({ description: optional(description), network_position: optional(position) })),
+  hello: optional(
+    fields<AgentHello>({
+      description: optional(description),
+      network_position: optional(position),
+      unpacks_records: anything,
+    }),
+  ),
   heartbeat: anything,
   status_report: optional(
     fields<StatusReport>({

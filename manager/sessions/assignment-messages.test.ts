@@ -11,7 +11,11 @@ function sent(kind: 'full' | 'increment', records: number) {
   const keys = Array.from({ length: records }, (_, i) => `${i}`.padStart(98, '0'));
   const fields = keys.map((key) => networkChanges.encode({ remove_endpoints: [key] }));
   const assigned = {
-    ...{ update_tasks: [], remove_task_ids: [], networks: { fields, position, keepsScope: true, resumes: true } },
+    ...{
+      update_tasks: [],
+      remove_task_ids: [],
+      networks: { fields, packed: [], position, keepsScope: true, resumes: true },
+    },
     ...{ update_secrets: [], remove_secret_ids: [], update_configs: [], remove_config_ids: [] },
   };
   const read = messagesOf(kind, assigned, 1_000).flatMap(

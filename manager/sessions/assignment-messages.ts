@@ -20,10 +20,11 @@ interface Objects extends DependencyChanges {
 export interface Assigned extends Objects {
   networks: NetworkNews | undefined;
 }
-/** Assignments whose `networks` are encoded fields of NetworkChanges. */
+/** Assignments whose `networks` are encoded fields of NetworkChanges, and whose `packed_records` are in items. */
 export interface Message extends Objects {
   kind: 'full' | 'increment' | 'part';
   networks?: Uint8Array[];
+  packed_records?: Uint8Array[];
   network_position?: Partial<NetworkPosition>;
   resumes_networks?: boolean;
 }
@@ -52,6 +53,11 @@ export function messagesOf(
   // A full set always mentions networks, even if there are none: the agent confirms them.
   if (kind === 'full') into(0).networks = [];
   for (const field of networks?.fields ?? []) (into(field.length).networks ??= []).push(field);
+  for (const item of networks?.packed ?? []) {
+    const message = into(item.length);
+    message.networks ??= [];
+    (message.packed_records ??= []).push(item);
+  }
   const lastWithNetworks = messages.at(-1);
   if (networks && lastWithNetworks) {
     // An agent forgets its position with each message that has networks and none.
@@ -69,8 +75,9 @@ export function messagesOf(
 }
 
 /** Returns a ManagerMessage. */
-export function encodeAssignments({ networks, ...others }: Message, sequence: number): Buffer {
-  const own = assignmentsCodec.encode({ ...others, sequence });
+export function encodeAssignments({ networks, packed_records, ...others }: Message, sequence: number): Buffer {
+  const packed = packed_records && { packed_records: Buffer.concat(packed_records) };
+  const own = assignmentsCodec.encode({ ...others, ...packed, sequence });
   const fields = networks ? [own, ...withField('Assignments', 'networks', networks)] : [own];
   return Buffer.concat(withField('ManagerMessage', 'assignments', fields));
 }

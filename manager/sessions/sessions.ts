@@ -225,12 +225,12 @@ export class Sessions {
     this.#tell(guest, { said: message });
   }
   /** How long the leader takes to answer says nothing about the node, so it is not watched meanwhile. */
-  #greet(guest: Guest, { description, network_position }: AgentHello): void {
+  #greet(guest: Guest, hello: AgentHello): void {
     const { session, node } = guest;
     const { addr, start = '', isCopy = false } = node;
-    guest.arrival = { addr, start, is_copy: isCopy, description, continues: false };
+    guest.arrival = { addr, start, is_copy: isCopy, description: hello.description, continues: false };
     this.#liveness.forget(session.id);
-    this.#networks.expect(session, network_position);
+    this.#networks.expect(session, hello);
     this.#announce(guest);
   }
 

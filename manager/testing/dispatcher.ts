@@ -34,7 +34,7 @@ export const web: StoreChange = {
 };
 
 export const hello = (hostname = 'h'): AgentMessage => ({
-  hello: { description: makeNodeDescription({ hostname }), network_position: null },
+  hello: { description: makeNodeDescription({ hostname }), network_position: null, unpacks_records: false },
 });
 export const report = (sequence: number, ...updates: [taskId: string, state: TaskState][]): AgentMessage => ({
   status_report: {

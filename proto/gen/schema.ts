@@ -8123,6 +8123,10 @@ export const schema: object = {
         "network_position": {
          "type": "NetworkPosition",
          "id": 2
+        },
+        "unpacks_records": {
+         "type": "bool",
+         "id": 3
         }
        }
       },
@@ -8362,6 +8366,10 @@ export const schema: object = {
         "resumes_networks": {
          "type": "bool",
          "id": 11
+        },
+        "packed_records": {
+         "type": "bytes",
+         "id": 12
         }
        },
        "nested": {

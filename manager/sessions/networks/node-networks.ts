@@ -5,6 +5,7 @@ import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPositio
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { codec } from '../../../proto/messages.js';
 import { sameMessage } from '../../../proto/objects.js';
+import type { SessionPacker } from './packing.js';
 import type { NetworkProjection } from './projection.js';
 import { networkChanges, type Fields } from './record-log.js';
 import type { Group } from './records.js';
@@ -13,6 +14,8 @@ import type { Group } from './records.js';
 export interface NetworkNews {
   /** Encoded fields of NetworkChanges, in the order in which they may be applied. */
   fields: Uint8Array[];
+  /** Items of `packed_records`, which follow them. */
+  packed: Uint8Array[];
   position: NetworkPosition;
   /** Only the index differs from the position that was sent before. */
   keepsScope: boolean;
@@ -26,6 +29,8 @@ export class NodeNetworks {
   readonly #source: string;
   /** Told when the node begins or ceases to get the records of a group. */
   onGroup: (group: Group, isIn: boolean) => void = () => undefined;
+  /** Set if the agent reads packed records. */
+  packer: SessionPacker | undefined;
   #groups: ReadonlySet<Group> = new Set();
   /** The networks that the agent has. Undefined: it has this one from another session. */
   readonly #networks = new Map<string, NodeNetwork | undefined>();
@@ -69,16 +74,18 @@ export class NodeNetworks {
     const resumes = this.#resume();
     const had = this.#groups;
     const [first, last] = this.#isStale ? this.#regroup() : [[], []];
-    const fields: Fields = { removals: [], updates: first };
+    const fields: Fields = { removals: [], updates: first, packed: [], packer: this.packer };
     for (const group of had) if (!this.#groups.has(group)) projection.logOf(group)?.addRemovals(fields, this.#index);
     for (const group of this.#groups)
       projection.logOf(group)?.addChanges(fields, this.#nodeId, had.has(group) ? this.#index : undefined);
     this.#index = projection.index;
     const all = fields.removals.concat(fields.updates, last);
+    const { packed } = fields;
     const keepsScope = this.#knowsScope;
-    this.#knowsScope ||= all.length > 0;
+    this.#knowsScope ||= all.length + packed.length > 0;
     const scope = { groups: [...this.#groups], network_ids: [...this.#networks.keys()] };
-    return { fields: all, position: { source: this.#source, index: this.#index, ...scope }, keepsScope, resumes };
+    const position = { source: this.#source, index: this.#index, ...scope };
+    return { fields: all, packed, position, keepsScope, resumes };
   }
 
   /** A node that names a group which it no longer needs begins again, so it cannot ask for the keys of others. */

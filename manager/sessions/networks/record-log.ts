@@ -6,6 +6,7 @@
 import type { NetworkChangesInput } from '../../../proto/gen/swarm/v1/NetworkChanges.js';
 import { codec } from '../../../proto/messages.js';
 import { sameMessage } from '../../../proto/objects.js';
+import type { SessionPacker } from './packing.js';
 import { keyOf, type ProjectedRecord } from './records.js';
 
 export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges');
@@ -14,6 +15,9 @@ export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges
 export interface Fields {
   removals: Uint8Array[];
   updates: Uint8Array[];
+  /** Further updates, as items of `packed_records`. Only with a packer. */
+  packed: Uint8Array[];
+  packer: SessionPacker | undefined;
 }
 
 /** One version of a record, or its removal. */
@@ -40,11 +44,12 @@ class Entry {
   }
 
   /** Adds what the node needs of this entry. `hasEarlier`: it may have an earlier version. */
-  addTo({ removals, updates }: Fields, nodeId: string, hasEarlier: boolean): void {
+  addTo({ removals, updates, packed, packer }: Fields, nodeId: string, hasEarlier: boolean): void {
     const { record } = this;
     if (this.home !== nodeId) {
-      if (this.isShared) updates.push((this.#update ??= updateOf(record, record.value)));
-      else if (hasEarlier && this.wasShared) removals.push(this.removal);
+      if (!this.isShared) {
+        if (hasEarlier && this.wasShared) removals.push(this.removal);
+      } else if (!packer?.add(record, packed)) updates.push((this.#update ??= updateOf(record, record.value)));
     } else if (record.kind === 'endpoints') {
       if (!this.isRemoved) updates.push(updateOf(record, record.own));
       else if (hasEarlier) removals.push(this.removal);

@@ -7,10 +7,10 @@ import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { isAtLeast } from '../../../model/task/state.js';
+import type { AgentHello } from '../../../proto/gen/swarm/v1/AgentHello.js';
 import type { InForceAnswer } from '../../../proto/gen/swarm/v1/InForceAnswer.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
 import type { NetworkAck } from '../../../proto/gen/swarm/v1/NetworkAck.js';
-import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 import type { Task } from '../../../proto/types.js';
 import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
@@ -19,6 +19,7 @@ import type { Session } from '../session.js';
 import { Confirmations } from './confirmations.js';
 import { lingerOf } from './lingering.js';
 import { NodeNetworks } from './node-networks.js';
+import { Packing, SessionPacker } from './packing.js';
 import { NetworkProjection, type Touched } from './projection.js';
 import { isWilling, type Group } from './records.js';
 import { isRouted } from './route-records.js';
@@ -44,6 +45,7 @@ export class SessionNetworks {
   readonly #options: SessionNetworksOptions;
   readonly #withdrawals: Withdrawals;
   readonly #confirmations: Confirmations;
+  readonly #packing = new Packing();
   /** Sessions between their hello and their full set, and those after it. */
   readonly #expected = new Set<Session>();
   readonly #started = new Set<Session>();
@@ -83,10 +85,11 @@ export class SessionNetworks {
   forNode(nodeId: string): NodeNetworks {
     return new NodeNetworks(this.projection, nodeId, this.#options.source);
   }
-  /** The session has said hello. `position`: of the records that its agent has. */
-  expect(session: Session, position: NetworkPosition | null): void {
+  /** The session has said hello. */
+  expect(session: Session, { network_position, unpacks_records }: AgentHello): void {
     this.#expected.add(session);
-    if (position) session.networks.offer(position);
+    if (network_position) session.networks.offer(network_position);
+    if (unpacks_records) session.networks.packer = new SessionPacker(this.#packing);
     session.networks.onGroup = (group, isIn) => {
       this.#subscribe(session, group, isIn);
       if (!isIn) this.#noteLeaving(session, group);

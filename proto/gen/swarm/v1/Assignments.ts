@@ -37,6 +37,7 @@ export interface AssignmentsInput {
   'networks'?: (_swarm_v1_NetworkChangesInput | null);
   'network_position'?: (_swarm_v1_NetworkPositionInput | null);
   'resumes_networks'?: (boolean);
+  'packed_records'?: (Buffer | Uint8Array | string);
 }
 
 export interface Assignments {
@@ -51,4 +52,5 @@ export interface Assignments {
   'networks': (_swarm_v1_NetworkChanges | null);
   'network_position': (_swarm_v1_NetworkPosition | null);
   'resumes_networks': (boolean);
+  'packed_records': (Buffer);
 }

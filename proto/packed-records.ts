@@ -1,0 +1,162 @@
+/**
+ * Endpoints and peers in an eighth of their usual size: the bytes of `Assignments.packed_records`. They are most of what
+ * managers send, and consist mostly of ids as text, and of fields that follow from others or that many records share.
+ *
+ * The bytes are a series of items, each beginning with its tag. Shared values are _words_: a session is sent each one
+ * once, and records name it by its number. A record's bytes are the same for all sessions of a manager.
+ *
+ *     node       number, id
+ *     pattern    number, NetworkEndpoint: what the tasks of a service share in one network
+ *     endpoint   pattern, node, task id, IPv4 address, place, further addresses; `serving` has a tag of its own
+ *     peer       node, IPv4 address, IPv4 ingress address, NetworkPeer: its other fields
+ */
+import protobuf from 'protobufjs/minimal.js';
+import { must } from '../lib/assert.js';
+import type { NetworkEndpoint } from './gen/swarm/v1/NetworkEndpoint.js';
+import type { NetworkPeer } from './gen/swarm/v1/NetworkPeer.js';
+import { codec } from './messages.js';
+import type { Reader, Writer } from './wire.js';
+
+const TAG = { node: 1, pattern: 2, endpoint: 3, serving: 4, peer: 5 };
+const endpoints = codec<NetworkEndpoint, NetworkEndpoint>('NetworkEndpoint');
+const peers = codec<NetworkPeer, NetworkPeer>('NetworkPeer');
+
+export interface Word {
+  number: number;
+  /** The item that tells it. */
+  definition: Uint8Array;
+}
+export interface PackedRecord {
+  /** The reader must have these first. */
+  words: readonly Word[];
+  item: Uint8Array;
+}
+
+/** Numbers words from 0. Its methods return undefined for an unusual record, which must be sent as it is. */
+export class Packer {
+  readonly #words = new Map<string, Word>();
+
+  /** How many words it has. */
+  get size(): number {
+    return this.#words.size;
+  }
+
+  endpoint(endpoint: NetworkEndpoint): PackedRecord | undefined {
+    const { key, network_id, task_id, node_id, name, lasting_names, addresses, mac, serving } = endpoint;
+    const [address = '', ...further] = addresses;
+    const ip = bytesOf(address);
+    if (!ip || !ID.test(task_id) || !ID.test(node_id)) return undefined;
+    if (key !== `${task_id}/${network_id}` || mac !== macOf(ENDPOINT_MAC, ip)) return undefined;
+    if ([name, ...lasting_names].some((each) => MARKS.some((mark) => each.includes(mark)))) return undefined;
+
+    const place = lasting_names.at(-1)?.split('.')[0] ?? name.split('.').findLast((label) => SLOT.test(label)) ?? '';
+    const marked = (text: string): string => swapped(text, [task_id, node_id, place], MARKS);
+    const names = { name: marked(name), lasting_names: lasting_names.map(marked) };
+    const shared = endpoints.encode({ ...endpoint, ...OWN_FIELDS, ...names });
+    const pattern = this.#word(TAG.pattern, shared.toString('latin1'), (writer) => writer.bytes(shared));
+    const node = this.#node(node_id);
+    const writer = itemOf(serving ? TAG.serving : TAG.endpoint, pattern.number).uint32(node.number);
+    writeId(writer, task_id).fixed32(ip.readUInt32LE()).string(place).uint32(further.length);
+    for (const each of further) writer.string(each);
+    return { words: [pattern, node], item: writer.finish() };
+  }
+
+  peer(peer: NetworkPeer): PackedRecord | undefined {
+    const [ip, ingress] = [bytesOf(peer.addr), bytesOf(peer.ingress_address)];
+    if (!ip || !ingress || !ID.test(peer.node_id) || peer.ingress_mac !== macOf(BRIDGE_MAC, ingress)) return undefined;
+    const node = this.#node(peer.node_id);
+    const others = peers.encode({ ...peer, node_id: '', addr: '', ingress_address: '', ingress_mac: '' });
+    const writer = itemOf(TAG.peer, node.number).fixed32(ip.readUInt32LE()).fixed32(ingress.readUInt32LE());
+    return { words: [node], item: writer.bytes(others).finish() };
+  }
+
+  #node(id: string): Word {
+    return this.#word(TAG.node, id, (writer) => writeId(writer, id));
+  }
+  #word(tag: number, text: string, write: (writer: Writer) => Writer): Word {
+    const [key, number] = [`${tag} ${text}`, this.#words.size];
+    const word = this.#words.get(key) ?? { number, definition: write(itemOf(tag, number)).finish() };
+    this.#words.set(key, word);
+    return word;
+  }
+}
+
+/** Reads the packed records of one session. A word replaces an earlier one with its number. */
+export class Unpacker {
+  readonly #nodes = new Map<number, string>();
+  readonly #patterns = new Map<number, NetworkEndpoint>();
+
+  /** Adds the records to `changes`. Throws if the bytes are damaged. */
+  unpack(bytes: Buffer, changes: { update_endpoints: NetworkEndpoint[]; update_peers: NetworkPeer[] }): void {
+    const reader = protobuf.Reader.create(bytes);
+    while (reader.pos < reader.len) {
+      const [tag, number] = [reader.uint32(), reader.uint32()];
+      if (tag === TAG.node) this.#nodes.set(number, readId(reader));
+      else if (tag === TAG.pattern) this.#patterns.set(number, endpoints.decode(reader.bytes()));
+      else if (tag === TAG.peer) changes.update_peers.push(this.#peer(reader, number));
+      else if (tag === TAG.endpoint || tag === TAG.serving)
+        changes.update_endpoints.push(this.#endpoint(reader, number, tag === TAG.serving));
+      else throw new Error(`a packed record has the unknown tag ${tag}`);
+    }
+  }
+
+  #endpoint(reader: Reader, number: number, serving: boolean): NetworkEndpoint {
+    const pattern = must(this.#patterns.get(number), 'the pattern of a packed endpoint');
+    const node_id = this.#node(reader.uint32());
+    const [task_id, ip, place] = [readId(reader), readBytes(reader, 4), reader.string()];
+    const addresses = [ip.join('.')];
+    for (let further = reader.uint32(); further > 0; further--) addresses.push(reader.string());
+    const filled = (text: string): string => swapped(text, MARKS, [task_id, node_id, place]);
+    const names = { name: filled(pattern.name), lasting_names: pattern.lasting_names.map(filled) };
+    const own = { key: `${task_id}/${pattern.network_id}`, task_id, node_id, addresses, serving };
+    return { ...pattern, ...own, ...names, mac: macOf(ENDPOINT_MAC, ip) };
+  }
+  #peer(reader: Reader, node: number): NetworkPeer {
+    const [ip, ingress] = [readBytes(reader, 4), readBytes(reader, 4)];
+    const addresses = { addr: ip.join('.'), ingress_address: ingress.join('.') };
+    const others = peers.decode(reader.bytes());
+    return { ...others, ...addresses, node_id: this.#node(node), ingress_mac: macOf(BRIDGE_MAC, ingress) };
+  }
+  #node(number: number): string {
+    return must(this.#nodes.get(number), 'the node of a packed record');
+  }
+}
+
+const OWN_FIELDS = { key: '', task_id: '', node_id: '', addresses: [], mac: '', serving: false };
+/** In the names of a pattern, these labels stand for the task's id, its node's id, and its slot or host. */
+const MARKS = ['\x01', '\x02', '\x03'];
+const SLOT = /^\d+$/;
+const swapped = (name: string, from: readonly string[], to: readonly string[]): string =>
+  name
+    .split('.')
+    .map((label) => to[from.indexOf(label)] ?? label)
+    .join('.');
+
+const itemOf = (tag: number, number: number): Writer => protobuf.Writer.create().uint32(tag).uint32(number);
+
+function readBytes(reader: Reader, count: number): Buffer {
+  const { buffer, byteOffset } = reader.buf;
+  return Buffer.from(buffer, byteOffset + reader.skip(count).pos - count, count);
+}
+
+/** The 25 digits of base 36 take 17 bytes: four times six digits in four bytes, and the last in one. */
+const ID = /^[0-9a-z]{25}$/;
+function writeId(writer: Writer, id: string): Writer {
+  for (let at = 0; at < 24; at += 6) writer.fixed32(parseInt(id.slice(at, at + 6), 36));
+  return writer.uint32(parseInt(id.slice(24), 36));
+}
+function readId(reader: Reader): string {
+  const parts = Array.from({ length: 4 }, () => reader.fixed32().toString(36).padStart(6, '0'));
+  return [...parts, reader.uint32().toString(36)].join('');
+}
+
+/** Returns undefined unless the text is an IPv4 address, written in the usual way. */
+function bytesOf(address: string): Buffer | undefined {
+  const bytes = Buffer.from(address.split('.').map(Number));
+  return bytes.length === 4 && bytes.join('.') === address ? bytes : undefined;
+}
+
+/** They are part of the format. A record whose hardware address is made in another way is not packed. */
+const ENDPOINT_MAC = '02:42';
+const BRIDGE_MAC = '02:53';
+const macOf = (prefix: string, ip: Buffer): string => prefix + ip.toString('hex').replace(/../g, ':$&');
