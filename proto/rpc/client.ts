@@ -1,7 +1,6 @@
 /** Connections to a local socket or to another node, and calls over them that return promises and throw SwarmErrors. */
 import {
   ChannelCredentials,
-  experimental,
   Metadata,
   status,
   type CallOptions,
@@ -12,16 +11,16 @@ import {
   type requestCallback,
   type ServiceError,
 } from '@grpc/grpc-js';
-import { createSecureContext, type PeerCertificate } from 'node:tls';
+import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import { X509Certificate } from 'node:crypto';
-import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
+import { SystemClock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { AUTHOR_KEY, authorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
 import { LEVEL_KEY } from './feature-level.js';
-import type { Identity, LiveIdentity } from './identity.js';
+import { secureContext, type Identity, type LiveIdentity } from './identity.js';
 import { CODE_KEY, fromServiceError } from './wire-error.js';
 
 export type Target =
@@ -193,8 +192,7 @@ function credentialsFor(target: Target): ChannelCredentials {
   if ('unix' in target) return ChannelCredentials.createInsecure();
   if ('identity' in target) {
     const { identity, nodeId } = target;
-    const provider = certificateProvider(identity);
-    return experimental.createCertificateProviderChannelCredentials(provider, provider, {
+    return ChannelCredentials.createFromSecureContext(liveContext(identity), {
       checkServerIdentity: (_, certificate) => checkManager(certificate, identity.current.clusterId, nodeId),
     });
   }
@@ -225,28 +223,16 @@ export function checkManager(presented: PeerCertificate, clusterId?: string, nod
   }
 }
 
-/** Provides grpc-js with the current identity for each new connection. */
-function certificateProvider(identity: LiveIdentity): experimental.CertificateProvider {
-  const stops = new Map<unknown, Cancel>();
-  const feed = <Update>(listener: (update: Update | null) => void, read: (identity: Identity) => Update): void => {
-    stops.set(
-      listener,
-      identity.watch((next) => listener(read(next))),
-    );
-    listener(read(identity.current));
-  };
-  const stop = (listener: unknown): void => {
-    stops.get(listener)?.();
-    stops.delete(listener);
-  };
-  return {
-    addCaCertificateListener: (listener) => feed(listener, ({ rootPem }) => ({ caCertificate: Buffer.from(rootPem) })),
-    removeCaCertificateListener: stop,
-    addIdentityCertificateListener: (listener) =>
-      feed(listener, ({ certificatePem, keyPem }) => ({
-        certificate: Buffer.from(certificatePem),
-        privateKey: Buffer.from(keyPem),
-      })),
-    removeIdentityCertificateListener: stop,
-  };
-}
+/**
+ * Returns a TLS context that is always that of the current identity. Making one takes several milliseconds, and grpc-js
+ * would do that for each attempt to connect.
+ */
+const liveContext = (identity: LiveIdentity): SecureContext => ({
+  get context(): unknown {
+    const { current } = identity;
+    const made = contexts.get(current) ?? createSecureContext(secureContext(current));
+    contexts.set(current, made);
+    return made.context as unknown;
+  },
+});
+const contexts = new WeakMap<Identity, SecureContext>();

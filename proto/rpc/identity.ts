@@ -1,3 +1,4 @@
+import type { SecureContextOptions } from 'node:tls';
 import type { Cancel } from '../../lib/clock.js';
 import type { NodeRole } from '../types.js';
 
@@ -32,4 +33,9 @@ export class LiveIdentity {
     this.#watchers.add(watcher);
     return () => this.#watchers.delete(watcher);
   }
+}
+
+/** TLS settings of a node: its own certificate, and the roots that it trusts. */
+export function secureContext(identity: Identity): SecureContextOptions {
+  return { cert: identity.certificatePem, key: identity.keyPem, ca: identity.rootPem, minVersion: 'TLSv1.3' };
 }

@@ -12,7 +12,7 @@ import { messageOf, swarmError } from '../../lib/errors.js';
 import { connectionsMax } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from './address.js';
 import { Connections } from './connections.js';
-import type { Identity, LiveIdentity } from './identity.js';
+import { secureContext, type LiveIdentity } from './identity.js';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** The agents of a lost manager connect at once. The kernel drops those that do not fit, and they wait for a second. */
@@ -115,11 +115,6 @@ export async function listenTls(
       server.close();
     },
   };
-}
-
-/** TLS settings of a node: its own certificate, and the roots that it trusts. */
-export function secureContext(identity: Identity): tls.SecureContextOptions {
-  return { cert: identity.certificatePem, key: identity.keyPem, ca: identity.rootPem, minVersion: 'TLSv1.3' };
 }
 
 /**

@@ -6,8 +6,7 @@ import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { parseAddr } from './address.js';
 import { readNodeCertificate, ROLE_UNITS, type NodeCertificateFacts } from './certificate.js';
 import { checkManager } from './client.js';
-import type { LiveIdentity } from './identity.js';
-import { secureContext } from './listener.js';
+import { secureContext, type LiveIdentity } from './identity.js';
 
 /** Timeout of the handshake. A busy host takes much longer than the network. */
 const TIMEOUT_MS = 3_000;

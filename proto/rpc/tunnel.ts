@@ -9,8 +9,8 @@ import type { Millis } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
 import { ROLE_UNITS } from './certificate.js';
 import { checkManager } from './client.js';
-import type { LiveIdentity } from './identity.js';
-import { secureContext, TUNNEL_PROTOCOL } from './listener.js';
+import { secureContext, type LiveIdentity } from './identity.js';
+import { TUNNEL_PROTOCOL } from './listener.js';
 
 /** After this time without data, the kernel checks whether the other side is still there. */
 const SILENCE: Millis = 5_000;
