@@ -150,8 +150,20 @@ export const storedNode = (message: NodeMessage | null): Node => must(message, '
 
 /** Whether two messages mean the same. Both must be complete (created here, or decoded). */
 export function sameMessage(a: object | null | undefined, b: object | null | undefined): boolean {
-  return isDeepStrictEqual(a ?? null, b ?? null);
+  return isSame(a ?? null, b ?? null);
 }
+
+/** Gives the answer of `isDeepStrictEqual`, which takes several times as long for plain objects and lists. */
+function isSame(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (typeof a !== 'object' || typeof b !== 'object') return false;
+  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((each, at) => isSame(each, b[at]));
+  if (!isPlain(a) || !isPlain(b)) return isDeepStrictEqual(a, b);
+  const keys = Object.keys(a);
+  return keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && isSame(a[key], b[key]));
+}
+const isPlain = (value: object | null): value is Record<string, unknown> =>
+  value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 function completeServiceSpec(input: ServiceSpecInput): ServiceSpecInput {
   const template = input.task_template ?? {};
