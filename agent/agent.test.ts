@@ -63,6 +63,7 @@ const welcome: ManagerMessage = {
     confirms_withdrawals: true,
     takes_samples: true,
     connect_patience: 0,
+    return_within: 0,
   },
 };
 const full = (tasks: Task[]): ManagerMessage => ({

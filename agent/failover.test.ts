@@ -72,6 +72,7 @@ class Managers implements Transport {
             confirms_withdrawals: true,
             takes_samples: true,
             connect_patience: 0,
+            return_within: 0,
           },
         });
       else if (manager !== 'silent') events.onEnd(swarmError('RAFT_NOT_LEADER', { hint: '' }, manager));

@@ -126,3 +126,24 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   await clock.advance(0);
   assert.deepEqual(steps.join().match(/tcp\/\d+/g), ['tcp/81'], 'the proxy is no foreign listener');
 });
+
+test('network talk: a change that needs no acknowledgement gets one only for an error, or for an earlier change', async () => {
+  const { it, said, outcomes, assign, reply, clock } = talk();
+  const add = (sequence: number): void =>
+    it.assigned(makeAssignments('increment', sequence, { networks: noNetworkChanges(), needs_no_ack: true }), reply);
+  assign('full', 1, 'n1');
+  add(2);
+  await clock.advance(0);
+  outcomes.push('no such device');
+  add(3);
+  await clock.advance(3_000);
+  outcomes.push('no such device');
+  assign('increment', 4, 'n2');
+  add(5);
+  add(6);
+  await clock.advance(3_000);
+  assert.deepEqual(
+    said.map(({ network_ack }) => `${network_ack?.sequence} ${network_ack?.err}`),
+    ['1 ', '3 no such device', '5 '],
+  );
+});

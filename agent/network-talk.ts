@@ -45,6 +45,9 @@ export class NetworkTalk {
   #openRequests: readonly string[] = [];
   /** Counts the received changes. An error for an earlier count is obsolete. */
   #told = 0;
+  /** The counts of the last change that a manager wants confirmed, and of the last one that was. */
+  #wanted = 0;
+  #confirmed = 0;
 
   constructor(options: { networks: ToldNetworks; proxy?: ToldProxy | undefined; clock: Clock; send: Reply }) {
     this.#proxy = options.proxy;
@@ -53,7 +56,7 @@ export class NetworkTalk {
     this.#send = options.send;
   }
 
-  assigned({ networks, kind, resumes_networks, sequence }: Assignments, reply: Reply): void {
+  assigned({ networks, kind, resumes_networks, needs_no_ack, sequence }: Assignments, reply: Reply): void {
     if (!networks) return;
     const set = kind === 'full' && !resumes_networks ? 'full' : 'increment';
     this.#networks.update(networks, set);
@@ -62,7 +65,9 @@ export class NetworkTalk {
       await this.#proxy?.update(networks, set);
       return outcome;
     });
-    this.#acknowledge(inForce, ++this.#told, sequence, reply);
+    this.#told++;
+    if (!needs_no_ack) this.#wanted = this.#told;
+    this.#acknowledge(inForce, this.#told, sequence, reply);
   }
   check({ check_id, ports }: NetworkCheck, sequence: number, reply: Reply): void {
     const answer = async (): Promise<void> => {
@@ -105,7 +110,8 @@ export class NetworkTalk {
     void inForce.then(({ err, isStopped }) => {
       // the later changes are applied together with these, and get their own answer
       if (told !== this.#told && err !== '') return;
-      reply({ network_ack: { sequence, err } });
+      if (err !== '' || this.#confirmed < this.#wanted) reply({ network_ack: { sequence, err } });
+      if (err === '') this.#confirmed = Math.max(this.#confirmed, told);
       if (err === '' || isStopped) return;
       this.#clock.after(pause, () => {
         const next = Math.min(2 * pause, RETRY_MOST);

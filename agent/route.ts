@@ -4,12 +4,12 @@
  * Attempts are made in rounds. A round tries each address once, without pauses: first the manager that another one
  * has named, then the known managers in their order, and last the one that was just lost. After such a loss, the order
  * begins anywhere, so that the agents of one manager spread over the others. Pauses are only between
- * rounds, and grow. So an agent finds another manager within milliseconds. The effort stays bounded if managers name each
+ * rounds, and grow. So an agent finds another manager within milliseconds, unless a large cluster asks it to wait. The effort stays bounded if managers name each
  * other, are dead, or have no leader.
  */
 import type { Backoff } from '../lib/backoff.js';
 import type { Millis } from '../lib/clock.js';
-import { SwarmError } from '../lib/errors.js';
+import { hasCode, SwarmError } from '../lib/errors.js';
 import type { Random } from '../lib/random.js';
 
 /**
@@ -30,6 +30,8 @@ const CONNECT_TIMEOUT_MAX: Millis = 8_000;
 const OF_LAST_CONNECT = 3;
 /** A multiple of each possible number of other managers. */
 const STARTS = 60;
+/** These reasons usually end all sessions of a manager at once. */
+const ENDS_ALL = ['UNREACHABLE', 'RAFT_NOT_LEADER', 'RAFT_STOPPED'] as const;
 
 /**
  * The time for a connection to a manager whose host answers. It is busy, probably with the handshakes of other agents.
@@ -52,6 +54,8 @@ export interface Ended {
 export class Route {
   /** The time for a connection that managers have asked for, if that is longer than usual. */
   patience: Millis = 0;
+  /** See Welcome.return_within. */
+  returnWithin: Millis = 0;
   readonly #backoff: Backoff;
   readonly #random: Random;
   readonly #tried = new Set<string>();
@@ -94,8 +98,8 @@ export class Route {
     this.#beginRound();
   }
 
-  /** Called when the last attempt or session has ended. */
-  ended({ reason, connectedAfter, lasted }: Ended): void {
+  /** Called when the last attempt or session has ended. Returns how long to wait before the next step. */
+  ended({ reason, connectedAfter, lasted }: Ended): Millis {
     if (lasted >= STEADY) {
       this.#backoff.reset();
       this.#deadRounds = 0;
@@ -106,6 +110,9 @@ export class Route {
     this.#connected ||= connectedAfter !== undefined;
     this.#lastConnect = connectedAfter ?? this.#lastConnect;
     this.#leader = reason instanceof SwarmError ? reason.leader : undefined;
+    if (lasted < STEADY || this.returnWithin === 0 || !ENDS_ALL.some((code) => hasCode(reason, code))) return 0;
+    // The first third belongs to the election.
+    return (this.returnWithin + 2 * this.#random.int(this.returnWithin)) / 3;
   }
 
   #beginRound(): void {

@@ -59,6 +59,7 @@ const welcome = {
     confirms_withdrawals: true,
     takes_samples: true,
     connect_patience: 0,
+    return_within: 0,
   },
 };
 const assignments = (kind: 'full' | 'part' | 'increment', sequence: number) => ({

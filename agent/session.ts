@@ -214,7 +214,8 @@ export class Sessions {
       log[this.#told ? 'debug' : 'warn']({ manager: step.addr, err: last }, 'session ended');
       this.#told = true;
       if (hasCode(ended.reason, 'NODE_COPIED')) handlers.onCopied(ended.reason);
-      this.#route.ended(ended);
+      const wait = this.#route.ended(ended);
+      if (wait > 0) await pause(this.#options.clock, wait, signal);
     }
     this.#probe?.abort();
   }
@@ -289,11 +290,12 @@ export class Sessions {
         stream.send({ heartbeat: {} });
         timer = clock.after(period, () => beat(period, isAnswered));
       };
-      const onWelcome = ({ heartbeat_period, answers_heartbeats, connect_patience }: Welcome): void => {
+      const onWelcome = ({ heartbeat_period, answers_heartbeats, connect_patience, return_within }: Welcome): void => {
         timer();
         if (welcomedAt === undefined) log.info({ manager: addr }, 'session begun');
         welcomedAt ??= clock.monotonic();
         this.#route.patience = connect_patience;
+        this.#route.returnWithin = return_within;
         // twice as often as required, so that one lost or late heartbeat does no harm
         const period = nanosToMillis(heartbeat_period) / 2;
         timer = clock.after(period, () => beat(period, answers_heartbeats));

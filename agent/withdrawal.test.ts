@@ -70,6 +70,7 @@ async function node(t: TestContext, { confirms = true, liveRestore = false } = {
         confirms_withdrawals: confirms,
         takes_samples: true,
         connect_patience: 0,
+        return_within: 0,
       },
     });
   welcome();

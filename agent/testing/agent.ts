@@ -71,6 +71,7 @@ export function makeAssignments(
     networks: null,
     network_position: null,
     resumes_networks: false,
+    needs_no_ack: false,
     packed_records: Buffer.alloc(0),
   };
   return { ...nothing, ...more, kind, sequence };

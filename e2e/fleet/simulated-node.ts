@@ -104,7 +104,8 @@ export class SimulatedNode {
         if (this.servedBy === undefined) this.sessionsBegun++;
         this.servedBy = this.#lastOpened;
         this.#witness?.assign(assignments);
-        if (assignments.networks) reply({ network_ack: { sequence: assignments.sequence, err: '' } });
+        if (assignments.networks && !assignments.needs_no_ack)
+          reply({ network_ack: { sequence: assignments.sequence, err: '' } });
         this.tasks.assign(assignments);
       },
       onManagers: ({ addrs }) => {

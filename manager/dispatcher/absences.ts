@@ -8,9 +8,9 @@ import { Brake } from './brake.js';
 
 /**
  * A node that has lost its manager gets more time, since it must find another. Its agent notices the loss within 2.5
- * periods (agent/answers.ts), or is sent away within SEARCH_PERIODS. It then spends one `connectPatience` on each other
- * manager that is gone too (at most three of seven, or there is no leader), and up to 1 s at one that is cut off from the
- * leader (uplink.ts).
+ * periods (agent/answers.ts), or is sent away within SEARCH_PERIODS. It waits for `returnWithin`, and then spends one
+ * `connectPatience` on each other manager that is gone too, or cut off from the leader (at most three of seven, or there
+ * is no leader).
  */
 const SEARCH_MIN: Millis = 4_000;
 const MANAGERS_GONE = 3;

@@ -8,9 +8,12 @@ import { managerAddr } from '../members/addresses.js';
 import type { StoreView } from '../store/types.js';
 import type { Relay, Seat } from './seats.js';
 
-/** A smaller difference, in sessions or as a share, is not worth a new connection. */
+/**
+ * A smaller difference, in sessions or as a share, is not worth a new connection. The agents of a lost manager choose at
+ * random, and rarely cause a larger one.
+ */
 const DIFFERENCE_MIN = 20;
-const SHARE_MIN = 0.1;
+const SHARE_MIN = 0.2;
 const MOVES_AT_ONCE = 50;
 const PAUSE: Millis = 1_000;
 /** A link that has lasted this long is not that of a manager which fails to follow the leader (uplink.ts). */

@@ -269,6 +269,37 @@ test('relays: a cluster that grows gives its agents a longer period, and more ti
   for (let more = 0; more < 600; more += 200)
     await store().update(() => names(200).map((id) => newNode(`${more}${id}`, 'down')));
   await pass(500);
-  const { heartbeat_period, connect_patience } = must(agent.got.findLast(({ welcome }) => welcome)?.welcome, 'one');
-  assert.deepEqual([heartbeat_period, connect_patience], [3e9, 2_000]);
+  const { heartbeat_period, connect_patience, return_within } = must(
+    agent.got.findLast(({ welcome }) => welcome)?.welcome,
+    'one',
+  );
+  assert.deepEqual([heartbeat_period, connect_patience, return_within], [3e9, 2_000, 1_500]);
+});
+
+test('relays: nodes need not confirm a new task, but a stop order waits until they have confirmed its withdrawal', async () => {
+  const { store, pass, one, two } = await withTwoTasks();
+  const needsAck = (): boolean[] =>
+    two.agent.got.flatMap(({ assignments }) => (assignments?.networks ? [!assignments.needs_no_ack] : []));
+  const mayStop = (): boolean => one.agent.assignments.some((each) => each.endsWith('+c:shutdown'));
+  two.acknowledge();
+  await store().update(() => [inNetwork('c', 'n1', 'assigned', ['10.0.7.4'])]);
+  await change(store(), 'c', { status: { ...must(store().view.tasks.get('c'), 'c').status, state: 'running' } });
+  assert.deepEqual(
+    [needsAck(), two.serving().sort()],
+    [
+      [true, false, false],
+      ['a', 'b', 'c'],
+    ],
+  );
+  await change(store(), 'c', { desired_state: 'shutdown' });
+  one.acknowledge();
+  await pass(1_000);
+  assert.deepEqual([needsAck().at(-1), mayStop()], [true, false]);
+  const withdrawal = must(two.agent.got.findLast(({ assignments }) => assignments)?.assignments, 'assignments');
+  await store().update(() => [inNetwork('d', 'n1', 'assigned', ['10.0.7.5'])]);
+  await pass(2_000);
+  assert.deepEqual([needsAck().at(-1), mayStop()], [false, false]);
+  two.agent.session.receive({ network_ack: { sequence: withdrawal.sequence, err: '' } });
+  await pass(3_000 + limits.endpoint_settle_ms);
+  assert.ok(mayStop());
 });

@@ -14,7 +14,7 @@ function sent(kind: 'full' | 'increment', records: number) {
     ...{
       update_tasks: [],
       remove_task_ids: [],
-      networks: { fields, packed: [], position, keepsScope: true, resumes: true },
+      networks: { fields, packed: [], onlyAdds: false, position, keepsScope: true, resumes: true },
     },
     ...{ update_secrets: [], remove_secret_ids: [], update_configs: [], remove_config_ids: [] },
   };

@@ -27,6 +27,7 @@ export interface Message extends Objects {
   packed_records?: Uint8Array[];
   network_position?: Partial<NetworkPosition>;
   resumes_networks?: boolean;
+  needs_no_ack?: boolean;
 }
 
 /**
@@ -63,6 +64,7 @@ export function messagesOf(
     // An agent forgets its position with each message that has networks and none.
     const isKnown = networks.keepsScope && messages.length === 1;
     lastWithNetworks.network_position = isKnown ? { index: networks.position.index } : networks.position;
+    lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;
   }
 
   for (const secret of assigned.update_secrets) into(payloadBytes(secret)).update_secrets.push(secret);

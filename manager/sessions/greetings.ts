@@ -8,7 +8,7 @@ import type { Node } from '../../proto/types.js';
 import { rootsOf } from '../ca/cluster.js';
 import { roleOf } from '../members/role.js';
 import type { StoreView } from '../store/types.js';
-import { connectPatience, heartbeatPeriod } from './timing.js';
+import { connectPatience, heartbeatPeriod, returnWithin } from './timing.js';
 
 /**
  * When the root is rotated, renewals are spread over this time per node. A certificate takes 7 ms of processor time,
@@ -23,6 +23,7 @@ export const welcome = (sessionId: string, view: StoreView): ManagerMessageInput
     session_id: sessionId,
     heartbeat_period: millisToNanos(heartbeatPeriod(view)),
     connect_patience: connectPatience(view),
+    return_within: returnWithin(view),
     ...ABILITIES,
   },
 });

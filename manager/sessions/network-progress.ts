@@ -21,16 +21,15 @@ export class NetworkProgress {
     this.#revision++;
   }
   /**
-   * Everything that was noted is in the message with this sequence. Undefined: the changes cancelled each other out, so
-   * the messages sent before already describe the state.
+   * Everything that was noted is in this message. Undefined: the changes cancelled each other out. Then, and if the
+   * message needs no acknowledgement, they count as in force with the messages that were sent before.
    */
-  sent(sequence: number | undefined): void {
+  sent(message: { sequence: number; needsAck: boolean } | undefined): void {
     const last = this.#underWay.at(-1);
     this.#sent = this.#revision;
-    if (sequence !== undefined) {
-      this.#lastSequence = sequence;
-      this.#underWay.push({ sequence, revision: this.#revision });
-    } else if (last) last.revision = this.#revision;
+    if (message) this.#lastSequence = message.sequence;
+    if (message?.needsAck) this.#underWay.push({ sequence: message.sequence, revision: this.#revision });
+    else if (last) last.revision = this.#revision;
     else this.#reach(this.#revision);
   }
   /** Notes that everything up to the message `sequence` is in force. */

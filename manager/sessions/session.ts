@@ -140,10 +140,10 @@ export class Session {
     const dependencies = needsLook ? this.#dependencies.next() : NO_DEPENDENCIES;
     const networks = this.progress.hasNoted ? this.networks.next() : undefined;
     const messages = messagesOf(kind, { update_tasks, remove_task_ids, ...dependencies, networks });
-    let withNetworks: number | undefined;
+    let withNetworks: { sequence: number; needsAck: boolean } | undefined;
     const encoded = messages.map((message) => {
       const sequence = ++this.#sequence;
-      if (message.networks) withNetworks = sequence;
+      if (message.networks) withNetworks = { sequence, needsAck: !message.needs_no_ack };
       return encodeAssignments(message, sequence);
     });
     this.progress.sent(withNetworks);

@@ -32,7 +32,7 @@ import { Liveness } from './liveness.js';
 import type { NetworkProjection } from './networks/projection.js';
 import { SessionNetworks } from './networks/session-networks.js';
 import { managerMessages, Session, type Wire } from './session.js';
-import { graceOf, heartbeatPeriod } from './timing.js';
+import { connectPatience, graceOf, heartbeatPeriod } from './timing.js';
 import { Uplink, type LeaderRoute } from './uplink.js';
 
 const HEARTBEAT = managerMessages.encode({ heartbeat: {} });
@@ -105,6 +105,7 @@ export class Sessions {
     this.#uplink = new Uplink({
       ...shared,
       period: () => heartbeatPeriod(store.view),
+      arrivalWait: () => connectPatience(store.view),
       lateSessions: () => this.#liveness.late,
       onLinked: () => this.#announceAll(),
       onMessage: (message) => this.#obey(message),

@@ -18,6 +18,11 @@ const GRACE_PERIODS = 2.5;
 /** Each further such number of nodes gives a connection another second: those of a lost manager come all at once. */
 const NODES_PER_SECOND = 500;
 
+/** Each node of the cluster gives the agents of a lost manager this much time to come back. */
+const RETURN_PER_NODE: Millis = 2.5;
+/** The agents of a smaller cluster come at once. */
+const CROWD = 50;
+
 /** Time between two beats of a manager to the leader. */
 export const RELAY_BEAT: Millis = 500;
 /** The leader gives up a manager that is silent for this long. */
@@ -36,6 +41,13 @@ export function heartbeatPeriod(view: StoreView): Millis {
 /** How long an agent waits for a connection to a manager, before it tries the next one. */
 export const connectPatience = (view: StoreView): Millis =>
   1_000 * (1 + Math.floor(view.nodes.size / NODES_PER_SECOND));
+
+/**
+ * The time over which the agents of a lost manager spread their new connections. All at once, their handshakes would
+ * hold up the election and the first writes. It takes a fifth of a node's grace at most.
+ */
+export const returnWithin = (view: StoreView): Millis =>
+  view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view) / 2);
 
 /** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;

@@ -17,11 +17,6 @@ import { patienceWithLeader, RELAY_BEAT, RELAY_PATIENCE } from './timing.js';
 
 /** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
 const REDIAL = { first: 20, most: 2_000 };
-/**
- * Longest time that a new agent waits for a link. An election takes less, and a manager that is cut off from the others
- * must not hold an agent for long.
- */
-const ARRIVAL_WAIT: Millis = 1_000;
 
 /** A leader as this manager reaches it. */
 export interface LeaderRoute {
@@ -42,6 +37,11 @@ export interface UplinkOptions {
   delay: () => Millis;
   /** Returns the time between two heartbeats that agents are told. */
   period: () => Millis;
+  /**
+   * Returns the longest time that a new agent waits for a link. An election takes less, and a manager that is cut off
+   * from the others must not hold an agent for longer than a dead one.
+   */
+  arrivalWait: () => Millis;
   lateSessions: () => number;
   /** Called when a link begins to work. Its leader knows nothing of this manager's sessions. */
   onLinked: () => void;
@@ -127,7 +127,7 @@ export class Uplink {
         signal.removeEventListener('abort', end);
         resolve();
       };
-      const cancel = this.#options.clock.after(ARRIVAL_WAIT, end);
+      const cancel = this.#options.clock.after(this.#options.arrivalWait(), end);
       this.#arrivals.add(end);
       signal.addEventListener('abort', end);
     });

@@ -8312,6 +8312,10 @@ export const schema: object = {
         "connect_patience": {
          "type": "uint32",
          "id": 6
+        },
+        "return_within": {
+         "type": "uint32",
+         "id": 7
         }
        }
       },
@@ -8370,6 +8374,10 @@ export const schema: object = {
         "packed_records": {
          "type": "bytes",
          "id": 12
+        },
+        "needs_no_ack": {
+         "type": "bool",
+         "id": 13
         }
        },
        "nested": {

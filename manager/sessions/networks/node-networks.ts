@@ -16,6 +16,8 @@ export interface NetworkNews {
   fields: Uint8Array[];
   /** Items of `packed_records`, which follow them. */
   packed: Uint8Array[];
+  /** They take nothing out of force: they are new records, and endpoints that have not served before. */
+  onlyAdds: boolean;
   position: NetworkPosition;
   /** Only the index differs from the position that was sent before. */
   keepsScope: boolean;
@@ -73,19 +75,20 @@ export class NodeNetworks {
     const projection = this.#projection;
     const resumes = this.#resume();
     const had = this.#groups;
-    const [first, last] = this.#isStale ? this.#regroup() : [[], []];
-    const fields: Fields = { removals: [], updates: first, packed: [], packer: this.packer };
+    const { first, last, replaces } = this.#isStale ? this.#regroup() : { first: [], last: [], replaces: false };
+    const fields: Fields = { removals: [], updates: first, packed: [], packer: this.packer, replaces };
     for (const group of had) if (!this.#groups.has(group)) projection.logOf(group)?.addRemovals(fields, this.#index);
     for (const group of this.#groups)
       projection.logOf(group)?.addChanges(fields, this.#nodeId, had.has(group) ? this.#index : undefined);
     this.#index = projection.index;
     const all = fields.removals.concat(fields.updates, last);
     const { packed } = fields;
+    const onlyAdds = !fields.replaces && fields.removals.length === 0;
     const keepsScope = this.#knowsScope;
     this.#knowsScope ||= all.length + packed.length > 0;
     const scope = { groups: [...this.#groups], network_ids: [...this.#networks.keys()] };
     const position = { source: this.#source, index: this.#index, ...scope };
-    return { fields: all, packed, position, keepsScope, resumes };
+    return { fields: all, packed, onlyAdds, position, keepsScope, resumes };
   }
 
   /** A node that names a group which it no longer needs begins again, so it cannot ask for the keys of others. */
@@ -103,19 +106,21 @@ export class NodeNetworks {
     return true;
   }
   /** Returns the fields that come before the records, and those that come after them. */
-  #regroup(): [Uint8Array[], Uint8Array[]] {
+  #regroup(): { first: Uint8Array[]; last: Uint8Array[]; replaces: boolean } {
     this.#isStale = false;
     const networks = this.#projection.networksOf(this.#nodeId);
     const updated = [...networks.values()].filter((network) => !sameMessage(network, this.#networks.get(network.id)));
     const removed = [...this.#networks.keys()].filter((id) => !networks.has(id));
+    const replaces = removed.length > 0 || updated.some(({ id }) => this.#networks.has(id));
     for (const network of updated) this.#networks.set(network.id, network);
     for (const id of removed) this.#networks.delete(id);
     if (updated.length + removed.length > 0) this.#knowsScope = false;
     this.#setGroups(this.#projection.groupsOf(this.#nodeId));
-    return [
-      updated.map((network) => networkChanges.encode({ update_networks: [network] })),
-      removed.map((id) => networkChanges.encode({ remove_networks: [id] })),
-    ];
+    return {
+      first: updated.map((network) => networkChanges.encode({ update_networks: [network] })),
+      last: removed.map((id) => networkChanges.encode({ remove_networks: [id] })),
+      replaces,
+    };
   }
   #setGroups(groups: ReadonlySet<Group>): void {
     const had = this.#groups;

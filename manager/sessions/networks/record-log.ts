@@ -7,7 +7,7 @@ import type { NetworkChangesInput } from '../../../proto/gen/swarm/v1/NetworkCha
 import { codec } from '../../../proto/messages.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { SessionPacker } from './packing.js';
-import { keyOf, type ProjectedRecord } from './records.js';
+import { keyOf, PROXY, type ProjectedRecord } from './records.js';
 
 export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges');
 
@@ -18,6 +18,8 @@ export interface Fields {
   /** Further updates, as items of `packed_records`. Only with a packer. */
   packed: Uint8Array[];
   packer: SessionPacker | undefined;
+  /** Whether an update may end something that the node has in force. */
+  replaces: boolean;
 }
 
 /** One version of a record, or its removal. */
@@ -30,6 +32,9 @@ class Entry {
   /** Whether other nodes need this version, and whether they may have an earlier one. */
   readonly isShared: boolean;
   readonly wasShared: boolean;
+  /** Whether this version or an earlier one leads connections anywhere, and whether an earlier one does. */
+  readonly hasServed: boolean;
+  readonly replaces: boolean;
   isLatest = true;
   #update: Uint8Array | undefined;
   #removal: Uint8Array | undefined;
@@ -41,11 +46,15 @@ class Entry {
     this.home = record.kind === 'endpoints' || record.kind === 'peers' ? record.value.node_id : '';
     this.isShared = !isRemoved && !(record.kind === 'endpoints' && record.isLocal);
     this.wasShared = before !== undefined && (before.isShared || before.wasShared || before.home !== this.home);
+    this.replaces = record.group === PROXY || before?.hasServed === true;
+    this.hasServed = this.replaces || record.kind !== 'endpoints' || record.value.serving || record.own.serving;
   }
 
   /** Adds what the node needs of this entry. `hasEarlier`: it may have an earlier version. */
-  addTo({ removals, updates, packed, packer }: Fields, nodeId: string, hasEarlier: boolean): void {
+  addTo(fields: Fields, nodeId: string, hasEarlier: boolean): void {
     const { record } = this;
+    const { removals, updates, packed, packer } = fields;
+    fields.replaces ||= hasEarlier && this.replaces;
     if (this.home !== nodeId) {
       if (!this.isShared) {
         if (hasEarlier && this.wasShared) removals.push(this.removal);

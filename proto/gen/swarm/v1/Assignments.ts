@@ -38,6 +38,7 @@ export interface AssignmentsInput {
   'network_position'?: (_swarm_v1_NetworkPositionInput | null);
   'resumes_networks'?: (boolean);
   'packed_records'?: (Buffer | Uint8Array | string);
+  'needs_no_ack'?: (boolean);
 }
 
 export interface Assignments {
@@ -53,4 +54,5 @@ export interface Assignments {
   'network_position': (_swarm_v1_NetworkPosition | null);
   'resumes_networks': (boolean);
   'packed_records': (Buffer);
+  'needs_no_ack': (boolean);
 }

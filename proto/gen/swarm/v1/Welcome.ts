@@ -9,6 +9,7 @@ export interface WelcomeInput {
   'confirms_withdrawals'?: (boolean);
   'takes_samples'?: (boolean);
   'connect_patience'?: (number);
+  'return_within'?: (number);
 }
 
 export interface Welcome {
@@ -18,4 +19,5 @@ export interface Welcome {
   'confirms_withdrawals': (boolean);
   'takes_samples': (boolean);
   'connect_patience': (number);
+  'return_within': (number);
 }
