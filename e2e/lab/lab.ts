@@ -236,6 +236,13 @@ export class Lab {
     return isAlive(this.#init(host)) && this.#pid(host, what) !== undefined;
   }
 
+  /** Returns the folder in proc(5) of a daemon that runs, as processes outside reach it. */
+  procFolder(host: string, what: Daemon): string {
+    const pid = this.#pid(host, what);
+    if (pid === undefined) throw new Error(`no ${what} is running in ${host}`);
+    return `/proc/${this.#init(host).pid}/root/proc/${pid}`;
+  }
+
   /** Returns the last lines of a daemon's log. */
   log(host: string, what: Daemon, lines?: number): string {
     return hosts.tail(join(hostDir(this.name, host), `${what}.log`), lines);

@@ -1,0 +1,46 @@
+/** The files that the tutorial's reader brings. The stack file itself is the tutorial's. */
+
+/** The image of PostgreSQL has both psql and httpd. */
+export const DOCKERFILE = `FROM postgres:15
+COPY shop release /usr/local/bin/
+STOPSIGNAL SIGTERM`;
+
+/** The file "release" has its version and its defect. An order is confirmed only after its commit. */
+export const APP = String.raw`#!/bin/sh -e
+read version defect </usr/local/bin/release
+sql() { PGHOST=db PGUSER=shop PGCONNECT_TIMEOUT=10 PGPASSWORD=$(cat /run/secrets/db_password) psql -qAtc "$1"; }
+case "$1" in
+  migrate)
+    [ $defect != migration ]
+    sql 'CREATE TABLE IF NOT EXISTS orders (id text PRIMARY KEY, shipped boolean DEFAULT false)' ;;
+  worker)
+    while sleep 5; do sql 'UPDATE orders SET shipped = true WHERE NOT shipped' || true; done ;;
+  web)
+    [ $defect != crash ]
+    mkdir -p /tmp/www/cgi-bin; cd /tmp/www; touch health; ln -sf "$0" cgi-bin/order; exec httpd -f -p 8080 ;;
+  flood)
+    for second in $(seq 15); do head -c 300000 /dev/urandom | base64; sleep 1; done >/proc/1/fd/1
+    echo "$2" >/proc/1/fd/1 ;;
+  *)
+    if [ $defect != errors ] && sql "INSERT INTO orders VALUES ('$QUERY_STRING')"
+    then printf 'Content-Type: text/plain\r\n\r\n%s %s' $version "$QUERY_STRING"
+    else printf 'Status: 500 Failed\r\nContent-Type: text/plain\r\n\r\n'
+    fi ;;
+esac`;
+
+export const METHODS = ['dump', 'postgres'] as const;
+export type Method = (typeof METHODS)[number];
+
+/** Returns compose.override.yaml: small logs, and more backups. `host`: where the database must run. */
+export function overrides(method: Method, host?: string): string {
+  const logging = "logging: { driver: json-file, options: { max-size: 1m, max-file: '2' } }";
+  const schedule = "schedule: '*/10 * * * *'";
+  return `services:
+  web: { ${logging} }
+  worker: { ${logging} }
+  db: { ${logging}, deploy: { placement: { constraints: [${host ? `node.hostname==${host}` : ''}] } } }
+volumes:
+  db:
+    x-backup: ${method === 'dump' ? `{ ${schedule} }` : `!override { to: vault, method: postgres, ${schedule} }`}
+`;
+}

@@ -1,0 +1,36 @@
+/** Measures a host from outside: by /proc, its engine and its disk. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineClient } from '../../engine/client.js';
+import { must } from '../../lib/assert.js';
+import type { Lab } from '../lab/lab.js';
+import { processStat, residentBytes } from '../lab/processes.js';
+import { run } from '../lab/run.js';
+import { hostDir } from '../lab/state.js';
+import type { Gauge, Sample } from './seen.js';
+
+/** Ignores the exit code, because files vanish while `du` counts. A folder that does not exist takes nothing. */
+async function diskUse(folder: string, except = ''): Promise<number> {
+  const { stdout } = await run(['du', '--summarize', '--block-size=1', `--exclude=${except}`, folder]);
+  return Number(stdout.split('\t')[0]);
+}
+
+/** Rejects if the host, its engine or its daemon is dead. */
+export async function measure(lab: Lab, host: string): Promise<Sample[]> {
+  const at = Date.now();
+  const sample = (gauge: Gauge, value: number, life = 0): Sample => ({ at, gauge, host, life, value });
+  const daemon = lab.procFolder(host, 'swarmd');
+  const { start } = must(processStat(daemon), `swarmd of ${host}`);
+  const engine = new EngineClient(`unix://${lab.engineSocket(host)}`);
+  const disk = join(hostDir(lab.name, host), 'var-lib');
+  return [
+    sample('memory', residentBytes(daemon), start),
+    sample('files', readdirSync(join(daemon, 'fd')).length, start),
+    sample('containers', (await engine.get<unknown[]>('/containers/json', { all: true })).length),
+    sample('volumes', (await engine.get<{ Volumes: unknown[] | null }>('/volumes')).Volumes?.length ?? 0),
+    sample('logs', await diskUse(join(disk, 'swarm/logs'))),
+    sample('state', await diskUse(join(disk, 'swarm'), join(disk, 'swarm/logs'))),
+    // The database grows with its orders.
+    sample('engine', await diskUse(join(disk, 'docker'), join(disk, 'docker/volumes/shop_db'))),
+  ];
+}

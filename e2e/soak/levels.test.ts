@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { MINUTE } from '../../lib/clock.js';
+import { judgeLevels } from './levels.js';
+import { nothingSeen, type Gauge, type Sample } from './seen.js';
+
+const MIB = 2 ** 20;
+const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'state', 'engine'];
+
+/** Judges two hours of two hosts. All is flat, except for one gauge of h2. */
+function judged(changed: Gauge, change: (minute: number) => Partial<Sample>): string {
+  const samples = Array.from({ length: 120 }, (_, minute) =>
+    GAUGES.flatMap((gauge) => {
+      const flat = { at: minute * MINUTE, gauge, life: 0, value: 10 };
+      return [
+        { ...flat, host: 'h1' },
+        { ...flat, host: 'h2', ...(gauge === changed && change(minute)) },
+      ];
+    }),
+  ).flat();
+  return judgeLevels({ ...nothingSeen(), samples }).objections.join('\n');
+}
+
+test('soak levels: warming up, garbage and a peak are no leak', () => {
+  const shapes = [
+    (minute: number) => Math.min(minute, 40) * 3 * MIB,
+    (minute: number) => (100 + (minute % 5) * 20) * MIB,
+    (minute: number) => (minute > 110 ? 300 : 100) * MIB,
+  ];
+  for (const shape of shapes)
+    assert.equal(
+      judged('memory', (minute) => ({ value: shape(minute) })),
+      '',
+    );
+});
+
+test('soak levels: a steady growth fails each gauge', () => {
+  for (const gauge of GAUGES) {
+    const step = ['files', 'containers', 'volumes'].includes(gauge) ? 0.25 : MIB;
+    assert.match(
+      judged(gauge, (minute) => ({ value: minute * step })),
+      /^[a-z ]+: h2 [^\n]+$/,
+      gauge,
+    );
+  }
+});
+
+test('soak levels: kept logs may never be far over their limit', () => {
+  assert.equal(
+    judged('logs', (minute) => ({ value: minute === 3 ? 5 * MIB : 0 })),
+    'kept logs: h2 up to 5.0 MiB',
+  );
+});
+
+test('soak levels: restarts cannot hide a leak', () => {
+  const restarted = (minute: number) => ({ life: 1 + Math.floor(minute / 30), value: (minute % 30) * 10 * MIB });
+  assert.equal(judged('memory', restarted), 'memory of swarmd: too few hosts were seen for long enough');
+});

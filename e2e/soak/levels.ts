@@ -1,0 +1,82 @@
+/** Judges whether the use of memory, files and disks levels off. README.md says what that can and cannot show. */
+import { formatBytes, formatWait } from '../../lib/format.js';
+import { percentile } from '../load/report.js';
+import type { Gauge, Sample, Seen, Verdict } from './seen.js';
+
+const MIB = 2 ** 20;
+
+/** The soak's value of `--keep-logs-size`. One flood is larger. */
+export const KEPT_LOGS_BYTES = 2 * MIB;
+
+interface Rule {
+  name: string;
+  show: (value: number) => string;
+  /** `growth`: from the middle third of a series to its last. `most`: for every sample. */
+  limit: { growth: number } | { most: number };
+}
+
+const bytes = (value: number): string => formatBytes(value, { round: (each) => each.toFixed(1) });
+
+/** Each growth is a little more than what the gauge varies by in a run without a leak. */
+const RULES: Record<Gauge, Rule> = {
+  memory: { name: 'memory of swarmd', show: bytes, limit: { growth: 20 * MIB } },
+  files: { name: 'open files of swarmd', show: String, limit: { growth: 8 } },
+  containers: { name: 'containers', show: String, limit: { growth: 4 } },
+  volumes: { name: 'volumes', show: String, limit: { growth: 4 } },
+  logs: { name: 'kept logs', show: bytes, limit: { most: 2 * KEPT_LOGS_BYTES } },
+  state: { name: 'other state of swarmd', show: bytes, limit: { growth: 8 * MIB } },
+  engine: { name: 'disk of the engine', show: bytes, limit: { growth: 16 * MIB } },
+};
+
+/** A series is judged if it spans this part of the run, and has so many samples. */
+const LONG_PART = 0.6;
+const SAMPLES_MIN = 9;
+/** A manager and another daemon. */
+const SERIES_MIN = 2;
+
+/** Returns the lower quartile. A leak lifts it, but a deploy under way or garbage that waits does not. */
+const floorOf = (samples: readonly Sample[]): number =>
+  percentile(
+    samples.map(({ value }) => value).sort((a, b) => a - b),
+    25,
+  );
+
+const spanOf = (samples: readonly Sample[]): number => (samples.at(-1)?.at ?? 0) - (samples[0]?.at ?? 0);
+
+/** Returns the samples of each host, and of each life of its daemon. */
+function seriesOf(samples: readonly Sample[]): Map<string, Sample[]> {
+  const series = new Map<string, Sample[]>();
+  for (const sample of samples) {
+    const key = `${sample.host} ${sample.life}`;
+    series.set(key, [...(series.get(key) ?? []), sample]);
+  }
+  return series;
+}
+
+function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text: string; isLevel: boolean } {
+  const host = samples[0]?.host ?? '';
+  if ('most' in limit) {
+    const most = Math.max(...samples.map(({ value }) => value));
+    return { text: `${host} up to ${show(most)}`, isLevel: most <= limit.most };
+  }
+  const third = Math.floor(samples.length / 3);
+  const [before, after] = [floorOf(samples.slice(-2 * third, -third)), floorOf(samples.slice(-third))];
+  const lived = samples[0]?.life ? ` (lived ${formatWait(spanOf(samples))})` : '';
+  return { text: `${host} ${show(before)} to ${show(after)}${lived}`, isLevel: after - before <= limit.growth };
+}
+
+export function judgeLevels({ samples }: Seen): Verdict {
+  const isLong = (series: Sample[]): boolean =>
+    series.length >= SAMPLES_MIN && spanOf(series) >= LONG_PART * spanOf(samples);
+  const verdict: Verdict = { claim: 'Memory, open files, containers and disks level off', facts: [], objections: [] };
+  for (const [gauge, rule] of Object.entries(RULES)) {
+    const { name, show, limit } = rule;
+    const series = [...seriesOf(samples.filter((sample) => sample.gauge === gauge)).values()];
+    const judged = series.filter(isLong).map((each) => judgeSeries(rule, each));
+    const allowed = 'most' in limit ? `at most ${show(limit.most)}` : `may grow by ${show(limit.growth)}`;
+    verdict.facts.push(`${name} (${allowed}): ${judged.map(({ text }) => text).join(', ')}`);
+    if (judged.length < SERIES_MIN) verdict.objections.push(`${name}: too few hosts were seen for long enough`);
+    verdict.objections.push(...judged.flatMap(({ text, isLevel }) => (isLevel ? [] : `${name}: ${text}`)));
+  }
+  return verdict;
+}

@@ -1,0 +1,100 @@
+/** `npm run soak`: see README.md. */
+import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { MINUTE } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { SystemRandom } from '../../lib/random.js';
+import { countOf } from '../lab/flags.js';
+import { Lab } from '../lab/lab.js';
+import { stopSignal } from '../lab/signals.js';
+import { hostDir } from '../lab/state.js';
+import { METHODS, type Method } from './app.js';
+import { judgeBackups, judgeOrders, judgeRounds, judgeStatus } from './judges.js';
+import { judgeLevels } from './levels.js';
+import { NODES, planOf } from './plan.js';
+import { nothingSeen, timeOfDay, type Seen, type Verdict } from './seen.js';
+import { HOSTS, Shop } from './shop.js';
+import { Soak } from './soak.js';
+
+/** A shorter run has too few samples for its daemons. */
+const MINUTES_MIN = 10;
+
+interface Options {
+  minutes: number;
+  seed: number;
+  method: Method;
+  keep: boolean;
+}
+
+function parseOptions(): Options {
+  const { values } = parseArgs({
+    options: {
+      minutes: { type: 'string', default: '120' },
+      seed: { type: 'string', default: String(1 + new SystemRandom().int(1e6)) },
+      method: { type: 'string', default: 'dump' },
+      keep: { type: 'boolean', default: false },
+    },
+  });
+  const [minutes, method] = [countOf(values, 'minutes'), METHODS.find((each) => each === values.method)];
+  if (minutes < MINUTES_MIN) throw new Error(`--minutes takes ${MINUTES_MIN} or more`);
+  if (!method) throw new Error(`--method takes ${METHODS.join(' or ')}`);
+  return { minutes, seed: countOf(values, 'seed'), method, keep: values.keep };
+}
+
+const tell = (line: string): void => console.log(`${timeOfDay(Date.now())} ${line}`);
+
+function saveEvidence(lab: Lab, seen: Seen, folder: string): void {
+  writeFileSync(join(folder, 'seen.json'), JSON.stringify(seen));
+  for (const host of NODES) {
+    for (const name of ['swarmd.log', 'engine.log']) {
+      const log = join(hostDir(lab.name, host), name);
+      if (existsSync(log)) copyFileSync(log, join(folder, `${host}-${name}`));
+    }
+  }
+}
+
+function report({ claim, facts, objections }: Verdict): string {
+  const lines = [...facts, ...objections.map((objection) => `WRONG: ${objection}`)];
+  return [`${objections.length === 0 ? 'ok    ' : 'FAILED'} ${claim}`, ...lines].join('\n         ');
+}
+
+/** Returns whether the soak has passed. */
+async function main({ minutes, seed, method, keep }: Options): Promise<boolean> {
+  const [plan, seen] = [planOf(seed, minutes * MINUTE), nothingSeen()];
+  const stopped = stopSignal().then((signal) => `ended by ${signal}`);
+  const lab = await Lab.up({ name: `soak-${process.pid}`, hosts: HOSTS.length, owned: true, progress: tell });
+  const folder = mkdtempSync(join(tmpdir(), `swarm-soak-${seed}-`));
+  const soak = async (): Promise<undefined> => {
+    tell(`seed ${seed}: the database is on ${plan.database}, and ${plan.spared.join(' and ')} are hit last`);
+    const shop = await Shop.open(lab, plan.database, method, join(folder, 'commands.log'));
+    tell(`the shop is open for ${minutes} minutes; its commands are in ${folder}`);
+    await new Soak(shop, plan, seen, tell).run();
+  };
+  const early = await Promise.race([stopped, soak().catch(messageOf)]);
+  // The removal of the lab fails the visitor's last requests, so the judges come first.
+  const verdicts = [judgeOrders, judgeBackups, judgeStatus, judgeRounds, judgeLevels].map((judge) => judge(seen));
+  try {
+    saveEvidence(lab, seen, folder);
+  } finally {
+    await lab.down();
+  }
+  const hasPassed = early === undefined && verdicts.every(({ objections }) => objections.length === 0);
+  console.log(`\n${verdicts.map(report).join('\n')}\n`);
+  if (early !== undefined) console.log(`It did not run to its end: ${early}`);
+  const rounds = `${seen.played.length} of ${plan.rounds.length + 1} rounds`;
+  console.log(`${hasPassed ? 'Passed' : 'Failed'}: --minutes ${minutes} --seed ${seed} --method ${method}, ${rounds}`);
+  if (hasPassed && !keep) rmSync(folder, { recursive: true });
+  else console.log(`The logs and all that was seen are in ${folder}`);
+  return hasPassed;
+}
+
+try {
+  process.exitCode = (await main(parseOptions())) ? 0 : 1;
+} catch (error) {
+  console.error(messageOf(error));
+  process.exitCode = 1;
+}
+// After an early end, rounds and waits are still under way.
+process.exit();

@@ -1,0 +1,172 @@
+/** Plays a plan on the shop, and notes what it sees. */
+import { SECOND, type Millis } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { formatWait } from '../../lib/format.js';
+import { hear } from '../lab/patience.js';
+import { pause, until } from '../lab/run.js';
+import { measure } from './gauges.js';
+import { audit } from './judges.js';
+import { describeRound, NODES, type Defect, type Fault, type Plan, type Round, type Work } from './plan.js';
+import type { Played, Problem, Seen } from './seen.js';
+import { outputOf, type Shop } from './shop.js';
+
+const LOOK_EVERY: Millis = 10 * SECOND;
+const MEASURE_EVERY: Millis = 30 * SECOND;
+
+/** Problems that stay until the owner deploys or backs up again. */
+const AFTER_RELEASE = ['deploy_failed', 'deploy_rolled_back', 'update_rolled_back', 'job_failed'];
+const AFTER_BACKUP = ['backup_failed'];
+
+export class Soak {
+  readonly #shop: Shop;
+  readonly #plan: Plan;
+  readonly #seen: Seen;
+  readonly #tell: (line: string) => void;
+  #versions = 0;
+  /** The versions that may serve. A deploy that a fault has cut off may have gone either way. */
+  #serving = ['0'];
+  #failedAt: Millis = 0;
+  /** The host that a fault has hit, until it is mended. */
+  #hit = '';
+  #isOver = false;
+
+  constructor(shop: Shop, plan: Plan, seen: Seen, tell: (line: string) => void) {
+    this.#shop = shop;
+    this.#plan = plan;
+    this.#seen = seen;
+    this.#tell = tell;
+  }
+
+  async run(): Promise<void> {
+    this.#shop.startVisitor((visit) => {
+      this.#seen.visits.push(visit);
+      if (visit.version === '') this.#failedAt = Date.now();
+    });
+    await Promise.all([
+      this.#playAll().finally(() => (this.#isOver = true)),
+      this.#repeat(LOOK_EVERY, async () => Date.now() - this.#failedAt < 2 * LOOK_EVERY && (await this.#look())),
+      this.#repeat(MEASURE_EVERY, () => this.#measure()),
+    ]);
+  }
+
+  async #repeat(every: Millis, act: () => Promise<unknown>): Promise<void> {
+    while (!this.#isOver) {
+      await act();
+      for (let waited = 0; waited < every && !this.#isOver; waited += SECOND) await pause(SECOND);
+    }
+  }
+
+  /** A busy machine gets through fewer rounds in the same time. */
+  async #playAll(): Promise<void> {
+    const { rounds, length } = this.#plan;
+    const start = Date.now();
+    await this.#recovery();
+    for (const round of rounds) {
+      if (Date.now() - start > length) break;
+      await pause(Math.max(0, start + round.at - Date.now()));
+      await this.#play(round);
+    }
+    await pause(Math.max(0, start + length - Date.now()));
+    await this.#play({ at: length, work: { kind: 'backup' } });
+  }
+
+  /** Rejects if the shop does not come back. */
+  async #play(round: Round): Promise<void> {
+    const { work, fault } = round;
+    const played: Played = { round, complaints: [] };
+    const complain = (error: unknown): void => {
+      played.complaints.push(messageOf(error));
+      this.#tell(`  WRONG: ${messageOf(error)}`);
+    };
+    this.#tell(`round ${this.#seen.played.push(played)}: ${describeRound(round)}`);
+    const start = Date.now();
+    // A command may fail if a fault hits it.
+    const onFailure = fault ? () => this.#tell('  the fault has made the command fail') : complain;
+    await Promise.all([work && this.#do(work, fault !== undefined).catch(onFailure), fault && this.#suffer(fault)]);
+    const end = Date.now();
+    const left = await this.#recovery();
+    played.recovery = Date.now() - end;
+    const wrong = this.#seen.visits.find(({ at, version }) => at > end && version && !this.#serving.includes(version));
+    if (wrong)
+      complain(`version ${wrong.version} has served ${wrong.order}, in place of ${this.#serving.join(' or ')}`);
+    await this.#tidy(left).catch(complain);
+    const before = [...this.#seen.visits];
+    this.#seen.audits.push(audit('database', Date.now(), before, await this.#shop.orders()));
+    const failed = before.filter(({ at, version }) => at >= start && version === '').length;
+    const isHarmless = !fault && !(work?.kind === 'release' && work.defect === 'errors');
+    if (isHarmless && failed > 0) complain(`${failed} of its requests have failed`);
+    this.#tell(`  well after ${formatWait(played.recovery)}; failed requests: ${failed}`);
+  }
+
+  async #do(work: Work, isDisturbed: boolean): Promise<void> {
+    if (work.kind === 'release') return this.#release(work.defect);
+    if (work.kind === 'flood') return this.#shop.flood(`end-of-flood-${this.#seen.played.length}`);
+    const before = [...this.#seen.visits];
+    await this.#shop.backUp();
+    if (isDisturbed) return;
+    const stored = await this.#shop.ordersInBackup(this.#plan.database);
+    this.#seen.audits.push(audit('backup', Date.now(), before, stored));
+  }
+
+  async #release(defect: Defect): Promise<void> {
+    const version = String(++this.#versions);
+    const result = await this.#shop.release(version, defect);
+    if (defect === 'none') {
+      this.#serving = result.code === 0 ? [version] : [...this.#serving, version];
+      outputOf(['stack', 'deploy'], result);
+    } else if (result.code !== 1) throw new Error(`the deploy has ended with exit code ${result.code}`);
+  }
+
+  async #suffer(fault: Fault): Promise<void> {
+    await pause(fault.after);
+    this.#hit = fault.part === 'table' ? '' : fault.host;
+    await this.#shop.break(fault);
+    await pause(fault.lasts);
+    await this.#shop.mend(fault);
+    this.#hit = '';
+  }
+
+  /** Waits until every node takes orders, and `swarm status` has no problem that ends by itself. Returns the others. */
+  async #recovery(): Promise<Problem[]> {
+    const start = Date.now();
+    let problems: Problem[] | undefined;
+    const takesOrders = (address: string): boolean => {
+      const last = this.#seen.visits.findLast((visit) => visit.address === address && visit.at > start);
+      return last !== undefined && last.version !== '';
+    };
+    await until('every node takes orders', () => this.#shop.addresses.every(takesOrders), { everyMs: 500 });
+    const isWell = async (): Promise<boolean> => {
+      problems = await this.#look();
+      hear(() => (problems ?? []).map(({ rule, service }) => `${rule} ${service}`));
+      return problems?.every(({ rule }) => [...AFTER_RELEASE, ...AFTER_BACKUP].includes(rule)) === true;
+    };
+    await until('"swarm status" says that all is well', isWell, { everyMs: LOOK_EVERY / 2 });
+    return problems ?? [];
+  }
+
+  /** Does what the problems ask of the owner, so that each round begins without any. */
+  async #tidy(problems: readonly Problem[]): Promise<void> {
+    if (problems.length === 0) return;
+    if (problems.some(({ rule }) => AFTER_RELEASE.includes(rule))) await this.#release('none');
+    if (problems.some(({ rule }) => AFTER_BACKUP.includes(rule))) await this.#shop.backUp();
+    const left = await this.#recovery();
+    if (left.length > 0) throw new Error(`"swarm status" still has ${left.map(({ rule }) => rule).join(', ')}`);
+  }
+
+  async #look(): Promise<Problem[] | undefined> {
+    const from = Date.now();
+    const problems = await this.#shop.status();
+    if (problems) this.#seen.looks.push({ from, to: Date.now(), problems });
+    return problems;
+  }
+
+  async #measure(): Promise<void> {
+    for (const host of NODES) {
+      try {
+        this.#seen.samples.push(...(await measure(this.#shop.lab, host)));
+      } catch (error) {
+        if (host !== this.#hit) throw new Error(`${host} cannot be measured: ${messageOf(error)}`, { cause: error });
+      }
+    }
+  }
+}
