@@ -1,17 +1,14 @@
 /** A stack with PostgreSQL and the method `postgres`, for the scenarios about the archive of its log. */
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import type { ArchiveStatus, Volume } from '../../../proto/types.js';
+import type { ArchiveStatus } from '../../../proto/types.js';
 import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../../backups/s3.js';
 import { BACKUP_PASSWORD } from '../../backups/store.js';
 import type { Image } from '../../images/image.js';
-import { loadImage } from '../../images/load.js';
-import { resticImage } from '../../images/restic.js';
-import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { Cluster } from '../cluster.js';
-import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
+import { clusterWith, PostgresStack, psql } from './postgres-stack.js';
 
 export const RECEIVER = 'swarm-archive-shop_db';
 const FOLDER = '/var/lib/vault';
@@ -26,34 +23,29 @@ export interface Shape {
   environment?: object;
 }
 
-export class ArchivedShop {
-  readonly cluster: Cluster;
+export class ArchivedShop extends PostgresStack {
   /** The target. A single host has a folder instead. */
   readonly s3: S3Store | undefined;
-  readonly #write: ReturnType<typeof folder>;
 
-  private constructor(cluster: Cluster, s3: S3Store | undefined, write: ReturnType<typeof folder>) {
-    this.cluster = cluster;
+  private constructor(t: TestContext, cluster: Cluster, s3: S3Store | undefined) {
+    super(t, cluster);
     this.s3 = s3;
-    this.#write = write;
   }
 
   /** Starts the hosts, with the target "vault" on h1. Returns undefined if the test is skipped. */
   static async up(t: TestContext, hosts: number, wanted: Promise<Image>[]): Promise<ArchivedShop | undefined> {
-    const images = await available(t, Promise.all([...wanted, resticImage()]));
-    if (!images) return undefined;
-    const cluster = await Cluster.up(t, hosts);
+    const cluster = await clusterWith(t, wanted, () => Cluster.up(t, hosts));
+    if (!cluster) return undefined;
     const { lab } = cluster;
-    await Promise.all(images.map((one) => loadImage(lab, one)));
     const s3 = hosts > 1 ? await available(t, S3Store.start(lab, 'h1')) : undefined;
     if (hosts > 1 && !s3) return undefined;
-    const write = folder(t);
+    const shop = new ArchivedShop(t, cluster, s3);
     const keys = s3 && { 'access-key-id': ACCESS_KEY_ID, 'secret-access-key': SECRET_ACCESS_KEY };
     const files = Object.entries({ ...keys, password: BACKUP_PASSWORD });
-    const access = files.flatMap(([name, text]) => [`--${name}-file`, write(name, text)]);
+    const access = files.flatMap(([name, text]) => [`--${name}-file`, shop.write(name, text)]);
     if (!s3) await lab.must('h1', ['mkdir', FOLDER]);
     await cluster.swarm('volume', 'target', 'create', ...access, 'vault', s3?.address ?? FOLDER);
-    return new ArchivedShop(cluster, s3, write);
+    return shop;
   }
 
   /** The user and the password are secrets, and the network is internal. */
@@ -72,11 +64,11 @@ export class ArchivedShop {
     };
     const stack = {
       services: { db },
-      secrets: { user: { file: this.#write('user', USER) }, pass: { file: this.#write('pass', `${PASSWORD}\n`) } },
+      secrets: { user: { file: this.write('user', USER) }, pass: { file: this.write('pass', `${PASSWORD}\n`) } },
       networks: { default: { internal: true } },
       volumes: { db: { 'x-backup': { to: 'vault', ...backup } } },
     };
-    return this.#write('shop.yml', JSON.stringify(stack));
+    return this.write('shop.yml', JSON.stringify(stack));
   }
   deploy(shape: Shape): Promise<string> {
     return this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '--prune', '-c', this.file(shape), 'shop');
@@ -95,35 +87,9 @@ export class ArchivedShop {
     return (await this.cluster.lab.must(host, ['docker', 'exec', id, ...command])).trim();
   }
   sql(...statements: string[]): Promise<string> {
-    return this.exec(
-      'shop_db',
-      'psql',
-      '-qAt',
-      '-U',
-      USER,
-      '-v',
-      'ON_ERROR_STOP=1',
-      ...statements.flatMap((one) => ['-c', one]),
-    );
+    return this.exec('shop_db', ...psql(USER, statements));
   }
 
-  async volume(): Promise<Volume> {
-    return must(
-      (await this.cluster.volumes()).find(({ id }) => id === 'shop_db'),
-      'the volume',
-    );
-  }
-  /** Waits until the archive's status meets the condition, and returns it. */
-  async reaches(what: string, condition: (status: ArchiveStatus, volume: Volume) => boolean): Promise<ArchiveStatus> {
-    let found: ArchiveStatus | null = null;
-    const look = async (): Promise<boolean> => {
-      const volume = await this.volume();
-      found = volume.backup_status.archive;
-      return found !== null && condition(found, volume);
-    };
-    await until(what, look, { everyMs: 200 });
-    return must<ArchiveStatus>(found, 'the status');
-  }
   /** Waits until all that is committed now can be restored from the target. */
   stored(): Promise<ArchiveStatus> {
     const now = new Date().toISOString();

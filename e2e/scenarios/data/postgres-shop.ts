@@ -4,48 +4,41 @@ import { dirname } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
-import type { Volume } from '../../../proto/types.js';
-import { loadImage } from '../../images/load.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
-import { resticImage } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
-import { available } from '../available.js';
 import type { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
+import { clusterWith, PostgresStack, psql } from './postgres-stack.js';
 
+const USER = 'shop';
 /** psql prints a row only after its commit. */
 const ORDER = `INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id, extract(epoch FROM clock_timestamp()) \\watch 0.02`;
-const PSQL = ['psql', '--username', 'shop', '--quiet', '--no-align', '--tuples-only', '--set', 'ON_ERROR_STOP=1'];
 
 export interface Order {
   id: string;
   seconds: number;
 }
 
-export class Shop {
-  readonly cluster: Cluster;
+export class Shop extends PostgresStack {
   readonly version: PostgresVersion;
   /** The folder of the target, and the file with its password. */
   readonly vault: string;
   readonly password: string;
-  readonly #write: ReturnType<typeof folder>;
 
   private constructor(t: TestContext, cluster: Cluster, version: PostgresVersion) {
-    this.cluster = cluster;
+    super(t, cluster);
     this.version = version;
-    this.#write = folder(t);
-    this.password = this.#write('password', 'a long password');
+    this.password = this.write('password', 'a long password');
     this.vault = dirname(folder(t)('empty'));
   }
 
   /** Gives a cluster the images and a target. Returns undefined if the test is skipped. */
   static async open(t: TestContext, version: PostgresVersion, up: () => Promise<Cluster>): Promise<Shop | undefined> {
-    const images = await available(t, Promise.all([postgresImage(version), resticImage()]));
-    if (!images) return undefined;
-    const shop = new Shop(t, await up(), version);
-    await Promise.all(images.map((image) => loadImage(shop.cluster.lab, image)));
-    await shop.cluster.swarm('volume', 'target', 'create', '--password-file', shop.password, 'vault', shop.vault);
+    const cluster = await clusterWith(t, [postgresImage(version)], up);
+    if (!cluster) return undefined;
+    const shop = new Shop(t, cluster, version);
+    await cluster.swarm('volume', 'target', 'create', '--password-file', shop.password, 'vault', shop.vault);
     return shop;
   }
 
@@ -58,7 +51,7 @@ export class Shop {
     const db = {
       image: this.image,
       // No role "postgres" exists, and the server has a setting that only its command line knows.
-      environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 'open' },
+      environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
       command: ['postgres', '-c', 'max_connections=150'],
       volumes: [`db:${postgresFolders(this.version).volume}`],
       deploy: { placement: { constraints: ['node.role == worker'] } },
@@ -67,20 +60,14 @@ export class Shop {
       image: this.image,
       environment: { PGPASSWORD: 'open', PGHOST: 'db' },
       command: ['sh', '-c', 'trap exit INT; sleep 100000 & wait'],
-      'x-pre-deploy': [...PSQL, '--command', migration],
+      'x-pre-deploy': psql(USER, [migration]),
       deploy: { update_config: { monitor: '1s' } },
     };
     const volumes = { db: { 'x-backup': { to: 'vault', method: 'postgres', ...backup } } };
-    const file = this.#write('shop.yml', JSON.stringify({ services: { db, ...(migration && { web }) }, volumes }));
+    const file = this.write('shop.yml', JSON.stringify({ services: { db, ...(migration && { web }) }, volumes }));
     await this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', file, 'shop');
   }
 
-  async volume(name = 'shop_db'): Promise<Volume> {
-    return must(
-      (await this.cluster.volumes()).find((volume) => volume.name === name),
-      `the volume ${name}`,
-    );
-  }
   async hostOf(name = 'shop_db'): Promise<string> {
     return hostOf(this.cluster, await this.volume(name));
   }
@@ -164,7 +151,7 @@ export class Shop {
     await cluster.swarm(
       ...['service', 'create', '--detach', '--no-resolve-image', '--name', name, '--network', 'shop_default'],
       ...['--constraint', `node.hostname==${host}`, '--restart-condition', 'none', '--env', 'PGPASSWORD=open'],
-      ...[this.image, 'sh', '-c', `printf '%s\\n' '${ORDER}' | ${PSQL.join(' ')} --host db; sleep 100000`],
+      ...[this.image, 'sh', '-c', `printf '%s\\n' '${ORDER}' | ${psql(USER).join(' ')} --host db; sleep 100000`],
     );
     await cluster.until('the client runs', () => cluster.running(name).length > 0);
     const { container_id: id } = must(cluster.running(name)[0]?.status.container_status, 'its container');
@@ -180,6 +167,8 @@ export class Shop {
 }
 
 const psqlIn = (container: string, statements: string[]): string[] => [
-  ...['docker', 'exec', container, ...PSQL],
-  ...statements.flatMap((statement) => ['--command', statement]),
+  'docker',
+  'exec',
+  container,
+  ...psql(USER, statements),
 ];
