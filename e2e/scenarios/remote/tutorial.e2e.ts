@@ -136,12 +136,12 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
   await chapter('restic alone gets the data and the state of the managers back', async () => {
     const id = (await type(`swarm info --format '{{.ClusterID}}'`)).trim();
     await type(printedIn('backup.md', '## On a schedule, to a backup target'));
-    await type(`CLUSTER_ID=${id}; ${printedIn('databases.md', '## Restore without a cluster')}`);
+    await type(`CLUSTER_ID=${id}; ${printedIn('restores.md', '## Restore without a cluster')}`);
     assert.equal(await type('head -c 5 shop.dump'), 'PGDMP');
     await until('the managers have a backup', async () =>
       /^_managers .* ok$/m.test(await type('swarm volume backups')),
     );
-    const fetched = printedIn('backup.md', '(databases.md#restore-without-a-cluster):');
+    const fetched = printedIn('backup.md', '(restores.md#restore-without-a-cluster):');
     assert.ok((await type(`CLUSTER_ID=${id}; ${fetched}`)).includes(id));
   });
 
