@@ -14,8 +14,8 @@ const LOOK_EVERY: Millis = 10 * SECOND;
 const MEASURE_EVERY: Millis = 30 * SECOND;
 
 /** Problems that stay until the owner deploys or backs up again. */
-const AFTER_RELEASE = ['deploy_failed', 'deploy_rolled_back', 'update_rolled_back', 'job_failed'];
-const AFTER_BACKUP = ['backup_failed'];
+const isAboutRelease = ({ rule }: Problem): boolean => ['deploy_failed', 'deploy_faulty', 'deploy_rolled_back', 'update_rolled_back', 'job_failed'].includes(rule);
+const isAboutBackup = ({ rule }: Problem): boolean => rule === 'backup_failed';
 
 export class Soak {
   readonly #shop: Shop;
@@ -89,6 +89,9 @@ export class Soak {
     const wrong = this.#seen.visits.find(({ at, version }) => at > end && version && !this.#serving.includes(version));
     if (wrong)
       complain(`version ${wrong.version} has served ${wrong.order}, in place of ${this.#serving.join(' or ')}`);
+    // From outside, a table that is away looks like a late fault of the last release.
+    const blame = work?.kind !== 'release' && fault?.part !== 'table' && left.find(isAboutRelease);
+    if (blame) complain(`"swarm status" blames a good release: ${blame.rule}`);
     await this.#tidy(left).catch(complain);
     const before = [...this.#seen.visits];
     this.#seen.audits.push(audit('database', Date.now(), before, await this.#shop.orders()));
@@ -138,7 +141,7 @@ export class Soak {
     const isWell = async (): Promise<boolean> => {
       problems = await this.#look();
       hear(() => (problems ?? []).map(({ rule, service }) => `${rule} ${service}`));
-      return problems?.every(({ rule }) => [...AFTER_RELEASE, ...AFTER_BACKUP].includes(rule)) === true;
+      return problems?.every((problem) => isAboutRelease(problem) || isAboutBackup(problem)) === true;
     };
     await until('"swarm status" says that all is well', isWell, { everyMs: LOOK_EVERY / 2 });
     return problems ?? [];
@@ -147,8 +150,8 @@ export class Soak {
   /** Does what the problems ask of the owner, so that each round begins without any. */
   async #tidy(problems: readonly Problem[]): Promise<void> {
     if (problems.length === 0) return;
-    if (problems.some(({ rule }) => AFTER_RELEASE.includes(rule))) await this.#release('none');
-    if (problems.some(({ rule }) => AFTER_BACKUP.includes(rule))) await this.#shop.backUp();
+    if (problems.some(isAboutRelease)) await this.#release('none');
+    if (problems.some(isAboutBackup)) await this.#shop.backUp();
     const left = await this.#recovery();
     if (left.length > 0) throw new Error(`"swarm status" still has ${left.map(({ rule }) => rule).join(', ')}`);
   }
