@@ -14,7 +14,8 @@ const LOOK_EVERY: Millis = 10 * SECOND;
 const MEASURE_EVERY: Millis = 30 * SECOND;
 
 /** Problems that stay until the owner deploys or backs up again. */
-const isAboutRelease = ({ rule }: Problem): boolean => ['deploy_failed', 'deploy_faulty', 'deploy_rolled_back', 'update_rolled_back', 'job_failed'].includes(rule);
+const isAboutRelease = ({ rule }: Problem): boolean =>
+  ['deploy_failed', 'deploy_faulty', 'deploy_rolled_back', 'update_rolled_back', 'job_failed'].includes(rule);
 const isAboutBackup = ({ rule }: Problem): boolean => rule === 'backup_failed';
 
 export class Soak {
@@ -89,10 +90,11 @@ export class Soak {
     const wrong = this.#seen.visits.find(({ at, version }) => at > end && version && !this.#serving.includes(version));
     if (wrong)
       complain(`version ${wrong.version} has served ${wrong.order}, in place of ${this.#serving.join(' or ')}`);
-    // From outside, a table that is away looks like a late fault of the last release.
-    const blame = work?.kind !== 'release' && fault?.part !== 'table' && left.find(isAboutRelease);
-    if (blame) complain(`"swarm status" blames a good release: ${blame.rule}`);
-    await this.#tidy(left).catch(complain);
+    const told = this.#seen.looks.flatMap(({ from, problems }) => (from > start ? problems : []));
+    const mayBlame = fault?.part === 'table' || (work?.kind === 'release' && work.defect !== 'none');
+    const isBlamed = told.some(({ rule }) => rule === 'deploy_faulty');
+    if (isBlamed && !mayBlame) complain('"swarm status" has called a good release faulty');
+    await this.#tidy(left, fault?.part === 'table' || isBlamed).catch(complain);
     const before = [...this.#seen.visits];
     this.#seen.audits.push(audit('database', Date.now(), before, await this.#shop.orders()));
     const failed = before.filter(({ at, version }) => at >= start && version === '').length;
@@ -147,10 +149,13 @@ export class Soak {
     return problems ?? [];
   }
 
-  /** Does what the problems ask of the owner, so that each round begins without any. */
-  async #tidy(problems: readonly Problem[]): Promise<void> {
-    if (problems.length === 0) return;
-    if (problems.some(isAboutRelease)) await this.#release('none');
+  /**
+   * Does what the problems ask of the owner, so that each round begins without any. `isSuspect`: the release may count
+   * as faulty, as it does when its table is away. The next rollback would then skip it.
+   */
+  async #tidy(problems: readonly Problem[], isSuspect: boolean): Promise<void> {
+    if (problems.length === 0 && !isSuspect) return;
+    if (isSuspect || problems.some(isAboutRelease)) await this.#release('none');
     if (problems.some(isAboutBackup)) await this.#shop.backUp();
     const left = await this.#recovery();
     if (left.length > 0) throw new Error(`"swarm status" still has ${left.map(({ rule }) => rule).join(', ')}`);
