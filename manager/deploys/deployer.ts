@@ -7,6 +7,7 @@
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
  */
+import type { Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { STACK_LABEL } from '../../model/labels.js';
@@ -16,7 +17,7 @@ import type { Service } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { decide, type Decision } from './decide.js';
-import type { RouteAnswers } from './faults.js';
+import { hasOtherCause, type RouteAnswers } from './faults.js';
 import { Observer, type Finding } from './observer.js';
 import type { AskProxies, LatestAnswers } from './proxies.js';
 
@@ -39,6 +40,8 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly #observers = new Map<string, Observer>();
   /** The proxies are asked once for each deploy. Undefined: they have not answered. */
   readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
+  /** By stack. It is not stored, like the answers that it is about. */
+  readonly #excusedAt = new Map<string, Millis>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
@@ -47,12 +50,13 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     if (finding.againMs !== undefined) this.markAfter(stack, finding.againMs);
     const observer = this.#observers.get(stack);
     const latest = observer && this.#latest.get(observer);
+    const known = { answers, latest, excusedAt: this.#noteOtherCause(stack) };
     let decision: Decision = { changes: [] };
     await store.update((view) => {
       // After a refused write, the finding is out of date.
       decision =
         view.index === index
-          ? decide({ view, now: clock.now(), answers, latest, newId: () => newId(random) }, stack, finding)
+          ? decide({ view, now: clock.now(), ...known, newId: () => newId(random) }, stack, finding)
           : { changes: [], again: clock.now() };
       return decision.changes;
     });
@@ -72,6 +76,15 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
         log.debug({ stack, reason: messageOf(error) }, 'a proxy does not answer, so the deploy waits for its samples');
       }
     });
+  }
+
+  /** Returns when errors of the stack last had another cause than its release. */
+  #noteOtherCause(stack: string): Millis | undefined {
+    const { store, clock } = this.options;
+    const last = store.view.stackRevisions.byStack(stack).at(-1);
+    if (!last) this.#excusedAt.delete(stack);
+    else if (hasOtherCause(store.view, last)) this.#excusedAt.set(stack, clock.now());
+    return this.#excusedAt.get(stack);
   }
 
   #look(stack: string): Finding {

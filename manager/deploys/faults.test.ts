@@ -207,6 +207,22 @@ test('the leader leaves a first release, a late failure, a lost node and a chang
   }
 });
 
+test('errors while a node was lost do not count after its return either, but later ones do', async () => {
+  const { world, visitors } = await visited();
+  await world.deploy(release('2'), WATCHED);
+  await world.addNode('n2', { status: { state: 'down', down_since: rfc3339(world.clock.now() + 1) } });
+  visitors.outage = 1;
+  await world.pass(2 * MINUTE);
+  await world.setNode('n2', { status: { state: 'ready' } });
+  await world.pass(30_000); // its database starts
+  visitors.outage = 0;
+  await world.pass(2 * MINUTE);
+  assert.deepEqual(states(world), ['succeeded', 'succeeded']);
+  visitors.isBroken = (task) => task.spec.container_spec.image === 'web:2';
+  await world.pass(3 * MINUTE);
+  assert.equal(world.history.at(-1), '3 rolled_back to 1 succeeded');
+});
+
 test('the login of a pruned service is kept for a late rollback, and no longer', async () => {
   const world = await DeployWorld.start();
   const login = { task_template: { container_spec: { pull_options: { registry_auth: 'key' } } } };

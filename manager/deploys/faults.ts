@@ -22,6 +22,7 @@ import type { Service, StackRevision, Task } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
 import { TRIAL_MS } from '../orchestrator/record.js';
+import type { StoreView } from '../store/types.js';
 import { QUIET_MS, runsWell } from './found.js';
 import type { LatestAnswers } from './proxies.js';
 import { serviceOf, servicesOf } from './stack.js';
@@ -38,6 +39,8 @@ export interface Evidence extends Moment {
   answers?: RouteAnswers | undefined;
   /** What the proxies have said when they were asked about `servicesToAsk`. */
   latest?: LatestAnswers | undefined;
+  /** When `hasOtherCause` last held for the stack. The errors from before say nothing about a release. */
+  excusedAt?: Millis | undefined;
 }
 
 export type Fault = NonNullable<StackRevision['fault']>;
@@ -124,9 +127,9 @@ const inForceSince = ({ settled_at, ended_at }: StackRevision): Millis => parseT
 type Judged = AnswersVerdict & { service: string };
 
 function verdictsOf(evidence: Evidence, revision: StackRevision, lasting: number): Judged[] {
-  const { answers } = evidence;
-  if (!answers || hasOtherCause(evidence, revision)) return [];
-  const since = inForceSince(revision);
+  const { view, answers, excusedAt = -Infinity } = evidence;
+  if (!answers || hasOtherCause(view, revision)) return [];
+  const since = Math.max(inForceSince(revision), excusedAt);
   return routedOf(evidence, revision).map((service) => ({
     ...answersVerdict(answers.ofService(service.id), { before: beforeOf(evidence, revision, service), since, lasting }),
     service: service.spec.name,
@@ -134,7 +137,7 @@ function verdictsOf(evidence: Evidence, revision: StackRevision, lasting: number
 }
 
 /** A lost node or a stopped service explains errors better than the release. */
-function hasOtherCause({ view }: Moment, { stack, created_at }: StackRevision): boolean {
+export function hasOtherCause(view: StoreView, { stack, created_at }: StackRevision): boolean {
   const isLost = [...view.nodes.values()].some(
     ({ status }) => status.state === 'down' && status.down_since > created_at,
   );
