@@ -3,8 +3,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import test from 'node:test';
-import { SystemClock } from '../../lib/clock.js';
+import { SimClock, SystemClock } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import { output, outputIfAny, SystemCommands } from './commands.js';
 
 const commands = new SystemCommands({ clock: new SystemClock() });
@@ -29,8 +30,39 @@ test('commands: errors contain the program’s message; a missing optional progr
 });
 
 test('commands: a program that the system cannot start fails like any other', async () => {
-  const tooLong = ['true', 'x'.repeat(256 * 1024)]; // fails like a process without enough memory
-  await assert.rejects(commands.run(tooLong, 'input'), (error) => hasCode(error, 'COMMAND_FAILED'));
+  const tooLong = ['true', 'x'.repeat(256 * 1024)];
+  await assert.rejects(output(commands, tooLong, 'input'), (error) => hasCode(error, 'COMMAND_FAILED'));
+  assert.deepEqual(await commands.run(['nothing']), { code: 127, stdout: '', stderr: 'nothing: not found\n' });
+});
+
+test('commands: arguments arrive as they are, and programs that run at once keep their outputs apart', async () => {
+  const words = ['', ' ', "it's", '"$HOME" `id` $(id)', 'a\nb; exit', '*', '\\', '-n', 'größe', 'A=1', '#'];
+  const run = (word: string, code: number) =>
+    commands.run(['sh', '-c', `printf %s "$1"; printf '%s!' "$1" >&2; exit ${code}`, 'sh', word]);
+  for (const round of [1, 2]) {
+    const expected = words.map((word, code) => ({ code, stdout: word, stderr: `${word}!` }));
+    assert.deepEqual(await Promise.all(words.map(run)), expected, `round ${round}`);
+  }
+  await assert.rejects(commands.run(['echo', 'a\0b']), /zero byte/);
+});
+
+test('commands: a program that hangs is killed, and the next one runs', async (t) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const clock = new SimClock();
+  const slow = new SystemCommands({ clock });
+  const program = `require('node:net').connect(${JSON.stringify(server.address())}.port, '127.0.0.1').resume()`;
+  const failed = assert.rejects(slow.run([process.execPath, '-e', program]), /not done after/);
+  const [connection] = (await once(server, 'connection')) as [Socket];
+  await Promise.all([once(connection.resume(), 'close'), clock.advance(limits.network_command_ms), failed]);
+  assert.equal(await output(slow, ['echo', 'next']), 'next\n');
+});
+
+test('commands: after too much output, or the end of the shell that starts programs, the next one runs', async () => {
+  await assert.rejects(commands.run(['yes']), /output is too large/);
+  await assert.rejects(commands.run(['sh', '-c', 'kill -KILL $PPID']), /shell that starts it has ended/);
+  assert.equal(await output(commands, ['echo', 'next']), 'next\n');
 });
 
 test('commands: a followed program reports its lines, and why it has ended', async () => {

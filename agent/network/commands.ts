@@ -2,27 +2,24 @@
  * Runs the system's programs that configure networks: ip, bridge, nft, conntrack, iptables, sysctl, modprobe, ss. They
  * are behind an interface, so that tests can replace them and the lab can run them in a host's namespaces.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { Launcher, type Outcome } from './launcher.js';
 import { ProgramFiles } from './program-files.js';
 
-export interface Outcome {
-  code: number;
-  stdout: string;
-  stderr: string;
-}
+export type { Outcome };
 
 export interface Commands {
   /**
-   * Runs a program to its end, and resolves with any exit code. Throws COMMAND_FAILED if it cannot be started, takes
-   * too long or prints too much.
+   * Runs a program to its end, and resolves with any exit code. A missing program has 127. Throws COMMAND_FAILED if
+   * the host cannot start a process now, or the program takes too long or prints too much.
    */
   run(argv: readonly string[], input?: string): Promise<Outcome>;
   /**
@@ -43,34 +40,30 @@ export async function output(commands: Commands, argv: readonly string[], input?
 
 /** The same for programs that a host may lack: returns undefined if the program is missing or cannot be executed. */
 export async function outputIfAny(commands: Commands, argv: readonly string[]): Promise<string | undefined> {
-  try {
-    const { code, stdout, stderr } = await commands.run(argv);
-    if (code === 0) return stdout;
-    if (!NOT_RUN.codes.includes(code)) throw commandFailed(argv, stderr.trim() || `exit code ${String(code)}`);
-  } catch (error) {
-    if (!isMissing(error)) throw error;
-  }
-  return undefined;
+  const { code, stdout, stderr } = await commands.run(argv);
+  if (code === 0) return stdout;
+  if (NOT_RUN.includes(code)) return undefined;
+  throw commandFailed(argv, stderr.trim() || `exit code ${String(code)}`);
 }
 
 /** Whether the program exists and runs. Undefined if the host could not try it at present. */
 export async function runs(commands: Commands, argv: readonly string[]): Promise<boolean | undefined> {
   try {
     return commands.wouldRun?.(argv[0] ?? '') ?? (await commands.run(argv)).code === 0;
-  } catch (error) {
-    return isMissing(error) ? false : undefined;
+  } catch {
+    return undefined;
   }
 }
 
-/** The system's errors for a program that it cannot start, and the exit codes of shells and loaders for the same. */
-const NOT_RUN = { errors: ['ENOENT', 'EACCES', 'ENOEXEC'], codes: [126, 127] };
-const isMissing = (error: unknown): boolean =>
-  NOT_RUN.errors.includes(String((error as { cause?: { code?: unknown } }).cause?.code));
+/** The exit codes of shells and loaders for a program that is missing, or cannot be executed. */
+const NOT_RUN = [126, 127];
 
 const commandFailed = (argv: readonly string[], detail: string, cause?: unknown) =>
   swarmError('COMMAND_FAILED', { command: argv.slice(0, 4).join(' '), detail: detail.slice(0, DETAIL_MAX) }, { cause });
 
 const DETAIL_MAX = 1000;
+/** Launchers that wait for work. More are started while more programs run at once. */
+const IDLE_MAX = 3;
 
 /** Folders of administrators' programs. Not every daemon has them on its path. */
 const SBIN = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
@@ -86,6 +79,7 @@ const WHILE_INPUT_IS_OPEN = '"$@" & trap "" HUP INT QUIT TERM; exec >&- 2>&-; re
 export class SystemCommands implements Commands {
   readonly #clock: Clock;
   readonly #files = new ProgramFiles(SBIN);
+  #idle: Launcher[] = [];
 
   constructor(options: { clock: Clock }) {
     this.#clock = options.clock;
@@ -97,47 +91,28 @@ export class SystemCommands implements Commands {
 
   async run(argv: readonly string[], input = ''): Promise<Outcome> {
     const succeeded = this.#files.starts(argv[0] ?? '');
-    const outcome = await this.#run(argv, input);
-    if (outcome.code === 0) succeeded();
-    return outcome;
+    const file = input === '' ? undefined : fileOf(input, argv);
+    try {
+      const outcome = await this.#launch(argv, file === undefined ? '/dev/null' : pathOf(file));
+      if (outcome.code === 0) succeeded();
+      return outcome;
+    } catch (error) {
+      throw commandFailed(argv, messageOf(error), error);
+    } finally {
+      if (file !== undefined) closeSync(file);
+    }
   }
-  #run(argv: readonly string[], input: string): Promise<Outcome> {
-    const [program = '', ...args] = argv;
-    return new Promise((resolve, reject) => {
-      const stdin = input === '' ? 'ignore' : fileOf(input, argv);
-      let child: ChildProcess;
-      try {
-        child = spawn(program, args, { stdio: [stdin, 'pipe', 'pipe'], env: ENV });
-      } catch (error) {
-        // Node.js throws some failures here, such as too little memory for another process.
-        reject(commandFailed(argv, messageOf(error), error));
-        return;
-      } finally {
-        if (typeof stdin === 'number') closeSync(stdin);
-      }
-      const chunks: Record<'stdout' | 'stderr', Buffer[]> = { stdout: [], stderr: [] };
-      let size = 0;
-      const fail = (error: unknown): void => {
-        cancel();
-        child.kill('SIGKILL');
-        reject(commandFailed(argv, messageOf(error), error));
-      };
-      const timeout = limits.network_command_ms;
-      const cancel = this.#clock.after(timeout, () => fail(`not done after ${String(timeout / 1000)} s`));
-      for (const name of ['stdout', 'stderr'] as const) {
-        child[name]?.on('data', (chunk: Buffer) => {
-          size += chunk.length;
-          if (size > limits.network_command_output_bytes_max) return fail('its output is too large');
-          chunks[name].push(chunk);
-        });
-      }
-      child.once('error', fail);
-      child.once('close', (code) => {
-        cancel();
-        const text = (name: 'stdout' | 'stderr'): string => Buffer.concat(chunks[name]).toString();
-        resolve({ code: code ?? 128, stdout: text('stdout'), stderr: text('stderr') });
-      });
-    });
+  async #launch(argv: readonly string[], input: string): Promise<Outcome> {
+    this.#idle = this.#idle.filter(({ isIdle }) => isIdle);
+    const launcher = this.#idle.pop() ?? new Launcher(ENV);
+    const timeout = limits.network_command_ms;
+    const cancel = this.#clock.after(timeout, () => launcher.end(new Error(`not done after ${timeout / 1000} s`)));
+    try {
+      return await launcher.run({ argv, input, bytesMax: limits.network_command_output_bytes_max });
+    } finally {
+      cancel();
+      if (this.#idle.push(launcher) > IDLE_MAX) this.#idle.shift()?.end();
+    }
   }
 
   async follow(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string> {
@@ -182,3 +157,6 @@ function fileOf(text: string, argv: readonly string[]): number {
     }
   }
 }
+
+/** Returns the path by which another process opens a file that this one has open. */
+const pathOf = (file: number): string => `/proc/${readlinkSync('/proc/self')}/fd/${file}`;

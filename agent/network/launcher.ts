@@ -1,0 +1,124 @@
+/**
+ * Starts programs through a small shell that stays. Node.js copies its own process for each start, and its thread waits
+ * for that: milliseconds, and more with every megabyte. A change of the networks starts several programs on each node.
+ */
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { Socket } from 'node:net';
+
+export interface Outcome {
+  code: number;
+  stdout: string;
+  stderr: string;
+}
+
+export interface Launch {
+  argv: readonly string[];
+  /** The path of the program's input. */
+  input: string;
+  /** For both outputs together. */
+  bytesMax: number;
+}
+
+/** Only the program is killed, not its process group: wireguard-go stays there after its start. */
+const WAIT = `trap 'kill -KILL $!; exit' TERM; wait $!; code=$?; trap - TERM`;
+/** Follows each output, with the exit code. No text has a zero byte. */
+const PRINT_END = String.raw`printf '\0end %03d' $code`;
+const END = { start: '\0end ', length: '\0end 000'.length };
+
+/** The shell counts its lines, as in "sh: 12: exec: nft: not found". One fault must always have the same message. */
+const SHELLS_PREFIX = /^sh: (line )?\d+: (exec: )?/;
+
+const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** One output of one program. */
+class Output {
+  readonly #chunks: Buffer[] = [];
+  #tail = '';
+  bytes = 0;
+
+  add(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#tail = (this.#tail + chunk.subarray(-END.length).toString('latin1')).slice(-END.length);
+    this.bytes += chunk.length;
+  }
+  /** Undefined until the output has ended. */
+  get code(): number | undefined {
+    const isOver = this.#tail.length === END.length && this.#tail.startsWith(END.start);
+    return isOver ? Number(this.#tail.slice(END.start.length)) : undefined;
+  }
+  get text(): string {
+    return Buffer.concat(this.#chunks).subarray(0, -END.length).toString();
+  }
+}
+
+interface Run {
+  stdout: Output;
+  stderr: Output;
+  bytesMax: number;
+  resolve: (outcome: Outcome) => void;
+  reject: (error: Error) => void;
+}
+
+/** Runs one program at a time. It ends with this process, since its input then ends, and never keeps that alive. */
+export class Launcher {
+  readonly #shell: ChildProcessWithoutNullStreams;
+  #run: Run | undefined;
+  #isOver = false;
+
+  /** Throws some failures to start the shell. Others fail the first run. */
+  constructor(env: Record<string, string>) {
+    const shell = spawn('sh', [], { env });
+    this.#shell = shell;
+    shell.on('error', (error) => this.end(error));
+    if (shell.pid === undefined) return;
+    shell.on('exit', () => this.end(new Error('the shell that starts it has ended')));
+    shell.stdin.on('error', (error) => this.end(error));
+    shell.stdout.on('data', (chunk: Buffer) => this.#read('stdout', chunk));
+    shell.stderr.on('data', (chunk: Buffer) => this.#read('stderr', chunk));
+    this.#hold('unref');
+  }
+
+  get isIdle(): boolean {
+    return !this.#isOver && !this.#run;
+  }
+
+  /** Resolves with any exit code. As in shells, it is 126 or 127 if the program cannot be started. */
+  run({ argv, input, bytesMax }: Launch): Promise<Outcome> {
+    return new Promise((resolve, reject) => {
+      if (argv.some((word) => word.includes('\0'))) throw new Error('an argument has a zero byte');
+      this.#run = { stdout: new Output(), stderr: new Output(), bytesMax, resolve, reject };
+      if (this.#shell.pid === undefined) return; // its error follows
+      this.#hold('ref');
+      const program = `(exec ${argv.map(quoted).join(' ')}) <${quoted(input)}`;
+      this.#shell.stdin.write(`${program} & ${WAIT}; ${PRINT_END}; ${PRINT_END} >&2\n`);
+    });
+  }
+
+  /** Ends the shell and kills its program, whose run fails with `reason`. */
+  end(reason = new Error('it was stopped')): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#run?.reject(reason);
+    this.#run = undefined;
+    if (this.#shell.pid === undefined) return;
+    this.#shell.kill();
+    for (const pipe of this.#shell.stdio) pipe?.destroy();
+  }
+
+  #read(name: 'stdout' | 'stderr', chunk: Buffer): void {
+    const run = this.#run;
+    if (!run) return this.end(); // from something that a program has left behind
+    const { stdout, stderr, bytesMax, resolve } = run;
+    run[name].add(chunk);
+    if (stdout.bytes + stderr.bytes > bytesMax) return this.end(new Error('its output is too large'));
+    if (stdout.code === undefined || stderr.code === undefined) return;
+    this.#run = undefined;
+    this.#hold('unref');
+    resolve({ code: stdout.code, stdout: stdout.text, stderr: stderr.text.replace(SHELLS_PREFIX, '') });
+  }
+
+  #hold(how: 'ref' | 'unref'): void {
+    this.#shell[how]();
+    for (const pipe of this.#shell.stdio) if (pipe instanceof Socket) pipe[how]();
+  }
+}
