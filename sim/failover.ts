@@ -1,6 +1,6 @@
 /**
- * Measures how long a group is without a leader. Three members with the timings of real managers that do not rest run on
- * a calm network, and the leader is stopped. Safety is only checked by the referee; `world.ts` does the rest.
+ * Measures how long a group that does not rest is without a leader. Three members with the timings of real managers
+ * have a calm network, and the leader is stopped. Safety is only checked by the referee; `world.ts` does the rest.
  */
 import type { Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
