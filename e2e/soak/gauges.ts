@@ -10,8 +10,9 @@ import { hostDir } from '../lab/state.js';
 import type { Gauge, Sample } from './seen.js';
 
 /** Ignores the exit code, because files vanish while `du` counts. A folder that does not exist takes nothing. */
-async function diskUse(folder: string, except = ''): Promise<number> {
-  const { stdout } = await run(['du', '--summarize', '--block-size=1', `--exclude=${except}`, folder]);
+async function diskUse(folder: string, ...except: string[]): Promise<number> {
+  const flags = ['--summarize', '--block-size=1', ...except.map((path) => `--exclude=${path}`)];
+  const { stdout } = await run(['du', ...flags, folder]);
   return Number(stdout.split('\t')[0]);
 }
 
@@ -23,13 +24,15 @@ export async function measure(lab: Lab, host: string): Promise<Sample[]> {
   const { start } = must(processStat(daemon), `swarmd of ${host}`);
   const engine = new EngineClient(`unix://${lab.engineSocket(host)}`);
   const disk = join(hostDir(lab.name, host), 'var-lib');
+  const [logs, layers] = [join(disk, 'swarm/logs'), join(disk, 'swarm/raft/layers')];
   return [
     sample('memory', residentBytes(daemon), start),
     sample('files', readdirSync(join(daemon, 'fd')).length, start),
     sample('containers', (await engine.get<unknown[]>('/containers/json', { all: true })).length),
     sample('volumes', (await engine.get<{ Volumes: unknown[] | null }>('/volumes')).Volumes?.length ?? 0),
-    sample('logs', await diskUse(join(disk, 'swarm/logs'))),
-    sample('state', await diskUse(join(disk, 'swarm'), join(disk, 'swarm/logs'))),
+    sample('logs', await diskUse(logs)),
+    sample('layers', await diskUse(layers)),
+    sample('state', await diskUse(join(disk, 'swarm'), logs, layers)),
     // The database grows with its orders.
     sample('engine', await diskUse(join(disk, 'docker'), join(disk, 'docker/volumes/shop_db'))),
   ];

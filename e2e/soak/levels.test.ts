@@ -5,7 +5,7 @@ import { judgeLevels } from './levels.js';
 import { nothingSeen, type Gauge, type Sample } from './seen.js';
 
 const MIB = 2 ** 20;
-const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'state', 'engine'];
+const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'layers', 'state', 'engine'];
 
 /** Judges two hours of two hosts. All is flat, except for one gauge of h2. */
 function judged(changed: Gauge, change: (minute: number) => Partial<Sample>): string {
@@ -21,11 +21,12 @@ function judged(changed: Gauge, change: (minute: number) => Partial<Sample>): st
   return judgeLevels({ ...nothingSeen(), samples }).objections.join('\n');
 }
 
-test('soak levels: warming up, garbage and a peak are no leak', () => {
+test('soak levels: warming up, garbage, a peak and a new role are no leak', () => {
   const shapes = [
     (minute: number) => Math.min(minute, 40) * 3 * MIB,
     (minute: number) => (100 + (minute % 5) * 20) * MIB,
     (minute: number) => (minute > 110 ? 300 : 100) * MIB,
+    (minute: number) => (minute > 70 ? 140 : 100) * MIB,
   ];
   for (const shape of shapes)
     assert.equal(
@@ -43,6 +44,13 @@ test('soak levels: a steady growth fails each gauge', () => {
       gauge,
     );
   }
+});
+
+test('soak levels: memory may neither jump far nor creep', () => {
+  const jumps = (minute: number) => ({ value: (minute < 80 ? 100 : 150) * MIB });
+  assert.equal(judged('memory', jumps), 'memory of swarmd: h2 100.0 MiB to 150.0 MiB');
+  const creeps = (minute: number) => ({ value: Math.floor(minute / 20) * 6 * MIB });
+  assert.equal(judged('memory', creeps), 'memory of swarmd: h2 12.0 MiB to 18.0 MiB to 24.0 MiB to 30.0 MiB');
 });
 
 test('soak levels: kept logs may never be far over their limit', () => {

@@ -11,19 +11,25 @@ export const KEPT_LOGS_BYTES = 2 * MIB;
 interface Rule {
   name: string;
   show: (value: number) => string;
-  /** `growth`: from the middle third of a series to its last. `most`: for every sample. */
-  limit: { growth: number } | { most: number };
+  /**
+   * `growth`: from the middle third of a series to its last. `creep`: a smaller growth, if each of the last three sixths
+   * has it. `most`: for every sample.
+   */
+  limit: { growth: number; creep?: number } | { most: number };
 }
 
 const bytes = (value: number): string => formatBytes(value, { round: (each) => each.toFixed(1) });
 
 /** Each growth is a little more than what the gauge varies by in a run without a leak. */
 const RULES: Record<Gauge, Rule> = {
-  memory: { name: 'memory of swarmd', show: bytes, limit: { growth: 20 * MIB } },
+  // A manager that becomes the leader takes more from then on, and V8 grows and shrinks its young generation.
+  memory: { name: 'memory of swarmd', show: bytes, limit: { growth: 48 * MIB, creep: 5 * MIB } },
   files: { name: 'open files of swarmd', show: String, limit: { growth: 8 } },
   containers: { name: 'containers', show: String, limit: { growth: 4 } },
   volumes: { name: 'volumes', show: String, limit: { growth: 4 } },
   logs: { name: 'kept logs', show: bytes, limit: { most: 2 * KEPT_LOGS_BYTES } },
+  // A manager gets the base image, of 38 MiB, with the first release that it receives. That may be at any time.
+  layers: { name: 'cache of layers', show: bytes, limit: { most: 48 * MIB } },
   state: { name: 'other state of swarmd', show: bytes, limit: { growth: 8 * MIB } },
   engine: { name: 'disk of the engine', show: bytes, limit: { growth: 16 * MIB } },
 };
@@ -40,6 +46,12 @@ const floorOf = (samples: readonly Sample[]): number =>
     samples.map(({ value }) => value).sort((a, b) => a - b),
     25,
   );
+
+/** Cuts a series into so many parts, and returns the floor of each. */
+function floorsOf(samples: readonly Sample[], parts: number): number[] {
+  const edge = (part: number): number => Math.round((part * samples.length) / parts);
+  return Array.from({ length: parts }, (_, part) => floorOf(samples.slice(edge(part), edge(part + 1))));
+}
 
 const spanOf = (samples: readonly Sample[]): number => (samples.at(-1)?.at ?? 0) - (samples[0]?.at ?? 0);
 
@@ -59,10 +71,20 @@ function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text:
     const most = Math.max(...samples.map(({ value }) => value));
     return { text: `${host} up to ${show(most)}`, isLevel: most <= limit.most };
   }
-  const third = Math.floor(samples.length / 3);
-  const [before, after] = [floorOf(samples.slice(-2 * third, -third)), floorOf(samples.slice(-third))];
+  const [, before = 0, after = 0] = floorsOf(samples, 3);
+  const sixths = floorsOf(samples, 6).slice(2);
+  const creeps = sixths.slice(1).every((floor, index) => floor - (sixths[index] ?? 0) > (limit.creep ?? Infinity));
+  const course = creeps ? sixths : [before, after];
   const lived = samples[0]?.life ? ` (lived ${formatWait(spanOf(samples))})` : '';
-  return { text: `${host} ${show(before)} to ${show(after)}${lived}`, isLevel: after - before <= limit.growth };
+  return {
+    text: `${host} ${course.map(show).join(' to ')}${lived}`,
+    isLevel: !creeps && after - before <= limit.growth,
+  };
+}
+
+function describeLimit({ show, limit }: Rule): string {
+  if ('most' in limit) return `at most ${show(limit.most)}`;
+  return `may grow by ${show(limit.growth)}${limit.creep ? `, but not by ${show(limit.creep)} in each sixth` : ''}`;
 }
 
 export function judgeLevels({ samples }: Seen): Verdict {
@@ -70,11 +92,10 @@ export function judgeLevels({ samples }: Seen): Verdict {
     series.length >= SAMPLES_MIN && spanOf(series) >= LONG_PART * spanOf(samples);
   const verdict: Verdict = { claim: 'Memory, open files, containers and disks level off', facts: [], objections: [] };
   for (const [gauge, rule] of Object.entries(RULES)) {
-    const { name, show, limit } = rule;
+    const { name } = rule;
     const series = [...seriesOf(samples.filter((sample) => sample.gauge === gauge)).values()];
     const judged = series.filter(isLong).map((each) => judgeSeries(rule, each));
-    const allowed = 'most' in limit ? `at most ${show(limit.most)}` : `may grow by ${show(limit.growth)}`;
-    verdict.facts.push(`${name} (${allowed}): ${judged.map(({ text }) => text).join(', ')}`);
+    verdict.facts.push(`${name} (${describeLimit(rule)}): ${judged.map(({ text }) => text).join(', ')}`);
     if (judged.length < SERIES_MIN) verdict.objections.push(`${name}: too few hosts were seen for long enough`);
     verdict.objections.push(...judged.flatMap(({ text, isLevel }) => (isLevel ? [] : `${name}: ${text}`)));
   }

@@ -53,6 +53,7 @@ function saveEvidence(lab: Lab, seen: Seen, folder: string): void {
       if (existsSync(log)) copyFileSync(log, join(folder, `${host}-${name}`));
     }
   }
+  console.log(`The logs and all that was seen are in ${folder}`);
 }
 
 function report({ claim, facts, objections }: Verdict): string {
@@ -67,26 +68,27 @@ async function main({ minutes, seed, method, keep }: Options): Promise<boolean> 
   const lab = await Lab.up({ name: `soak-${process.pid}`, hosts: HOSTS.length, owned: true, progress: tell });
   const folder = mkdtempSync(join(tmpdir(), `swarm-soak-${seed}-`));
   const soak = async (): Promise<undefined> => {
-    tell(`seed ${seed}: the database is on ${plan.database}, and ${plan.spared.join(' and ')} are hit last`);
+    tell(`seed ${seed}: the database is on ${plan.database}, and ${plan.longLived.join(' and ')} are hit last`);
     const shop = await Shop.open(lab, plan.database, method, join(folder, 'commands.log'));
     tell(`the shop is open for ${minutes} minutes; its commands are in ${folder}`);
     await new Soak(shop, plan, seen, tell).run();
   };
   const early = await Promise.race([stopped, soak().catch(messageOf)]);
-  // The removal of the lab fails the visitor's last requests, so the judges come first.
   const verdicts = [judgeOrders, judgeBackups, judgeStatus, judgeRounds, judgeLevels].map((judge) => judge(seen));
+  const hasPassed = early === undefined && verdicts.every(({ objections }) => objections.length === 0);
   try {
-    saveEvidence(lab, seen, folder);
+    console.log(`\n${verdicts.map(report).join('\n')}\n`);
+    if (early !== undefined) console.log(`It did not run to its end: ${early}`);
+    const rounds = `${seen.played.length} of ${plan.rounds.length + 1} rounds`;
+    console.log(
+      `${hasPassed ? 'Passed' : 'Failed'}: --minutes ${minutes} --seed ${seed} --method ${method}, ${rounds}`,
+    );
+    if (hasPassed && !keep) rmSync(folder, { recursive: true });
+    else saveEvidence(lab, seen, folder);
   } finally {
+    tell('removing the lab');
     await lab.down();
   }
-  const hasPassed = early === undefined && verdicts.every(({ objections }) => objections.length === 0);
-  console.log(`\n${verdicts.map(report).join('\n')}\n`);
-  if (early !== undefined) console.log(`It did not run to its end: ${early}`);
-  const rounds = `${seen.played.length} of ${plan.rounds.length + 1} rounds`;
-  console.log(`${hasPassed ? 'Passed' : 'Failed'}: --minutes ${minutes} --seed ${seed} --method ${method}, ${rounds}`);
-  if (hasPassed && !keep) rmSync(folder, { recursive: true });
-  else console.log(`The logs and all that was seen are in ${folder}`);
   return hasPassed;
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../lib/clock.js';
-import { describeRound, MANAGERS, planOf, SPARED_PART } from './plan.js';
+import { describeRound, MANAGERS, planOf, LONG_LIFE } from './plan.js';
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 const HOURS = 120 * MINUTE;
@@ -32,13 +32,13 @@ test('soak plan: half an hour has every kind of work and of fault', () => {
 
 test('soak plan: a manager and another node are hit, but only near the end', () => {
   for (const seed of SEEDS) {
-    const { spared, rounds } = planOf(seed, HOURS);
+    const { longLived, rounds } = planOf(seed, HOURS);
     assert.deepEqual(
-      spared.map((host) => MANAGERS.includes(host)),
+      longLived.map((host) => MANAGERS.includes(host)),
       [true, false],
     );
-    const first = rounds.find(({ fault }) => fault && 'host' in fault && spared.includes(fault.host));
-    assert.ok(first && first.at >= SPARED_PART * HOURS, `seed ${seed}`);
+    const first = rounds.find(({ fault }) => fault && 'host' in fault && longLived.includes(fault.host));
+    assert.ok(first && first.at >= LONG_LIFE * HOURS, `seed ${seed}`);
   }
 });
 

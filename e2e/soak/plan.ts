@@ -31,12 +31,12 @@ export interface Plan {
   /** The host of the database. */
   database: string;
   /** A manager and the worker. They are hit only near the end, because a restart would hide a leak. */
-  spared: string[];
+  longLived: string[];
   rounds: Round[];
 }
 
-/** The part of the run in which the spared hosts are left alone. */
-export const SPARED_PART = 0.85;
+/** The part of the run in which the long-lived hosts are left alone. */
+export const LONG_LIFE = 0.85;
 
 /** Draws a round without its start. `host`: one that may be hit. */
 type Card = (draw: { random: Random; host: string; database: string }) => Omit<Round, 'at'>;
@@ -91,18 +91,18 @@ function timeFor({ work, fault }: Omit<Round, 'at'>): Millis {
 
 export function planOf(seed: number, length: Millis): Plan {
   const random = new SeededRandom(seed);
-  // h1 is the first leader, so it is not spared.
-  const spared = [oneOf(random, MANAGERS.slice(1)), WORKER];
-  const others = NODES.filter((host) => !spared.includes(host));
+  // h1 is the first leader, so it is hit early.
+  const longLived = [oneOf(random, MANAGERS.slice(1)), WORKER];
+  const others = NODES.filter((host) => !longLived.includes(host));
   const database = oneOf(random, others);
   const cards = [...OPENING];
   const rounds: Round[] = [];
   for (let at = 0; ;) {
     if (cards.length === 0) cards.push(...shuffled(random, DECK));
-    const host = oneOf(random, at < length * SPARED_PART ? others : spared);
+    const host = oneOf(random, at < length * LONG_LIFE ? others : longLived);
     const round = { at, ...must(cards.shift(), 'a card')({ random, host, database }) };
     at += timeFor(round);
-    if (at > length) return { length, database, spared, rounds };
+    if (at > length) return { length, database, longLived, rounds };
     rounds.push(round);
   }
 }

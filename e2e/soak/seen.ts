@@ -44,7 +44,7 @@ export interface Played {
   recovery?: Millis;
 }
 
-export type Gauge = 'memory' | 'files' | 'containers' | 'volumes' | 'logs' | 'state' | 'engine';
+export type Gauge = 'memory' | 'files' | 'containers' | 'volumes' | 'logs' | 'layers' | 'state' | 'engine';
 
 export interface Sample {
   at: Millis;

@@ -188,7 +188,7 @@ export class Shop {
     else await this.lab.kill(target.host, target.part);
   }
   /** Starts what was killed, as systemd would. The rest is up to the swarm. */
-  async mend(target: Target): Promise<void> {
+  async repair(target: Target): Promise<void> {
     if (target.part === 'table') await this.#sql('ALTER TABLE away RENAME TO orders');
     else if (target.part === 'swarmd') await this.lab.startSwarmd(target.host);
     else if (target.part === 'engine') await this.lab.startEngine(target.host);

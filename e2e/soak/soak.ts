@@ -27,7 +27,7 @@ export class Soak {
   /** The versions that may serve. A deploy that a fault has cut off may have gone either way. */
   #serving = ['0'];
   #failedAt: Millis = 0;
-  /** The host that a fault has hit, until it is mended. */
+  /** The host that a fault has hit, until it is repaired. */
   #hit = '';
   #isOver = false;
 
@@ -127,7 +127,7 @@ export class Soak {
     this.#hit = fault.part === 'table' ? '' : fault.host;
     await this.#shop.break(fault);
     await pause(fault.lasts);
-    await this.#shop.mend(fault);
+    await this.#shop.repair(fault);
     this.#hit = '';
   }
 
