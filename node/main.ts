@@ -1,7 +1,6 @@
 #!/usr/bin/env -S node --single-threaded-gc --max-semi-space-size=32
 /** `swarmd`: parses flags, runs one Daemon, handles signals. Only this file reads the environment or calls `exit`. */
 import { existsSync } from 'node:fs';
-import { setPriority } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { setDefaultHighWaterMark } from 'node:stream';
 import { Command, Option } from 'commander';
@@ -32,6 +31,7 @@ import { interfaceAddresses } from './address/interfaces.js';
 import { Daemon } from './daemon.js';
 import { LOG_NAME, ownLog } from './own-log.js';
 import { resolvesWithin } from '../lib/within.js';
+import { PRIORITY, setOwnPriority } from './priority.js';
 
 interface Flags extends PageFlags {
   stateDir: string;
@@ -43,12 +43,6 @@ interface Flags extends PageFlags {
   metrics?: HostPort;
   logLevel: LogLevel;
 }
-
-/**
- * Higher priority than other programs (nice(2)). When the machine is busiest, a late manager costs an election, and a
- * late agent costs its node's tasks. The daemon itself needs little processor time.
- */
-const PRIORITY = -10;
 
 const DEFAULT_STATE_DIR = '/var/lib/swarm';
 
@@ -96,7 +90,7 @@ async function run(flags: Flags): Promise<void> {
 
   setDefaultHighWaterMark(false, limits.stream_buffer_bytes);
   try {
-    setPriority(PRIORITY);
+    setOwnPriority(PRIORITY);
   } catch (error) {
     log.info({ err: messageOf(error) }, 'swarmd keeps its usual priority'); // it lacks the right to raise its priority
   }
