@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build } from 'esbuild';
+import { build, type BuildOptions } from 'esbuild';
 import { INSTALLER_FILE, RELEASE_FILE, type Release } from '../cli/hosts/release.js';
 import { buildOf, FEATURE_LEVEL } from '../lib/version.js';
 import { STATIC_FOLDER } from '../web/server/static-folder.js';
+import { commonModulesTogether } from './bundle-common.js';
 import { ROOT } from './tidy/project.js';
 
 /*
@@ -14,6 +15,7 @@ import { ROOT } from './tidy/project.js';
  */
 
 const OUT = 'dist/bundle';
+const COMMAND = 'dist/cli/main.js';
 const COMMIT = commit();
 
 /** Variables that packages for CommonJS expect. The database looks for its native code below `__dirname`. */
@@ -23,15 +25,8 @@ const __dirname = import.meta.dirname + '/..';`;
 
 rmSync(join(ROOT, OUT), { recursive: true, force: true }); // files of an earlier bundle have other names
 
-const { metafile } = await build({
+const PROGRAM = {
   absWorkingDir: ROOT,
-  entryPoints: [
-    'dist/cli/main.js',
-    'dist/node/main.js',
-    'dist/node/trial.js',
-    'dist/node/pattern-thread.js',
-    { in: 'dist/web/server/deploy/main.js', out: 'server/deploy/main' },
-  ],
   outbase: 'dist',
   outdir: OUT,
   bundle: true,
@@ -49,7 +44,20 @@ const { metafile } = await build({
   define: { WebAssembly: 'undefined', COMMIT: JSON.stringify(COMMIT) },
   metafile: true,
   logLevel: 'warning',
+} as const satisfies BuildOptions;
+
+// The command and the daemon share no files, because each would cut the other's files into more pieces.
+const daemon = await build({
+  ...PROGRAM,
+  entryPoints: [
+    'dist/node/main.js',
+    'dist/node/trial.js',
+    'dist/node/pattern-thread.js',
+    { in: 'dist/web/server/deploy/main.js', out: 'server/deploy/main' },
+  ],
 });
+const plain = await build({ ...PROGRAM, entryPoints: [COMMAND], write: false });
+await build({ ...PROGRAM, entryPoints: [COMMAND], plugins: [commonModulesTogether(ROOT, COMMAND, plain.metafile)] });
 // One file without imports, because it is sent to hosts that do not have the package.
 await build({
   absWorkingDir: ROOT,
@@ -69,7 +77,7 @@ writeFileSync(join(ROOT, RELEASE_FILE), `${JSON.stringify(release)}\n`);
 copyNativeCode();
 cpSync(STATIC_FOLDER, join(ROOT, OUT, 'static'), { recursive: true });
 const ofPage = JSON.parse(readFileSync(join(ROOT, 'dist/page-inputs.json'), 'utf8')) as string[];
-const packages = packagesIn([...Object.keys(metafile.inputs), ...ofPage]);
+const packages = packagesIn([...Object.keys({ ...daemon.metafile.inputs, ...plain.metafile.inputs }), ...ofPage]);
 writeFileSync(join(ROOT, OUT, 'licences.txt'), licences(packages));
 writeFileSync(join(ROOT, 'dist/bundled-packages.txt'), `${packages.join('\n')}\n`); // for audit.ts
 
