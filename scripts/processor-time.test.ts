@@ -1,19 +1,32 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
-import { nextFile, takeStock } from './processor-time.js';
+import { Room, takeStock } from './processor-time.js';
 
-const PER_CORE = { always: 1, most: 1.5 };
+/** Returns how many files run on two cores after these measurements, each with the cores of all and of the tests. */
+function filesAfter(...measured: [all: number, ours: number][]): number {
+  const room = new Room(2, { always: 1, most: 1.5 });
+  let running = 0;
+  for (const [all, ours] of measured) {
+    room.note(all, ours);
+    while (room.admit(running)) running += 1;
+  }
+  return running;
+}
+const lasting = (all: number, ours: number): [number, number][] => Array.from({ length: 20 }, () => [all, ours]);
 
-test('next file: the first one for each core that other programs leave free, and at least one', () => {
-  const next = (running: number[], free: number) => nextFile({ waiting: [1, 1], running }, PER_CORE, free);
-  assert.deepEqual([next([], 0), next([1], 0), next([1], 1), next([1], 1.9), next([1, 1], 1.9)], [0, -1, -1, 0, -1]);
-  assert.equal(nextFile({ waiting: [], running: [] }, PER_CORE, 2), -1);
+test('room: a file for each core that other programs leave free, and at least one', () => {
+  assert.deepEqual(
+    [0, 1, 1.9].map((ours) => filesAfter(...lasting(2, ours))),
+    [1, 1, 2],
+  );
 });
 
-test('next file: a light one uses what the others leave, up to the limit', () => {
-  const next = (running: number[]) => nextFile({ waiting: [0.9, 0.5, 0.1], running }, PER_CORE, 2);
-  assert.deepEqual([next([0.5, 0.5]), next([0.9, 0.5]), next([1, 1]), next([0.1, 0.1, 0.1])], [0, 1, -1, -1]);
+test('room: one more file uses what the others leave for some time, up to the limit', () => {
+  assert.equal(filesAfter(...lasting(1.8, 1.8)), 2);
+  assert.equal(filesAfter([2, 2], [1.3, 1.3], [2, 2]), 2);
+  assert.equal(filesAfter(...lasting(1.3, 1.3)), 3);
+  assert.equal(filesAfter(...lasting(0, 0)), 3);
 });
 
 test('processor time: what this process and its children use counts as ours', () => {

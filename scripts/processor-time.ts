@@ -36,21 +36,41 @@ export function takeStock(): Stock {
 /** Files at a time for each core that other programs leave free. */
 export interface PerCore {
   always: number;
-  /** While the files together are expected to leave processor time unused. */
+  /** While the files leave processor time unused. */
   most: number;
 }
 
-/**
- * Returns the index of the waiting file that may start now, or -1. Each file is given as the cores that it is expected
- * to use. `free`: the cores that other programs leave.
- */
-export function nextFile(
-  { waiting, running }: Record<'waiting' | 'running', readonly number[]>,
-  perCore: PerCore,
-  free: number,
-): number {
-  if (waiting.length > 0 && running.length < Math.max(1, Math.round(perCore.always * free))) return 0;
-  if (running.length >= Math.round(perCore.most * free)) return -1;
-  const unused = running.reduce((rest, cores) => rest - cores, free);
-  return waiting.findIndex((cores) => cores <= unused);
+/** The weight of one measurement against the earlier ones: a moment of work or of rest changes little. */
+const WEIGHT = 0.4;
+/** The unused cores for which one more file starts. */
+const UNUSED = 0.4;
+
+/** Decides how many files run at a time, by how the cores were used in the last seconds. */
+export class Room {
+  readonly #cores: number;
+  readonly #perCore: PerCore;
+  /** The cores that other programs use. */
+  #others: number | undefined;
+  #unused = 0;
+
+  constructor(cores: number, perCore: PerCore) {
+    this.#cores = cores;
+    this.#perCore = perCore;
+  }
+
+  /** Takes a measurement: the cores that all programs have used, and those that the tests have used. */
+  note(all: number, ours: number): void {
+    const others = Math.min(this.#cores, Math.max(0, all - ours));
+    this.#others = this.#others === undefined ? others : this.#others + WEIGHT * (others - this.#others);
+    this.#unused += WEIGHT * (this.#cores - all - this.#unused);
+  }
+
+  /** Returns whether one more file may start beside those that run. It then gets the unused time. */
+  admit(running: number): boolean {
+    const perCore = this.#unused >= UNUSED ? this.#perCore.most : this.#perCore.always;
+    const free = this.#cores - (this.#others ?? this.#cores);
+    if (running >= Math.max(1, Math.round(perCore * free))) return false;
+    this.#unused = 0;
+    return true;
+  }
 }

@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { CHECKOUT } from '../e2e/lab/programs.js';
-import { nextFile, takeStock, type PerCore } from './processor-time.js';
+import { must } from '../lib/assert.js';
+import { Room, takeStock, type PerCore } from './processor-time.js';
 import { withSourcePlaces } from './source-places.js';
 import { TestFile, type Outcome } from './test-file.js';
 import { Progress } from './test-progress.js';
@@ -26,13 +27,10 @@ export interface TestRun {
   journal?: Journal | undefined;
 }
 
-const LOOK_MS = 1000;
+/** A measurement reads the state of every process, which takes some hundredths of a second. */
+const LOOK_MS = 3000;
 /** The first measurement is short, because only one file runs until then. */
 const FIRST_LOOK_MS = 200;
-/**
- * The weight of one measurement against the earlier ones: other programs that work for a moment are no reason to wait.
- */
-const WEIGHT = 0.3;
 
 const nameOf = (path: string): string =>
   relative(CHECKOUT, path)
@@ -74,8 +72,7 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
     }
   };
   const start = (path: string): TestFile => new TestFile(path, verbose, (told) => note(path, told));
-  const queue = files.map((path) => ({ path, cores: record.expectedCores(nameOf(path)) }));
-  await runAll(queue, perCore, start, (path, { times, hasPassed }) => {
+  await runAll(files, new Room(availableParallelism(), perCore), start, (path, { times, hasPassed }) => {
     progress.add(nameOf(path), times);
     if (!hasPassed) return;
     record.add(nameOf(path), times);
@@ -87,32 +84,26 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
   return tally;
 }
 
-/** Runs as many files at a time as the machine has room for, which is measured every second. */
+/** Runs as many files at a time as the machine has room for. */
 function runAll(
-  queue: readonly { path: string; cores: number }[],
-  perCore: PerCore,
+  paths: readonly string[],
+  room: Room,
   start: (path: string) => TestFile,
   onEnd: (path: string, outcome: Outcome) => void,
 ): Promise<void> {
-  const cores = availableParallelism();
-  const waiting = [...queue];
-  /** With the cores that each is expected to use. */
-  const running = new Map<TestFile, number>();
-  let others: number | undefined;
+  const waiting = [...paths];
+  const running = new Set<TestFile>();
   let last = { at: performance.now(), stock: takeStock() };
 
   return new Promise((resolve, reject) => {
     const fill = (): void => {
-      for (;;) {
-        const files = { waiting: waiting.map((file) => file.cores), running: [...running.values()] };
-        const index = nextFile(files, perCore, cores - (others ?? cores));
-        const [next] = index < 0 ? [] : waiting.splice(index, 1);
-        if (!next) break;
-        const file = start(next.path);
-        running.set(file, next.cores);
+      while (waiting.length > 0 && room.admit(running.size)) {
+        const path = must(waiting.shift(), 'a waiting file');
+        const file = start(path);
+        running.add(file);
         file.ended
           .then((outcome) => {
-            onEnd(next.path, outcome);
+            onEnd(path, outcome);
             running.delete(file);
             fill();
           })
@@ -125,10 +116,10 @@ function runAll(
     const look = (): void => {
       const now = { at: performance.now(), stock: takeStock() };
       const seconds = (now.at - last.at) / 1000;
-      const used = now.stock.all - last.stock.all - Math.max(0, now.stock.ours - last.stock.ours);
-      const present = Math.min(cores, Math.max(0, used / seconds));
-      others = others === undefined ? present : others + WEIGHT * (present - others);
-      for (const file of running.keys()) file.pass(LOOK_MS / 1000, now.stock.of(file.pid) - last.stock.of(file.pid));
+      const [all, ours] = [now.stock.all - last.stock.all, now.stock.ours - last.stock.ours];
+      // The time of a host that was killed drops out of ours. Such a measurement says nothing about other programs.
+      if (ours >= 0) room.note(all / seconds, ours / seconds);
+      for (const file of running) file.pass(LOOK_MS / 1000, now.stock.of(file.pid) - last.stock.of(file.pid));
       last = now;
       timer = setTimeout(look, LOOK_MS);
       fill();

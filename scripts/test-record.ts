@@ -33,11 +33,6 @@ export class TimeRecord {
   expected(name: string): number {
     return (this.#measured.get(name) ?? this.#committed.get(name))?.wall ?? 0;
   }
-  /** Returns the cores that a file uses, or 1 for an unknown one. A run on a busy machine would show too few. */
-  expectedCores(name: string): number {
-    const times = this.#committed.get(name);
-    return times ? times.processor / times.wall : 1;
-  }
 
   add(name: string, times: Times): void {
     this.#measured.set(name, times);
