@@ -105,6 +105,9 @@ restore_policy() {
 
 command -v node >/dev/null || fail "Node.js 20.19 or newer is needed: none is on the path"
 node_is_new_enough || fail "Node.js 20.19 or newer is needed: this is $(node --version)"
+debian_packages & # beside the rest, because each of them leaves a core unused
+installing=$!
+trap wait EXIT
 npm_packages
 mkdir -p dist
 exec 9>dist/.setup
@@ -112,4 +115,4 @@ exec 9>dist/.setup
 build
 bundle
 exec 9>&-
-debian_packages
+wait $installing

@@ -18,6 +18,8 @@ export async function releaseOf(commit: string): Promise<string> {
     await must(['git', 'archive', '--prefix', 'source/', '--output', archive, commit], { cwd: CHECKOUT });
     await must(['tar', '-xf', archive], { cwd: draft });
     symlinkSync(join(CHECKOUT, 'node_modules'), join(source, 'node_modules'));
+    // Its types were checked when it was released, and that is most of the work of a build.
+    await must(['sed', '-i', 's/"compilerOptions": {/& "noCheck": true,/', 'tsconfig.json'], { cwd: source });
     await must(['npm', 'run', '--silent', 'bundle'], { cwd: source });
     mkdirSync(join(draft, 'dist'));
     renameSync(join(source, 'dist/bundle'), join(draft, 'dist/bundle'));
