@@ -8,10 +8,10 @@ import type { Told, Used } from './test-reporter.js';
 
 const REPORTER = join(import.meta.dirname, 'test-reporter.js');
 /**
- * Most test files end before optimized code has paid for its compilation, so only functions that run 30 times as long as
+ * Most test files end before optimized code has paid for its compilation, so only functions that run 7 times as long as
  * usual get it. Later versions of V8 do not have this flag.
  */
-const FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=2000000'] : [];
+const FLAGS = process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : [];
 /** How many characters of a file's output to keep for its failure. */
 const KEPT = 4000;
 /**
@@ -54,6 +54,7 @@ export class TestFile {
     const begin = performance.now();
     const flags = [...FLAGS, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
     const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots(process.env);
+    env['GOGC'] ??= '400'; // the engines and their many short processes collect garbage less often
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });
     this.#child.on('message', (message) => this.hear(message as Message));
     for (const name of ['stdout', 'stderr'] as const) {
