@@ -169,9 +169,12 @@ export class Lab {
 
   /** Returns the text at a URL, requested from a host. Fails if there is no answer within some seconds. */
   fetch(host: string, url: string): Promise<string> {
+    // Loading `fetch` would take several times as long as all the rest.
     const program = `import { afterTurns } from "${import.meta.resolve('./turns.js')}";
-      const answer = await fetch(process.argv[1], { signal: afterTurns(4000) });
-      process.stdout.write(await answer.text());`;
+      import { get } from "node:http";
+      const call = get(process.argv[1], { agent: false, signal: afterTurns(4000) });
+      const answer = await new Promise((resolve, reject) => call.on("response", resolve).on("error", reject));
+      for await (const chunk of answer) process.stdout.write(chunk);`;
     return this.must(host, [process.execPath, '--input-type=module', '-e', program, url]);
   }
 

@@ -59,6 +59,7 @@ export class LabSsh {
       `HostKey ${OWN}/host`,
       `AuthorizedKeysFile ${OWN}/user.pub`,
       'AuthenticationMethods publickey',
+      'KexAlgorithms curve25519-sha256', // the default takes several times as long
       'StrictModes no',
       'PidFile none',
       `SetEnv "PATH=${path}"`,

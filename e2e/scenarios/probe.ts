@@ -20,8 +20,8 @@ export async function createProbe(
 ): Promise<void> {
   const env = ['TASK={{.Task.ID}}', `VERSION=${version}`, `DRAIN_MS=${drain}`].flatMap((each) => ['--env', each]);
   const health = ['--health-cmd', `wget -q -O /dev/null http://127.0.0.1:${HTTP}/health`];
-  // On a busy machine, a check takes long but still succeeds.
-  const pace = ['--health-interval', '1s', '--health-timeout', '2m', '--health-retries', '2'];
+  // Each check costs the engine a tenth of a second. On a busy machine, it takes long but still succeeds.
+  const pace = ['--health-interval', '2s', '--health-timeout', '2m', '--health-retries', '2'];
   await cluster.swarm('service', 'create', '--name', name, ...env, ...health, ...pace, ...flags, 'probe');
 }
 
@@ -69,7 +69,8 @@ export const fetching = (url: string): string[] => [
     '-e',
     `const over = new AbortController(); let turns = 0;
     setInterval(() => ++turns === 200 && over.abort(new Error('timeout')), 100).unref();
-    fetch(process.argv[1], { signal: over.signal }).then((answer) => answer.text()).then(console.log)`,
+    const call = require('http').get(process.argv[1], { agent: false, signal: over.signal });
+    require('events').once(call, 'response').then(([answer]) => require('stream/consumers').text(answer)).then(console.log)`,
   ],
   url,
 ];

@@ -13,8 +13,8 @@ import { ask, createProbe, differences, HTTP, UDP } from '../probe.js';
 test('mesh: every node accepts TCP and UDP clients, with or without a task; servers see their addresses', async (t) => {
   // h5 is not a node, but an external client.
   const cluster = await Cluster.up(t, 5, 4, 1, {}, ['--ipv6']);
-  await loadProbeImage(cluster.lab);
   const nodes = ['h1', 'h2', 'h3', 'h4'];
+  await loadProbeImage(cluster.lab, nodes);
   const ports = ['--publish', `8000:${HTTP}`, '--publish', `8001:${UDP}/udp`];
   await createProbe(cluster, 'web', [
     '--replicas',

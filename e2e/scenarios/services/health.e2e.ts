@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Cluster } from '../cluster.js';
 
 const LOOP = ['busybox', 'sh', '-c', 'trap "exit 0" TERM; sleep 1; touch /tmp/ready; sleep 100000 & wait'];
-const CHECK = ['--health-cmd', 'test -f /tmp/ready', '--health-interval', '200ms', '--health-retries', '30'];
+const CHECK = ['--health-cmd', 'test -f /tmp/ready', '--health-interval', '500ms', '--health-retries', '30'];
 
 test('health: an update continues only when the new task is healthy, and is rolled back if it never is', async (t) => {
   const cluster = await Cluster.up(t, 2);

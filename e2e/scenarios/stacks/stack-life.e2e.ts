@@ -33,7 +33,7 @@ test('stack: with depends_on, tasks start only when their dependencies are healt
     '  db:',
     '    image: busybox',
     `    command: sh -c 'trap "exit 0" TERM; sleep 1; touch /tmp/ready; sleep 100000 & wait'`,
-    '    healthcheck: {test: test -f /tmp/ready, interval: 200ms, retries: 30}',
+    '    healthcheck: {test: test -f /tmp/ready, interval: 500ms, retries: 30}',
   );
   const waits = new Set<string>();
   const order: string[] = [];
