@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream, createWriteStream, existsSync } from 'node:fs';
+import { createReadStream, createWriteStream, existsSync, readFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, readlink, rename, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -60,7 +60,7 @@ export async function layerOf(entries: readonly Entry[]): Promise<Layer> {
   const sorted = [...entries].sort((a, b) => (a.path < b.path ? -1 : 1));
   const key = createHash('sha256');
   for (const entry of sorted) {
-    const content = entry.kind === 'file' ? await digestOf(entry.from) : '';
+    const content = entry.kind === 'file' ? digestOf(entry.from) : '';
     key.update(JSON.stringify({ ...entry, from: content }));
   }
   const base = join(CACHE, key.digest('hex'));
@@ -76,7 +76,7 @@ async function write(base: string, entries: readonly Entry[]): Promise<void> {
   for (const entry of entries) await add(tar, entry);
   tar.finalize();
   await written;
-  const about = { digest: `sha256:${await digestOf(draft)}`, size: (await stat(draft)).size };
+  const about = { digest: `sha256:${digestOf(draft)}`, size: (await stat(draft)).size };
   await rename(draft, `${base}.tar`);
   await writeFile(`${draft}.json`, JSON.stringify(about));
   await rename(`${draft}.json`, `${base}.json`);
@@ -99,8 +99,5 @@ function add(tar: ReturnType<typeof pack>, entry: Entry): Promise<void> {
   });
 }
 
-export async function digestOf(path: string): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(path, { highWaterMark: 1 << 20 }), hash);
-  return hash.digest('hex');
-}
+/** Without a stream, which would cost more than the digest for each of thousands of small files. */
+const digestOf = (path: string): string => createHash('sha256').update(readFileSync(path)).digest('hex');
