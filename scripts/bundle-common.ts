@@ -4,7 +4,7 @@ import type { Metafile, Plugin } from 'esbuild';
 
 /*
  * esbuild makes a file for each set of commands that use the same modules. With 130 commands, each would load about a
- * hundred small files, and finding them takes longer than reading some code in vain. If all commands import the common
+ * hundred small files, and finding them takes longer than reading some unused code. If all commands import the common
  * modules, these end up in one file.
  */
 
