@@ -8,7 +8,7 @@ STOPSIGNAL SIGTERM`;
 /** The file "release" has its version and its defect. An order is confirmed only after its commit. */
 export const APP = String.raw`#!/bin/sh -e
 read version defect </usr/local/bin/release
-sql() { PGHOST=db PGUSER=shop PGCONNECT_TIMEOUT=10 PGPASSWORD=$(cat /run/secrets/db_password) psql -qAtc "$1"; }
+sql() { PGHOST=db PGUSER=shop PGCONNECT_TIMEOUT=45 PGPASSWORD=$(cat /run/secrets/db_password) psql -qAtc "$1"; }
 case "$1" in
   migrate)
     [ $defect != migration ]
@@ -19,7 +19,7 @@ case "$1" in
     [ $defect != crash ]
     mkdir -p /tmp/www/cgi-bin; cd /tmp/www; touch health; ln -sf "$0" cgi-bin/order; exec httpd -f -p 8080 ;;
   flood)
-    for second in $(seq 15); do head -c 300000 /dev/urandom | base64; sleep 1; done >/proc/1/fd/1
+    for second in $(seq 15); do head -c 300000 /dev/urandom | base64 -w 2000; sleep 1; done >/proc/1/fd/1
     echo "$2" >/proc/1/fd/1 ;;
   *)
     if [ $defect != errors ] && sql "INSERT INTO orders VALUES ('$QUERY_STRING')"

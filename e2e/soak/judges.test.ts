@@ -11,6 +11,7 @@ const objections = (judge: (seen: Seen) => Verdict, seen: Partial<Seen>): string
 const visitsWith = (fails: (second: number) => boolean): Visit[] =>
   Array.from({ length: 300 }, (_, second) => ({
     at: second * SECOND,
+    took: 0,
     address: '10.77.0.1',
     order: `order-${second}`,
     ...(fails(second) ? { version: '', failure: 'status 500' } : { version: '1', failure: '' }),

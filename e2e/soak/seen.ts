@@ -6,6 +6,7 @@ import type { Round } from './plan.js';
 export interface Visit {
   /** When it began. */
   at: Millis;
+  took: Millis;
   address: string;
   order: string;
   /** The version of the app that has confirmed the order. "": none has. */

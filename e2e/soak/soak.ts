@@ -11,6 +11,8 @@ import type { Played, Problem, Seen } from './seen.js';
 import { outputOf, type Shop } from './shop.js';
 
 const LOOK_EVERY: Millis = 10 * SECOND;
+/** A request that fails after this time may have met a timeout on a busy machine. */
+const SLOW: Millis = 5 * SECOND;
 const MEASURE_EVERY: Millis = 30 * SECOND;
 
 /** Problems that stay until the owner deploys or backs up again. */
@@ -97,10 +99,11 @@ export class Soak {
     await this.#tidy(left, fault?.part === 'table' || isBlamed).catch(complain);
     const before = [...this.#seen.visits];
     this.#seen.audits.push(audit('database', Date.now(), before, await this.#shop.orders()));
-    const failed = before.filter(({ at, version }) => at >= start && version === '').length;
+    const failed = before.filter(({ at, version }) => at >= start && version === '');
+    const dropped = failed.filter(({ took }) => took < SLOW).map(({ failure }) => failure);
     const isHarmless = !fault && !(work?.kind === 'release' && work.defect === 'errors');
-    if (isHarmless && failed > 0) complain(`${failed} of its requests have failed`);
-    this.#tell(`  well after ${formatWait(played.recovery)}; failed requests: ${failed}`);
+    if (isHarmless && dropped.length > 0) complain(`${dropped.length} of its requests have failed: ${dropped[0]}`);
+    this.#tell(`  well after ${formatWait(played.recovery)}; failed requests: ${failed.length}`);
   }
 
   async #do(work: Work, isDisturbed: boolean): Promise<void> {

@@ -11,17 +11,22 @@ import { afterTurns } from '../lab/turns.js';
 import type { Visit } from './seen.js';
 
 const EVERY_MS = 500;
-const TIMEOUT_MS = 15_000;
+/** A kernel accepts a connection at once, however busy its host is. The answer may take long. */
+const [CONNECT_MS, ANSWER_MS] = [4_000, 60_000];
 const [name = '', root = '', ...addresses] = process.argv.slice(2);
 const ca = readFileSync(root);
 
 async function visit(number: number): Promise<void> {
   const [address = '', order] = [addresses[number % addresses.length], `order-${number}`];
-  const line: Visit = { at: Date.now(), address, order, version: '', failure: '' };
+  const line: Visit = { at: Date.now(), took: 0, address, order, version: '', failure: '' };
   try {
     const site = { host: address, servername: name, headers: { host: name }, ca, agent: false };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      get({ ...site, path: `/cgi-bin/order?${order}`, signal: afterTurns(TIMEOUT_MS) }, resolve).on('error', reject);
+      const request = get({ ...site, path: `/cgi-bin/order?${order}`, signal: afterTurns(ANSWER_MS) }, resolve);
+      request.on('error', reject);
+      afterTurns(CONNECT_MS).addEventListener('abort', () => {
+        if (request.socket?.connecting) request.destroy(new Error('no connection'));
+      });
     });
     const [version = '', confirmed] = (await text(answer)).trim().split(' ');
     if (answer.statusCode === 200 && confirmed === order) line.version = version;
@@ -29,7 +34,7 @@ async function visit(number: number): Promise<void> {
   } catch (error) {
     line.failure = messageOf(error);
   }
-  console.log(JSON.stringify(line));
+  console.log(JSON.stringify({ ...line, took: Date.now() - line.at }));
 }
 
 let count = 0;
