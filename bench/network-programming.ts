@@ -16,7 +16,7 @@ const KINDS: readonly ChangeKind[] = ['stops serving', 'serves', 'appears', 'goe
 /** 100 nodes with 100 containers each, ten per service, and ten networks. Every tenth service publishes a port. */
 const HUNDRED_NODES: Size = { nodes: 100, networks: 10, services: 1_000, replicas: 10, publishedEvery: 10 };
 const CHANGES = 400;
-/** Number of changes beside other work: the check that nodes run every ten seconds, and the creation of networks. */
+/** Number of changes beside other work: the check that nodes run regularly, and the creation of networks. */
 const BESIDE = 8;
 /**
  * In milliseconds. Stale records must be gone after a second, and the managers need a part of that. Only beside other

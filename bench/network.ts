@@ -15,7 +15,7 @@ import { benchTraffic } from './network-traffic.js';
  *   programming   One host with the records that a node in a cluster of a hundred has, and then single changes. A time
  *                 runs from `update`, when the agent gets a change, to `applied`, when it confirms the change to its
  *                 manager: the kernel and the name server have it. Also during a check of all records, which nodes run
- *                 every ten seconds, and during the creation of the networks of a new stack.
+ *                 regularly, and during the creation of the networks of a new stack.
  *   flat          The same changes with 1 to 10,000 services, each number on a separate host, in turn.
  * For the last two, the records in force at the end are read from the kernel, and must be those that were sent. Exit
  * code 1 if a limit is missed.

@@ -31,7 +31,7 @@ async function resting(t: TestContext, seed = 1) {
   const wire = { sent: 0, carry: (message: Message): Message[] => [message] };
   const nodes = new Map<string, RaftNode<number>>();
   for (const id of IDS) {
-    const { send, listen } = network.transport(id);
+    const transport = network.transport(id);
     const node = await RaftNode.open({
       id,
       bootstrap: IDS,
@@ -41,10 +41,10 @@ async function resting(t: TestContext, seed = 1) {
       random: new SeededRandom(seed * 1000 + id.charCodeAt(0)),
       log: silentLog,
       transport: {
-        listen,
+        ...transport,
         send: (messages) => {
           wire.sent += messages.length;
-          send(messages.flatMap((message) => wire.carry(message)));
+          transport.send(messages.flatMap((message) => wire.carry(message)));
         },
       },
     });
