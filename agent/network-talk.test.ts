@@ -143,7 +143,7 @@ test('network talk: a change that needs no acknowledgement gets one only for an 
   add(6);
   await clock.advance(3_000);
   assert.deepEqual(
-    said.map(({ network_ack }) => `${network_ack?.sequence} ${network_ack?.err}`),
+    said.map(({ network_ack }) => [network_ack?.sequence, network_ack?.err].join(' ')),
     ['1 ', '3 no such device', '5 '],
   );
 });

@@ -101,6 +101,23 @@ test('relays: in a large cluster, a follower keeps its agents while a new leader
   assert.deepEqual([sentTo(agent), down()], [addrOf('m3'), []], 'in time to find another manager');
 });
 
+test('relays: in a large cluster, a follower keeps its agents through a long election, and while commits are late', async () => {
+  const { faults, pass, store, lead, join, catchUp } = await sessionGroup(['n1']);
+  for (let more = 0; more < 1_000; more += 200)
+    await store().update(() => names(200).map((id) => newNode(`${more}${id}`, 'down')));
+  const agent = await join('n1', 'm2');
+  await lead(undefined);
+  await pass(8_000);
+  await lead('m3');
+  await pass(1_000);
+  faults.lags.add('m2');
+  await store().update(() => [newTask('a', 'n1', 'assigned')]);
+  await pass(8_000);
+  catchUp('m2', Infinity);
+  await pass(1_000);
+  assert.deepEqual([agent.ended, agent.assignments.length], [undefined, 2]);
+});
+
 test('relays: under a leader of an earlier version, followers send all agents there at once', async () => {
   const { faults, lead, member, join } = await sessionGroup(['n1']);
   const agent = await join('n1', 'm2');

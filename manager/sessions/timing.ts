@@ -27,8 +27,7 @@ const CROWD = 50;
 export const RELAY_BEAT: Millis = 500;
 /** The leader gives up a manager that is silent for this long. */
 export const RELAY_GRACE: Millis = 2_500;
-/** A manager that has no leader for this long, or whose store stands still, sends its agents to the others. */
-export const RELAY_PATIENCE: Millis = 3_000;
+const RELAY_PATIENCE_MIN: Millis = 3_000;
 /** The leader waits for this many periods until nodes have noticed that their manager is lost. */
 export const SEARCH_PERIODS = 3;
 
@@ -53,7 +52,7 @@ export const returnWithin = (view: StoreView): Millis =>
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
 
 /**
- * The patience of a manager that raft still connects with the leader. A new leader of many nodes is busy with the agents
- * of the old one, and more of them would only slow it down.
+ * A manager that has no leader for this long, or whose store stands still, sends its agents to the others. In a large
+ * cluster, the cause is usually a busy leader, and their new connections would slow it down further.
  */
-export const patienceWithLeader = (period: Millis): Millis => Math.max(RELAY_PATIENCE, SEARCH_PERIODS * period);
+export const relayPatience = (period: Millis): Millis => Math.max(RELAY_PATIENCE_MIN, SEARCH_PERIODS * period);

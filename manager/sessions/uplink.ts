@@ -13,7 +13,7 @@ import type { ToLeader } from '../../proto/gen/swarm/v1/ToLeader.js';
 import { WRITES_FIRST } from '../leadership.js';
 import type { IndexWaiters } from './index-waiters.js';
 import { toLeader, type Dial, type Link } from './link.js';
-import { patienceWithLeader, RELAY_BEAT, RELAY_PATIENCE } from './timing.js';
+import { RELAY_BEAT, relayPatience } from './timing.js';
 
 /** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
 const REDIAL = { first: 20, most: 2_000 };
@@ -200,10 +200,8 @@ export class Uplink {
       onLost();
     });
   }
-  /** A store that stands still is this manager's own fault. */
   get #patience(): Millis {
-    const { leader, period } = this.#options;
-    return leader() && !this.#current?.stopWaiting ? patienceWithLeader(period()) : RELAY_PATIENCE;
+    return relayPatience(this.#options.period());
   }
   #answerArrivals(): void {
     for (const end of [...this.#arrivals]) end();
