@@ -45,6 +45,7 @@ import { timedProposer, type Probe } from './metrics/probe.js';
 import type { ManagerOptions, Standing } from './options.js';
 import { patientProposer } from './proposer.js';
 import { backupOf } from './recovery/backup.js';
+import { returnWithin } from './sessions/timing.js';
 import { copyHandlers } from './timeline/peers.js';
 import type { UsageHistory } from './usage/history/history.js';
 import { usageHandlers } from './usage/history/peers.js';
@@ -116,7 +117,9 @@ export class Manager {
     const { view } = store;
     const term = new LeaderTerm();
     // A single manager leads from its start, so no write has waited for an election.
-    const startDelay = (): Millis => (raft.status().membership.members.length > 1 ? WRITES_FIRST : 0);
+    // Otherwise the agents of the last leader go first too: the loops' first pass would slow down their handshakes.
+    const startDelay = (): Millis =>
+      raft.status().membership.members.length > 1 ? WRITES_FIRST + returnWithin(view) : 0;
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
