@@ -25,6 +25,9 @@ export async function measure(lab: Lab, host: string): Promise<Sample[]> {
   const engine = new EngineClient(`unix://${lab.engineSocket(host)}`);
   const disk = join(hostDir(lab.name, host), 'var-lib');
   const [logs, layers] = [join(disk, 'swarm/logs'), join(disk, 'swarm/raft/layers')];
+  const volumes = join(disk, 'docker/volumes');
+  const spool = readdirSync(volumes).find((name) => name.startsWith('swarm-archive-'));
+  const archive = join(volumes, spool ?? 'none');
   return [
     sample('memory', residentBytes(daemon), start),
     sample('files', readdirSync(join(daemon, 'fd')).length, start),
@@ -32,8 +35,9 @@ export async function measure(lab: Lab, host: string): Promise<Sample[]> {
     sample('volumes', (await engine.get<{ Volumes: unknown[] | null }>('/volumes')).Volumes?.length ?? 0),
     sample('logs', await diskUse(logs)),
     sample('layers', await diskUse(layers)),
+    sample('archive', await diskUse(archive)),
     sample('state', await diskUse(join(disk, 'swarm'), logs, layers)),
     // The database grows with its orders.
-    sample('engine', await diskUse(join(disk, 'docker'), join(disk, 'docker/volumes/shop_db'))),
+    sample('engine', await diskUse(join(disk, 'docker'), join(volumes, 'shop_db'), archive)),
   ];
 }

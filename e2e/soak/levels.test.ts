@@ -5,7 +5,7 @@ import { judgeLevels } from './levels.js';
 import { nothingSeen, type Gauge, type Sample } from './seen.js';
 
 const MIB = 2 ** 20;
-const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'layers', 'state', 'engine'];
+const GAUGES: Gauge[] = ['memory', 'files', 'containers', 'volumes', 'logs', 'layers', 'archive', 'state', 'engine'];
 
 /** Judges two hours of two hosts. All is flat, except for one gauge of h2. */
 function judged(changed: Gauge, change: (minute: number) => Partial<Sample>): string {
@@ -37,10 +37,10 @@ test('soak levels: warming up, garbage, a peak and a new role are no leak', () =
 
 test('soak levels: a steady growth fails each gauge', () => {
   for (const gauge of GAUGES) {
-    const step = ['files', 'containers', 'volumes'].includes(gauge) ? 0.25 : MIB;
+    const step = ['files', 'containers', 'volumes'].includes(gauge) ? 0.25 : 4 * MIB;
     assert.match(
       judged(gauge, (minute) => ({ value: minute * step })),
-      /^[a-z ]+: h2 [^\n]+$/,
+      /^[\w ]+: h2 [^\n]+$/,
       gauge,
     );
   }

@@ -30,6 +30,8 @@ const RULES: Record<Gauge, Rule> = {
   logs: { name: 'kept logs', show: bytes, limit: { most: 2 * KEPT_LOGS_BYTES } },
   // A manager gets the base image, of 38 MiB, with the first release that it receives. That may be at any time.
   layers: { name: 'cache of layers', show: bytes, limit: { most: 48 * MIB } },
+  // The receiver of the method `postgres` empties its volume when that has 256 MiB.
+  archive: { name: 'received log of PostgreSQL', show: bytes, limit: { most: 384 * MIB } },
   state: { name: 'other state of swarmd', show: bytes, limit: { growth: 8 * MIB } },
   engine: { name: 'disk of the engine', show: bytes, limit: { growth: 16 * MIB } },
 };

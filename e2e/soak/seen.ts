@@ -45,7 +45,7 @@ export interface Played {
   recovery?: Millis;
 }
 
-export type Gauge = 'memory' | 'files' | 'containers' | 'volumes' | 'logs' | 'layers' | 'state' | 'engine';
+export type Gauge = 'memory' | 'files' | 'containers' | 'volumes' | 'logs' | 'layers' | 'archive' | 'state' | 'engine';
 
 export interface Sample {
   at: Millis;
