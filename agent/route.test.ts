@@ -122,8 +122,8 @@ test('route: the agents of a lost manager spread over the time that it has named
     Object.assign(fresh(seed), { returnWithin }).ended(ended);
   const waits = Array.from({ length: 100 }, (_, seed) => waitAfter(lostAfter(5_000), seed));
   const [first, last] = [Math.min(...waits), Math.max(...waits)];
-  assert.ok(first >= 1_000 && first < 1_200 && last > 2_800 && last <= 3_000, `${first} to ${last}`);
-  assert.ok(waitAfter({ ...notLeader(), lasted: 5_000 }) >= 1_000);
+  assert.ok(first >= 1_500 && first < 1_700 && last > 2_800 && last <= 3_000, `${first} to ${last}`);
+  assert.ok(waitAfter({ ...notLeader(), lasted: 5_000 }) >= 1_500);
   const renewed = { ...lostAfter(5_000), reason: swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }) };
   assert.deepEqual([waitAfter(dead('a')), waitAfter(renewed), waitAfter(lostAfter(5_000), 1, 0)], [0, 0, 0]);
 });

@@ -111,8 +111,8 @@ export class Route {
     this.#lastConnect = connectedAfter ?? this.#lastConnect;
     this.#leader = reason instanceof SwarmError ? reason.leader : undefined;
     if (lasted < STEADY || this.returnWithin === 0 || !ENDS_ALL.some((code) => hasCode(reason, code))) return 0;
-    // The first third belongs to the election.
-    return (this.returnWithin + 2 * this.#random.int(this.returnWithin)) / 3;
+    // The first half belongs to the election, and to the other managers' links.
+    return (this.returnWithin + this.#random.int(this.returnWithin)) / 2;
   }
 
   #beginRound(): void {

@@ -43,10 +43,10 @@ export const connectPatience = (view: StoreView): Millis =>
 
 /**
  * The time over which the agents of a lost manager spread their new connections. All at once, their handshakes would
- * hold up the election and the first writes. It takes a fifth of a node's grace at most.
+ * hold up the election and the first writes. It leaves a node most of its grace.
  */
 export const returnWithin = (view: StoreView): Millis =>
-  view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view) / 2);
+  view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view));
 
 /** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
