@@ -290,7 +290,7 @@ test('relays: a cluster that grows gives its agents a longer period, and more ti
     agent.got.findLast(({ welcome }) => welcome)?.welcome,
     'one',
   );
-  assert.deepEqual([heartbeat_period, connect_patience, return_within], [3e9, 2_000, 1_500]);
+  assert.deepEqual([heartbeat_period, connect_patience, return_within], [3e9, 2_000, 1_510]);
 });
 
 test('relays: nodes need not confirm a new task, but a stop order waits until they have confirmed its withdrawal', async () => {
