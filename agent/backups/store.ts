@@ -27,7 +27,9 @@ const UNWANTED_LABEL = 'com.docker.swarm.created-by-backup';
 
 export async function storeBackup(deps: BackupDeps, request: Request, context: CallContext): Promise<Stored> {
   const { source, before, after } = request;
-  for (const command of [before, after, 'command' in source ? source : undefined]) checkIsTasks(deps, command);
+  checkIsTasks(deps, 'before', before);
+  checkIsTasks(deps, 'after', after);
+  if ('command' in source) checkIsTasks(deps, source.kind, source);
   const [stored] = await Promise.allSettled([store(deps, request, context)]);
   const [ended] = await Promise.allSettled([after && runHook(deps, 'after', after)]);
   const warnings = ended.status === 'rejected' ? [messageOf(ended.reason)] : [];

@@ -18,9 +18,9 @@ export const exitFailure =
   (code, said) =>
     failed(role, `ended with exit code ${code}${said === '' ? '' : `: ${said}`}`);
 
-/** Throws CONTAINER_NOT_FOUND unless the command is for a container of this node's tasks. */
-export function checkIsTasks({ isTasks }: BackupDeps, command: ContainerCommand | undefined): void {
-  if (command && !isTasks(command.containerId)) throw swarmError('CONTAINER_NOT_FOUND', { id: command.containerId });
+/** Throws BACKUP_COMMAND_FAILED unless the command is for a container of this node's tasks. */
+export function checkIsTasks({ isTasks }: BackupDeps, role: Role, command: ContainerCommand | undefined): void {
+  if (command && !isTasks(command.containerId)) throw failed(role, 'cannot run: its task no longer runs on this node');
 }
 
 export async function runHook(
@@ -69,7 +69,7 @@ export async function answerOf(
 }
 
 function inTask(deps: BackupDeps, role: Role, { containerId, command }: ContainerCommand): Exec {
-  checkIsTasks(deps, { containerId, command });
+  checkIsTasks(deps, role, { containerId, command });
   // A dump that nobody reads may keep locks in its database.
   const interrupt = (pid: number): Promise<void> => signalCommand(pid, containerId, 'SIGTERM');
   return { containerId, command, name: role, failure: exitFailure(role), interrupt };

@@ -203,7 +203,7 @@ test('restic on a node', async (t) => {
       );
       await assert.rejects(node.store(repository, files('small', true), CREATE), { code: 'IN_USE' });
       const before = { containerId: other, command: ['true'] };
-      await assert.rejects(node.store(repository, files('small'), { before }), { code: 'CONTAINER_NOT_FOUND' });
+      await assert.rejects(node.store(repository, files('small'), { before }), /"before" cannot run: its task no/);
       await node.docker('rm', '--force', other);
     },
   );
