@@ -12,7 +12,7 @@ import { TICKS_PER_SECOND, useOf, type Use } from './use.js';
  * Our cluster and a Docker Swarm run side by side. Each has four lab hosts, three of them managers, and twelve tasks
  * in a network behind a published port. For each host it prints the processor time of `swarmd` with the programs that
  * it starts, and of the engine (`dockerd`, `containerd` and its shims), both in percent of one core. It also prints
- * their memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated.
+ * their resident memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated.
  */
 
 interface Cluster {

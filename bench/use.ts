@@ -21,21 +21,29 @@ export interface Use {
   memory: number;
 }
 
+/** Counts the program with those that it has started: `swarmd` starts most of them through shells that stay. */
 export function useOf(lab: Lab, host: string, program: Program): Use {
-  const use = { ticks: 0, wakes: 0, memory: 0 };
-  for (const pid of processesOf(lab.name, host)) {
-    try {
-      const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-      const times = PROGRAMS[program].test(command) ? processTimes(`/proc/${pid}`) : undefined;
-      if (!times) continue;
-      const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-      const field = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);
-      use.ticks += times.own + times.children;
-      use.wakes += field('voluntary_ctxt_switches');
-      use.memory += field('VmRSS') * 1024;
-    } catch (error) {
-      if (!/ENOENT|ESRCH/.test(messageOf(error))) throw error; // it ended in the meantime
-    }
+  const all = [...processesOf(lab.name, host)].flatMap((pid) => read(pid) ?? []);
+  const found = all.filter(({ command }) => PROGRAMS[program].test(command));
+  // Those of the engine are its containers.
+  if (program === 'swarmd') {
+    for (const { pid } of found) found.push(...all.filter((each) => each.parent === pid && !found.includes(each)));
   }
-  return use;
+  const sum = (key: keyof Use): number => found.reduce((total, each) => total + each[key], 0);
+  return { ticks: sum('ticks'), wakes: sum('wakes'), memory: sum('memory') };
+}
+
+/** Undefined if the process has ended in the meantime. */
+function read(pid: number): (Use & { pid: number; parent: number; command: string }) | undefined {
+  try {
+    const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const field = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);
+    const times = processTimes(`/proc/${pid}`);
+    const use = { wakes: field('voluntary_ctxt_switches'), memory: field('VmRSS') * 1024 };
+    return times && { pid, parent: times.parent, command, ticks: times.own + times.children, ...use };
+  } catch (error) {
+    if (/ENOENT|ESRCH/.test(messageOf(error))) return undefined;
+    throw error;
+  }
 }

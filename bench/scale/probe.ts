@@ -3,11 +3,12 @@
  * answers on a socket in the lab host's folder. `/begin` starts a measurement, and `/end` returns its `Reading`. The
  * first one starts with the process. With `?profile` in this module's URL, a reading contains a CPU profile.
  */
-import { openSync, readFileSync, readSync, rmSync } from 'node:fs';
+import { openSync, readdirSync, readFileSync, readSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import inspector from 'node:inspector';
 import { Session } from 'node:inspector/promises';
 import { isMainThread } from 'node:worker_threads';
+import { processTimes, TICKS_PER_SECOND } from '../../e2e/lab/processes.js';
 import type { Millis } from '../../lib/clock.js';
 
 export interface Reading {
@@ -43,10 +44,13 @@ const threadTime = (): Millis => parseInt(line.toString('latin1', 0, readSync(sc
 
 function totals(): Pick<Reading, 'processor' | 'children' | 'sentBytes'> {
   const { user, system } = process.cpuUsage();
-  const stat = readFileSync('/proc/self/stat', 'utf8');
-  const [cutime = 0, cstime = 0] = stat.split(') ').at(-1)?.split(' ').slice(13).map(Number) ?? [];
+  // Most programs are started by shells that stay, and count for this process only when those end.
+  const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) && processTimes(`/proc/${name}`)) || []);
+  const ticks = all
+    .filter(({ parent }) => parent === process.pid)
+    .reduce((sum, { own, children }) => sum + own + children, processTimes('/proc/self')?.children ?? 0);
   const sentBytes = Number(readFileSync('/sys/class/net/eth0/statistics/tx_bytes', 'utf8'));
-  return { processor: (user + system) / 1000, children: 10 * (cutime + cstime), sentBytes };
+  return { processor: (user + system) / 1000, children: (1000 * ticks) / TICKS_PER_SECOND, sentBytes };
 }
 
 class Measurement {
