@@ -3,6 +3,7 @@ import { BUILD } from '../lib/version.js';
 import type { TaskContainers } from '../model/cluster-api.js';
 import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';
 import { parseAddr } from '../proto/rpc/address.js';
+import { TICK_MS } from '../raft/ticker.js';
 import { agentLinks } from './agent-links.js';
 import type { NodeQuestions } from './control/through-leader.js';
 import type { Dispatcher } from './dispatcher/dispatcher.js';
@@ -46,6 +47,7 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
     leaderAddr,
     dialLeader: (addr) => dialLeader(dialer, addr),
     delay: () => raft.delay,
+    silenceOf: (id) => (raft.status().peers?.get(id)?.silentTicks ?? 0) * TICK_MS,
     barrier: () => raft.readBarrier(),
     onSample: (nodeId, sample) => recentUse.take(nodeId, sample),
   });

@@ -44,7 +44,7 @@ import type { Entry, HardState, Message, MessageOf, Snapshot } from './messages.
 import type { PeerStatus } from './progress.js';
 import { Reads, type ConfirmedReads } from './read-state.js';
 import { areReadsDue, distrustLease, onRead, onReadReply, pursueReads, repeatReads, requestRead } from './reads.js';
-import { idleTicks, tickRest, wakeLeader } from './rest.js';
+import { idleTicks, noteMessage, tickRest } from './rest.js';
 import {
   becomeFollower,
   leaderOf,
@@ -151,6 +151,7 @@ export class RaftCore {
       electionTimeout: 0,
       heartbeatElapsed: 0,
       rest: 0,
+      rested: undefined,
       leaderSilence: 0,
       delay: { own: 0, told: 0 },
       reads: new Reads(),
@@ -304,7 +305,7 @@ export class RaftCore {
   }
   step(message: Message): void {
     const state = this.#state;
-    wakeLeader(state, message);
+    noteMessage(state, message);
     if (message.kind === 'vote' && !message.transfer && this.#hasPromised) return;
     if (message.term > state.term && !this.#meetNewTerm(message)) return;
     if (message.term < state.term) return this.#answerOldTerm(message);

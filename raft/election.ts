@@ -66,6 +66,7 @@ function standSoon(state: CoreState): void {
  */
 export function onLeaderLost(state: CoreState): void {
   becomeFollower(state, state.term, undefined);
+  state.rested = undefined; // the rest has not delayed this news
   standSoon(state);
 }
 

@@ -11,6 +11,7 @@ import { becomeFollower, send, type CoreState } from './state.js';
 function follow(state: CoreState, leader: string): void {
   assert(state.role.name !== 'leader', `${leader} and ${state.config.id} do not both lead term ${state.term}`);
   state.leaderSilence = state.rest = 0;
+  state.rested = undefined;
   if (state.role.name === 'follower' && state.role.leader === leader) state.electionElapsed = 0;
   else becomeFollower(state, state.term, leader);
 }
@@ -40,6 +41,7 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
   noteToldDelay(state, message.delay);
   const { restTicks = 0 } = state.config;
   state.rest = Math.min(message.rest ?? 0, restTicks);
+  state.rested = { leader: message.from, ticks: 0 };
   // The commit index covers only what this member has acknowledged to this leader. With an empty log, it may stem from
   // an earlier member with the same id.
   const { lastIndex } = state.log;

@@ -15,7 +15,7 @@ import { Progress } from './progress.js';
 import { agreedIndex, isQuorum } from './quorum.js';
 import { Rounds } from './read-state.js';
 import { concludeRounds, openRound } from './reads.js';
-import { restAllowed, restIn } from './rest.js';
+import { countRestAsSilence, restAllowed, restIn } from './rest.js';
 import { SnapshotSending } from './snapshot-sending.js';
 import { continueTransfer, tickTransfer } from './transfer.js';
 import { becomeFollower, patience, resetElectionTimer, send, type CoreState, type Leader } from './state.js';
@@ -38,6 +38,7 @@ export function becomeLeader(state: CoreState): void {
     transfer: undefined,
   };
   meetPeers(state, leader);
+  countRestAsSilence(state, leader);
   for (const entry of log.between(log.committed, log.lastIndex)) leader.uncommittedBytes += entryBytes(entry);
   state.role = leader;
   state.heartbeatElapsed = 0;

@@ -97,6 +97,22 @@ test('raft rest: a group that nobody uses replaces a lost leader too, and that o
   }
 });
 
+test('raft rest: the next leader counts the rest as silence of a lost leader, but not of a killed one', async (t) => {
+  for (const [loss, least, most] of [
+    ['cut', 9, 10],
+    ['killed', 0, 1],
+  ] as const) {
+    const { network, node, leader, timeUntil } = await resting(t, 7);
+    network.cut(leader);
+    if (loss === 'killed') network.lose(leader);
+    const silence = () =>
+      IDS.map((id) => node(id).status().peers?.get(leader)?.silentTicks).find((n) => n !== undefined);
+    await timeUntil(() => silence() !== undefined);
+    const ticks = must(silence(), 'a new leader');
+    assert.ok(ticks >= least && ticks <= most, `${loss}: ${ticks} ticks`);
+  }
+});
+
 test('raft rest: a follower that loses only the leader does not remove it', async (t) => {
   for (const seed of SEEDS) {
     const { clock, wire, node, leader, follower, isUndisturbed } = await resting(t, seed);

@@ -44,11 +44,20 @@ function isResting(state: CoreState): boolean {
   return state.role.name === 'leader' ? isSettled(state, state.role) : !waitsForLeader(state);
 }
 
-/** Ends a leader's rest, unless the message is what it expects. The sender may be counting its silence. */
-export function wakeLeader(state: CoreState, message: Message): void {
+/** A leader's rest ends unless the message is what it expects, since the sender may be counting its silence. */
+export function noteMessage(state: CoreState, message: Message): void {
   const { role } = state;
+  if (message.from === state.rested?.leader) state.rested = undefined;
   if (role.name !== 'leader') return;
   if (message.kind !== 'heartbeat-reply' || message.round !== role.rounds.number) state.rest = 0;
+}
+
+/** A new leader counts the last rest as silence of the old one, so that it is not declared gone later because of it. */
+export function countRestAsSilence(state: CoreState, { progress }: Leader): void {
+  const { rested } = state;
+  const old = rested && progress.get(rested.leader);
+  if (old) old.silentTicks = rested.ticks;
+  state.rested = undefined;
 }
 
 /** Counts one tick. Returns true if it is one of the rest, which counts for no timeout. */
@@ -59,6 +68,7 @@ export function tickRest(state: CoreState): boolean {
     return false;
   }
   state.rest--;
+  if (state.rested) state.rested.ticks++;
   if (role.name !== 'leader') return true;
   for (const progress of role.progress.values()) if (progress.round < role.rounds.number) progress.tick();
   return true;

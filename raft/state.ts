@@ -80,6 +80,8 @@ export interface CoreState {
   heartbeatElapsed: number;
   /** Ticks that are left of the rest that the leader has announced (rest.ts). */
   rest: number;
+  /** The ticks of rest that have passed since the last message of the leader that announced it. */
+  rested: { readonly leader: string; ticks: number } | undefined;
   /**
    * Delays of ticks (delay.ts), in ticks: this member's own, and the longest in the group, as reported by the leader.
    */

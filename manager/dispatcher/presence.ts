@@ -22,6 +22,8 @@ const copiedTo = (addr: string): NodeMessage => ({
 
 interface Options extends LoopOptions, Pick<AbsencesOptions, 'delay' | 'sessions' | 'onSearchOver'> {
   writer: StatusWriter;
+  /** Returns how long a manager has been silent in raft. */
+  silenceOf?: (nodeId: string) => Millis;
   hasSession: (nodeId: string) => boolean;
   /** Ends the node's session, if it has one. */
   endSession: (nodeId: string, error: SwarmError) => void;
@@ -53,7 +55,7 @@ export class Presence {
     this.#clones.begin();
     for (const { id, status } of this.#options.store.view.nodes.values()) {
       const excuse = nodeReason(status) === 'restarting' ? 'returns' : 'none';
-      if (status.state !== 'down') this.#absences.lostManager(id, excuse, 0);
+      if (status.state !== 'down') this.#absences.lostManager(id, excuse, this.#options.silenceOf?.(id) ?? 0);
     }
   }
   stop(): void {

@@ -22,6 +22,8 @@ import { WithdrawalRounds } from './withdrawal-rounds.js';
 export interface TermOptions extends ReceptionOptions {
   /** Returns by how much the managers are late at present, beyond the usual delay. */
   delay: () => Millis;
+  /** Returns how long a manager has been silent in raft. */
+  silenceOf?: (nodeId: string) => Millis;
   /** Returns what nodes must know about networks, by this manager's store. */
   projection: () => NetworkProjection;
 }
