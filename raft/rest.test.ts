@@ -103,6 +103,7 @@ test('raft rest: the next leader counts the rest as silence of a lost leader, bu
     ['killed', 0, 1],
   ] as const) {
     const { network, node, leader, timeUntil } = await resting(t, 7);
+    await Promise.all(IDS.map((id) => node(id).readBarrier())); // their answers follow the last heartbeat
     network.cut(leader);
     if (loss === 'killed') network.lose(leader);
     const silence = () =>

@@ -47,7 +47,7 @@ function isResting(state: CoreState): boolean {
 /** A leader's rest ends unless the message is what it expects, since the sender may be counting its silence. */
 export function noteMessage(state: CoreState, message: Message): void {
   const { role } = state;
-  if (message.from === state.rested?.leader) state.rested = undefined;
+  if (message.from === state.rested?.leader) state.rested.ticks = 0;
   if (role.name !== 'leader') return;
   if (message.kind !== 'heartbeat-reply' || message.round !== role.rounds.number) state.rest = 0;
 }
