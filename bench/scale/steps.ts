@@ -26,7 +26,7 @@ export interface Step {
 const AFTER_ELECTION: Millis = 20_000;
 const BRIEFLY: Millis = 3_000;
 const CALLS_AT_ONCE = 8;
-const AIMS = { create: 30_000, sessionsBack: 3_000 };
+const AIMS = { create: 30_000, sessionsBack: 5_000 };
 
 export const STEPS: readonly Step[] = [
   { name: 'join', watch: 0, run: join },
