@@ -3,9 +3,9 @@
  *
  * Attempts are made in rounds. A round tries each address once, without pauses: first the manager that another one
  * has named, then the known managers in their order, and last the one that was just lost. After such a loss, the order
- * begins anywhere, so that the agents of one manager spread over the others. Pauses are only between
- * rounds, and grow. So an agent finds another manager within milliseconds, unless a large cluster asks it to wait. The effort stays bounded if managers name each
- * other, are dead, or have no leader.
+ * begins anywhere, so that the agents of one manager spread over the others. Pauses are only between rounds, and grow.
+ * So an agent finds another manager within milliseconds, unless a large cluster asks it to wait. The effort stays
+ * bounded if managers name each other, are dead, or have no leader.
  */
 import type { Backoff } from '../lib/backoff.js';
 import type { Millis } from '../lib/clock.js';
