@@ -2,7 +2,7 @@
  * The driver of one member.
  *
  * Owns: the core, its storage, the calls of the state machine, and the callers that wait for their proposals.
- * Watches: proposals, messages from other members, the clock.
+ * Watches: proposals, messages from other members, the ticks of ticker.ts.
  * Writes: the stored log; messages to other members.
  * Never: applies, answers or sends anything that is not durable, except a leader's entries, which others may write at
  *   the same time. Never continues after a failed write or apply, since it may no longer agree with what it promised.

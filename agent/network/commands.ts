@@ -62,7 +62,7 @@ const commandFailed = (argv: readonly string[], detail: string, cause?: unknown)
   swarmError('COMMAND_FAILED', { command: argv.slice(0, 4).join(' '), detail: detail.slice(0, DETAIL_MAX) }, { cause });
 
 const DETAIL_MAX = 1000;
-/** Launchers that wait for work. More are started while more programs run at once. */
+/** The most launchers that wait for work. More are started while more programs run at once. */
 const IDLE_MAX = 3;
 
 /** Folders of administrators' programs. Not every daemon has them on its path. */

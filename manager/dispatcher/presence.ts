@@ -50,7 +50,7 @@ export class Presence {
     this.#absences = new Absences({ ...options, view: store.view, onDown: (nodeId) => this.#giveUp(nodeId) });
   }
 
-  /** This manager begins to lead, and has heard from no node yet. */
+  /** This manager begins to lead, and has heard from no node yet. The last leader may have been silent for a while. */
   start(): void {
     this.#clones.begin();
     for (const { id, status } of this.#options.store.view.nodes.values()) {

@@ -107,7 +107,7 @@ function reachability(
 
 export const isSilent = ({ silentTicks }: PeerStatus): boolean => silentTicks >= SILENT_TICKS;
 
-/** A new leader counts every member as just heard, but knows nothing about the log of a member until it answers. */
+/** A new leader counts next to no silence yet, but knows nothing about the log of a member until it answers. */
 function isHeard({ match, silentTicks }: PeerStatus): boolean {
   return match > 0 && silentTicks <= HEARD_TICKS;
 }
