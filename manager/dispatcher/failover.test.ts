@@ -21,6 +21,18 @@ async function changeNode(store: MemoryStore, id: string, fields: Partial<Node>)
     { action: 'update', kind: 'node', object: { ...must(view.nodes.get(id), id), ...fields } },
   ]);
 }
+const newManager = (id: string): StoreChange => ({
+  action: 'create',
+  kind: 'node',
+  object: makeNode({
+    id,
+    status: { state: 'ready' },
+    manager_status: { addr: `${id}:2377`, reachability: 'reachable' },
+  }),
+});
+/** The members loop does this within two seconds. */
+const markUnreachable = (store: MemoryStore, id: string): Promise<void> =>
+  changeNode(store, id, { manager_status: { leader: false, addr: `${id}:2377`, reachability: 'unreachable' } });
 
 test('fail-over: no agent gets a full set before the lead is confirmed, and it then gets the latest state', async () => {
   const { clock, store, raft, join } = await cluster(newTask('a', 'n1', 'running'));
@@ -172,18 +184,12 @@ test('fail-over: a short heartbeat period leaves agents the same time to find a 
 });
 
 test('fail-over: a node whose manager is silent too gets no more time than any other', async () => {
-  const manager = (id: string, reachability: 'reachable' | 'unreachable'): StoreChange => ({
-    action: 'create',
-    kind: 'node',
-    object: makeNode({ id, status: { state: 'ready' }, manager_status: { addr: `${id}:2377`, reachability } }),
-  });
-  const nodes = [manager('dead', 'reachable'), manager('slow', 'reachable'), newNode('worker', 'ready')];
+  const nodes = [newManager('dead'), newManager('slow'), newNode('worker', 'ready')];
   const { clock, store, dispatcher, stateOf } = await cluster(...nodes);
   const states = (): string[] => ['dead', 'slow', 'worker'].map(stateOf);
   await dispatcher.stop();
   dispatcher.start();
-  const manager_status = { leader: false, addr: 'dead:2377', reachability: 'unreachable' } as const;
-  await changeNode(store, 'dead', { manager_status }); // as the members loop does within two seconds
+  await markUnreachable(store, 'dead');
   await clock.advance(2_549);
   assert.deepEqual(states(), ['ready', 'ready', 'ready']);
   await clock.advance(1);
@@ -192,6 +198,18 @@ test('fail-over: a node whose manager is silent too gets no more time than any o
   assert.deepEqual(states(), ['down', 'ready', 'ready']);
   await clock.advance(51);
   assert.deepEqual(states(), ['down', 'down', 'down']);
+});
+
+test('fail-over: the silence of the last leader before the election counts against its node', async () => {
+  const { clock, store, raft, dispatcher, stateOf } = await cluster(newManager('dead'));
+  await dispatcher.stop();
+  raft.silences.set('dead', 1_000);
+  dispatcher.start();
+  await markUnreachable(store, 'dead');
+  await clock.advance(1_549);
+  assert.equal(stateOf('dead'), 'ready');
+  await clock.advance(1);
+  assert.equal(stateOf('dead'), 'down');
 });
 
 test('fail-over: a node whose hello takes the manager long does not count as silent', async () => {

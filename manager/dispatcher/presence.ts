@@ -20,10 +20,10 @@ const copiedTo = (addr: string): NodeMessage => ({
   reason_code: 'copied',
 });
 
-interface Options extends LoopOptions, Pick<AbsencesOptions, 'delay' | 'sessions' | 'onSearchOver'> {
+export interface PresenceOptions extends LoopOptions, Pick<AbsencesOptions, 'delay' | 'sessions' | 'onSearchOver'> {
   writer: StatusWriter;
-  /** Returns how long a manager has been silent in raft. */
-  silenceOf?: (nodeId: string) => Millis;
+  /** Returns how long a manager has been silent in raft, and 0 for other nodes. */
+  silenceOf: (nodeId: string) => Millis;
   hasSession: (nodeId: string) => boolean;
   /** Ends the node's session, if it has one. */
   endSession: (nodeId: string, error: SwarmError) => void;
@@ -34,7 +34,7 @@ interface Options extends LoopOptions, Pick<AbsencesOptions, 'delay' | 'sessions
  * shows about the others.
  */
 export class Presence {
-  readonly #options: Options;
+  readonly #options: PresenceOptions;
   readonly #absences: Absences;
   readonly #refusals: Refusals;
   readonly #clones: Clones;
@@ -42,7 +42,7 @@ export class Presence {
   readonly #farewells = new Map<string, Farewell>();
   #isStopped = false;
 
-  constructor(options: Options) {
+  constructor(options: PresenceOptions) {
     const { store, clock } = options;
     this.#options = options;
     this.#refusals = new Refusals(clock);
@@ -55,7 +55,7 @@ export class Presence {
     this.#clones.begin();
     for (const { id, status } of this.#options.store.view.nodes.values()) {
       const excuse = nodeReason(status) === 'restarting' ? 'returns' : 'none';
-      if (status.state !== 'down') this.#absences.lostManager(id, excuse, this.#options.silenceOf?.(id) ?? 0);
+      if (status.state !== 'down') this.#absences.lostManager(id, excuse, this.#options.silenceOf(id));
     }
   }
   stop(): void {

@@ -13,17 +13,13 @@ import { RELAY_GRACE } from '../sessions/timing.js';
 import type { Commit } from '../store/types.js';
 import { Balance } from './balance.js';
 import { NetworkChecks } from './network-checks.js';
-import { Presence } from './presence.js';
+import { Presence, type PresenceOptions } from './presence.js';
 import { Reception, type ReceptionOptions } from './reception.js';
 import { Seats, tell, tellEnd, type Relay } from './seats.js';
 import { StatusWriter } from './status-writer.js';
 import { WithdrawalRounds } from './withdrawal-rounds.js';
 
-export interface TermOptions extends ReceptionOptions {
-  /** Returns by how much the managers are late at present, beyond the usual delay. */
-  delay: () => Millis;
-  /** Returns how long a manager has been silent in raft. */
-  silenceOf?: (nodeId: string) => Millis;
+export interface TermOptions extends ReceptionOptions, Pick<PresenceOptions, 'delay' | 'silenceOf'> {
   /** Returns what nodes must know about networks, by this manager's store. */
   projection: () => NetworkProjection;
 }

@@ -40,6 +40,7 @@ async function served(t: TestContext) {
     leaderAddr: () => undefined,
     dialLeader: () => assert.fail('there is no other manager'),
     delay: () => 0,
+    silenceOf: () => 0,
     onSample: () => {},
     barrier: () => Promise.resolve(),
     onFatal: (error) => assert.ifError(error),

@@ -1,6 +1,6 @@
 /** Shared by the tests of this folder. */
 import { must } from '../../lib/assert.js';
-import { SimClock } from '../../lib/clock.js';
+import { SimClock, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
@@ -89,6 +89,7 @@ export async function cluster(...changes: StoreChange[]) {
       sessions.leaderChanged();
     },
     barrier: (): Promise<void> => Promise.resolve(),
+    silences: new Map<string, Millis>(),
   };
   const self = { nodeId: 'm', addr: '10.0.0.9:2377' };
   const { sessions, dispatcher, sendTo } = agentLinks({
@@ -97,6 +98,7 @@ export async function cluster(...changes: StoreChange[]) {
     leaderAddr: () => other,
     dialLeader: () => () => ({ send: () => {}, close: () => {} }), // another leader never answers
     delay: () => 0,
+    silenceOf: (id) => raft.silences.get(id) ?? 0,
     onSample: () => {},
     barrier: () => raft.barrier(),
     onFatal: (error) => fatal.push(error),

@@ -71,6 +71,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
       leaderAddr: () => (leader === undefined || leader === id ? undefined : addrOf(leader)),
       dialLeader: (addr) => dial(id, addr.replace(':2377', '')),
       delay: () => 0,
+      silenceOf: () => 0,
       barrier: () => Promise.resolve(),
       onSample: () => undefined,
       onFatal: (error) => {
