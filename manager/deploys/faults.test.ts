@@ -109,6 +109,22 @@ test('a fix for a failing site is not taken back, but counts as good only once t
   );
 });
 
+test('an outage that has ended does not excuse the next release', async () => {
+  for (const [perSecond, outage, calm] of [
+    [2, 1, 45_000],
+    [1, 1, 30_000],
+    [50, 0.6, 30_000],
+  ] as const) {
+    const { world, visitors } = await visited(perSecond);
+    visitors.outage = outage;
+    await world.pass(2 * MINUTE);
+    visitors.outage = 0;
+    await world.pass(calm);
+    await world.deploy(release('500'), ATOMIC);
+    assert.deepEqual(world.serving, ['web:1', 'web:1', 'worker:1'], `${perSecond} requests a second`);
+  }
+});
+
 test('a good deploy ends on the word of the proxies, and waits for their samples if one is silent', async () => {
   const { world } = await visited();
   const waited = async (tag: string): Promise<number> => {

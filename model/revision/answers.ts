@@ -40,10 +40,14 @@ export interface Comparison {
   lasting: number;
 }
 
-/** Returns the worst stretch that ends at `until`, since a site that has just begun to fail gets its fix next. */
+/**
+ * Returns the worst stretch that ends at `until`, since a site that has just begun to fail gets its fix next. Errors
+ * that have ended are left out. They would excuse a release that breaks a site which works again.
+ */
 export function answersBefore(periods: readonly Period[], from: Millis, until: Millis): Tally {
-  const within = periods.filter(({ at }) => at - REACH.back >= from && at + REACH.on <= until);
-  const stretches = endsOf(talliesOf(within)).map(sumOf);
+  const within = talliesOf(periods.filter(({ at }) => at - REACH.back >= from && at + REACH.on <= until));
+  const calm = within.slice(within.findLastIndex((tally) => errorShare(tally) >= CLEARLY) + 1);
+  const stretches = endsOf(sumOf(calm).requests >= LEAST_REQUESTS ? calm : within).map(sumOf);
   const telling = stretches.filter(({ requests }) => requests >= LEAST_REQUESTS);
   return telling.toSorted((a, b) => errorShare(b) - errorShare(a))[0] ?? stretches[0] ?? NO_REQUESTS;
 }
@@ -82,10 +86,11 @@ export function answersWell(periods: readonly Period[], before: Tally | undefine
 }
 
 function isWorse(stretch: readonly Tally[], before: Tally): boolean {
-  // A site without visitors is taken to have worked, but only a plain failure counts against that.
-  if (before.requests < LEAST_REQUESTS) return before.errors === 0 && mostFail(stretch);
+  // A plain failure of a site that has worked needs no more proof. One without visitors is taken to have worked.
+  if (usualOf(before) < CLEARLY && mostFail(stretch)) return true;
   const after = sumOf(stretch);
-  if (after.requests < LEAST_REQUESTS || !failsThroughout(stretch, errorShare(before) + CLEARLY)) return false;
+  if (Math.min(before.requests, after.requests) < LEAST_REQUESTS) return false;
+  if (!failsThroughout(stretch, errorShare(before) + CLEARLY)) return false;
   return errorShare(before) < MOST && chanceOfErrors([{ stable: before, canary: after }]) <= RISK;
 }
 
