@@ -53,6 +53,15 @@ test('use: choosing the true copy ends a split, even while no node answers', asy
   assert.deepEqual(store.records(), ['data on h1 for db; stale on h2']);
 });
 
+test('use: a backup goes on while the true copy is confirmed, and holds up any other choice', async () => {
+  const { store, use } = await setUp({ ...on('h2', 'split'), operation: { kind: 'backup' } });
+  for (const node of ['h2', '']) await assert.rejects(use(node), { code: 'VOLUME_BUSY' });
+  const { operation, generation, copies } = await use('h1');
+  assert.deepEqual([operation?.kind, generation, copies[0]?.state], ['backup', 1, 'stale']);
+  await store.putVolume({ operation: { kind: 'move' } });
+  await assert.rejects(use('h1'), { code: 'VOLUME_BUSY' });
+});
+
 test('use: a node without the volume is refused, or the task would start empty', async () => {
   const { store, use } = await setUp(on('h2', 'stale'), ['h1:data']);
   for (const node of ['h2', 'h3']) await assert.rejects(use(node), { code: 'VOLUME_NO_COPY' });

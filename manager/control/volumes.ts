@@ -77,7 +77,7 @@ export class VolumeApi {
     const known = this.get(ref);
     const nodeId = node === '' ? '' : resolveNode(this.#store.view, node).id;
     checkChoice(this.#store.view, known, nodeId);
-    const needsLook = nodeId !== '' && (nodeId !== known.node_id || known.missing !== 'present');
+    const needsLook = nodeId !== '' && !keepsCopy(known, nodeId);
     const mark = needsLook ? await this.#accept(known, nodeId, signal) : known.mark;
     await this.#store.update((view) => {
       const volume = this.#stored(known.id);
@@ -208,9 +208,14 @@ const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | unde
     ({ id, node_id }) => id !== volume.id && nodeId !== '' && node_id === nodeId,
   );
 
+/** Whether the choice of this node only confirms the true copy. */
+const keepsCopy = ({ node_id, missing }: Volume, nodeId: string): boolean =>
+  nodeId !== '' && nodeId === node_id && missing === 'present';
+
 function checkChoice(view: StoreView, volume: Volume, nodeId: string): void {
-  const { name, spread_services, in_use, shared } = volume;
-  checkIdle(volume);
+  const { name, spread_services, in_use, shared, operation } = volume;
+  // A backup only reads the true copy, and one begins by itself after the restore that has caused a split.
+  if (operation?.kind !== 'backup' || !keepsCopy(volume, nodeId)) checkIdle(volume);
   if (shared || (in_use && !isFollowed(volume))) throw swarmError('VOLUME_UNBOUND', { name });
   const rival = rivalOf(view, volume, nodeId);
   const isOfReplica = rival && !isFollowed(rival) && spread_services.length > 0;
