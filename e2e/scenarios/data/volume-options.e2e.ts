@@ -64,7 +64,10 @@ test('volume options: local data is neither replaced nor removed until a user de
   // Under "empty" the task leaves its data behind, and the volume is split.
   assert.match((await deploy({ 'x-on-loss': 'empty' }, on('h2'))).stderr, /moves away from h1/);
   assert.equal(await copies(), 'h1 split \nh2 true shop_app\n');
-  assert.match((await cluster.trySwarm('service', 'ls')).stderr, /shop_data is split: h1:shop_data may have data/);
+  assert.match(
+    (await cluster.trySwarm('service', 'ls')).stderr,
+    /shop_data is split: h1:shop_data \(tasks went on without it\) may have data/,
+  );
   assert.match(
     (await cluster.trySwarm('volume', 'rm', 'h1:shop_data')).stderr,
     /may have data that the true copy lacks/,
