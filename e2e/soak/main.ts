@@ -20,6 +20,7 @@ import { Soak } from './soak.js';
 
 /** A shorter run has too few samples for its daemons. */
 const MINUTES_MIN = 10;
+const USAGE = `Usage: npm run soak -- [--minutes ${MINUTES_MIN} or more] [--seed N] [--method ${METHODS.join('|')}] [--keep]`;
 
 interface Options {
   minutes: number;
@@ -28,15 +29,18 @@ interface Options {
   keep: boolean;
 }
 
-function parseOptions(): Options {
+/** Undefined: the user asks for help. */
+function parseOptions(): Options | undefined {
   const { values } = parseArgs({
     options: {
       minutes: { type: 'string', default: '120' },
       seed: { type: 'string', default: String(1 + new SystemRandom().int(1e6)) },
       method: { type: 'string', default: 'dump' },
       keep: { type: 'boolean', default: false },
+      help: { type: 'boolean', default: false },
     },
   });
+  if (values.help) return undefined;
   const [minutes, method] = [countOf(values, 'minutes'), METHODS.find((each) => each === values.method)];
   if (minutes < MINUTES_MIN) throw new Error(`--minutes takes ${MINUTES_MIN} or more`);
   if (!method) throw new Error(`--method takes ${METHODS.join(' or ')}`);
@@ -93,7 +97,9 @@ async function main({ minutes, seed, method, keep }: Options): Promise<boolean> 
 }
 
 try {
-  process.exitCode = (await main(parseOptions())) ? 0 : 1;
+  const options = parseOptions();
+  if (options) process.exitCode = (await main(options)) ? 0 : 1;
+  else console.log(USAGE);
 } catch (error) {
   console.error(messageOf(error));
   process.exitCode = 1;
