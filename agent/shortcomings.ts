@@ -64,7 +64,7 @@ export class Shortcomings {
       const found = await look();
       if (signal.aborted || found.join('\n') === this.#known.join('\n')) return;
       this.#known = found;
-      if (found.length > 0) log.warn({ found }, 'this host lacks what a node needs');
+      if (found.length > 0) log.warn({ found }, 'the check of this host has found problems');
       onChange();
     } catch (error) {
       log.warn({ err: messageOf(error) }, 'cannot check what this host lacks');
