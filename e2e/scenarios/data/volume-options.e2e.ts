@@ -63,6 +63,7 @@ test('volume options: local data is neither replaced nor removed until a user de
 
   // Under "empty" the task leaves its data behind, and the volume is split.
   assert.match((await deploy({ 'x-on-loss': 'empty' }, on('h2'))).stderr, /moves away from h1/);
+  await cluster.swarm('exec', 'shop_app', 'sh', '-c', 'echo second >/data/row');
   assert.equal(await copies(), 'h1 split \nh2 true shop_app\n');
   assert.match(
     (await cluster.trySwarm('service', 'ls')).stderr,
