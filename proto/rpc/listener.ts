@@ -13,6 +13,7 @@ import { connectionsMax } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from './address.js';
 import { Connections } from './connections.js';
 import { secureContext, type LiveIdentity } from './identity.js';
+import { peerCertificate } from './peer-certificate.js';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** The agents of a lost manager connect at once. The kernel drops those that do not fit, and they wait for a second. */
@@ -97,7 +98,7 @@ export async function listenTls(
       socket,
       ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
       peer,
-      certificate: socket.getPeerX509Certificate(),
+      certificate: peerCertificate(socket),
     });
   });
   server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
