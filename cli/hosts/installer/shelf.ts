@@ -22,6 +22,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { RUNTIME_FILE } from '../../../host/runtime-file.js';
+import { MINUTE, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { ellipsis } from '../../../lib/human.js';
 import { trySystemCall } from '../../../lib/system-errors.js';
@@ -29,6 +30,9 @@ import type { DaemonIo } from '../../system-service.js';
 import { modeOf, type Files } from '../archive.js';
 import { isBuild, PROGRAMS } from '../release.js';
 import { LAUNCHERS } from '../runtime/layout.js';
+
+/** For the trial of a package. A small and busy host is slow, but its package is not broken. */
+const START_TIMEOUT: Millis = 3 * MINUTE;
 
 /** Returns the prefix below which npm or a `Shelf` has put this main file, or undefined if neither has. */
 export const prefixOf = (program: string): string | undefined =>
@@ -131,7 +135,8 @@ export class Shelf {
 
   /** Starts both programs of a package. swarmd loads its native code even for `--version`. */
   async #try(folder: string): Promise<{ build: string } | { failure: string }> {
-    const start = (main: string) => this.#run(nodeOf(folder), ['--', join(folder, main), '--version'], '');
+    const start = (main: string) =>
+      this.#run(nodeOf(folder), ['--', join(folder, main), '--version'], '', START_TIMEOUT);
     const [swarm, swarmd] = await Promise.all([start(PROGRAMS.swarm), start(PROGRAMS.swarmd)]);
     const build = swarmd.output.trim();
     if (swarm.code === 0 && swarmd.code === 0 && isBuild(build)) return { build };
