@@ -14,7 +14,7 @@ import type { Node, NodeRole, Service, Task, Volume } from '../../proto/types.js
 import { EngineApi } from '../lab/engine-api.js';
 import { Lab } from '../lab/lab.js';
 import { hear, patiently, show, Wait } from '../lab/patience.js';
-import { pause, until, type Result } from '../lab/run.js';
+import { CommandFailure, pause, until, type Result } from '../lab/run.js';
 
 const RECONNECT_MS = 100;
 /** How often to ask managers for their state. Each host is asked several times. */
@@ -185,11 +185,18 @@ export class Cluster {
     const pairs = rows.map((row) => row.split(' '));
     return Object.fromEntries(pairs.filter(([, status]) => status)) as Record<string, string>;
   }
+  /** The same, but empty if the command gives up waiting for a leader, as it may on a busy machine. */
+  #managersIfLed(host: string): Promise<Record<string, string>> {
+    return this.managers(host).catch((error: unknown) => {
+      if (error instanceof CommandFailure && error.result.stderr.includes('no leader after')) return {};
+      throw error;
+    });
+  }
   /** Returns the leader that `host` reports. Waits during an election. */
   async leader(host: string): Promise<string> {
     let found: string | undefined;
     await until(`${host} knows a leader`, async () => {
-      const managers = Object.entries(await this.managers(host));
+      const managers = Object.entries(await this.#managersIfLed(host));
       found = managers.find(([, status]) => status === 'Leader')?.[0];
       return found !== undefined;
     });
@@ -202,7 +209,7 @@ export class Cluster {
   async agreed(hosts: readonly string[]): Promise<string> {
     let leader = '';
     await until(`${hosts.join()} agree that they are the managers`, async () => {
-      const views = await Promise.all(hosts.map((host) => this.managers(host)));
+      const views = await Promise.all(hosts.map((host) => this.#managersIfLed(host)));
       leader = hosts.find((host) => views[0]?.[host] === 'Leader') ?? '';
       const wanted = hosts.map((host) => `${host} ${host === leader ? 'Leader' : 'Reachable'}`);
       return views.every((view) => {
