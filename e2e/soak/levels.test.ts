@@ -60,6 +60,19 @@ test('soak levels: kept logs may never be far over their limit', () => {
   );
 });
 
+test('soak levels: a layer may pass through the cache, but not stay there a second time', () => {
+  const twiceIf = (has: (minute: number) => boolean) =>
+    judged('layers', (minute) => ({ value: (has(minute) ? 76 : 38) * MIB }));
+  assert.equal(
+    twiceIf((minute) => minute === 90),
+    '',
+  );
+  assert.equal(
+    twiceIf((minute) => minute >= 90),
+    'cache of layers: h2 76.0 MiB (peak 76.0 MiB)',
+  );
+});
+
 test('soak levels: restarts cannot hide a leak', () => {
   const restarted = (minute: number) => ({ life: 1 + Math.floor(minute / 30), value: (minute % 30) * 10 * MIB });
   assert.equal(judged('memory', restarted), 'memory of swarmd: too few hosts were seen for long enough');

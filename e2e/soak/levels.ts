@@ -13,9 +13,9 @@ interface Rule {
   show: (value: number) => string;
   /**
    * `growth`: from the middle third of a series to its last. `creep`: a smaller growth, if each of the last three sixths
-   * has it. `most`: for every sample.
+   * has it. `most`: for every sample. `stays`: for the floor of each sixth.
    */
-  limit: { growth: number; creep?: number } | { most: number };
+  limit: { growth: number; creep?: number } | { most: number } | { stays: number };
 }
 
 const bytes = (value: number): string => formatBytes(value, { round: (each) => each.toFixed(1) });
@@ -29,7 +29,8 @@ const RULES: Record<Gauge, Rule> = {
   volumes: { name: 'volumes', show: String, limit: { growth: 4 } },
   logs: { name: 'kept logs', show: bytes, limit: { most: 2 * KEPT_LOGS_BYTES } },
   // A manager gets the base image, of 38 MiB, with the first release that it receives. That may be at any time.
-  layers: { name: 'cache of layers', show: bytes, limit: { most: 48 * MIB } },
+  // A layer that it passes on lies there a second time until it is read, since only then is its id known.
+  layers: { name: 'cache of layers', show: bytes, limit: { stays: 48 * MIB } },
   // The receiver of the method `postgres` empties its volume when that has 256 MiB.
   archive: { name: 'received log of PostgreSQL', show: bytes, limit: { most: 384 * MIB } },
   state: { name: 'other state of swarmd', show: bytes, limit: { growth: 8 * MIB } },
@@ -69,9 +70,11 @@ function seriesOf(samples: readonly Sample[]): Map<string, Sample[]> {
 
 function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text: string; isLevel: boolean } {
   const host = samples[0]?.host ?? '';
-  if ('most' in limit) {
-    const most = Math.max(...samples.map(({ value }) => value));
-    return { text: `${host} up to ${show(most)}`, isLevel: most <= limit.most };
+  const peak = Math.max(...samples.map(({ value }) => value));
+  if ('most' in limit) return { text: `${host} up to ${show(peak)}`, isLevel: peak <= limit.most };
+  if ('stays' in limit) {
+    const floor = Math.max(...floorsOf(samples, 6));
+    return { text: `${host} ${show(floor)} (peak ${show(peak)})`, isLevel: floor <= limit.stays };
   }
   const [, before = 0, after = 0] = floorsOf(samples, 3);
   const sixths = floorsOf(samples, 6).slice(2);
@@ -86,6 +89,7 @@ function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text:
 
 function describeLimit({ show, limit }: Rule): string {
   if ('most' in limit) return `at most ${show(limit.most)}`;
+  if ('stays' in limit) return `may stay at ${show(limit.stays)}`;
   return `may grow by ${show(limit.growth)}${limit.creep ? `, but not by ${show(limit.creep)} in each sixth` : ''}`;
 }
 
