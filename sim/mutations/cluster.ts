@@ -189,7 +189,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: "operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost')",
     replace: 'stale(now)',
     rules: LEDGER,
-    seed: 94,
+    seed: 201,
   },
   {
     title: 'overlooks writes to a copy that was replaced',
