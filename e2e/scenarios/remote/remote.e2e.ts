@@ -40,7 +40,11 @@ async function work(laptop: Laptop, word: string): Promise<void> {
   await laptop.run(`swarm stack deploy ${FROM_FILES}`);
   assert.equal(await laptop.run(`swarm exec shop_web sh -c 'echo $GREETING; cat /motd'`), `${word}\nfrom the laptop`);
   assert.match(await laptop.run('swarm logs --raw --tail 1 shop_web'), /^\d+/);
-  assert.equal(await laptop.run('swarm completion bash -- service ps sh'), 'shop_web');
+  // Completion gives up after two seconds, so that a shell never hangs. A user presses the key again.
+  await until(
+    'a name is completed',
+    async () => (await laptop.run('swarm completion bash -- service ps sh')) === 'shop_web',
+  );
 
   const { code, stdout, stderr } = await laptop.try(`swarm exec shop_web sh -c 'echo out; echo err >&2; exit 7'`);
   assert.deepEqual({ code, stdout, stderr }, { code: 7, stdout: 'out\n', stderr: 'err\n' });
