@@ -8,7 +8,7 @@ import type { Log } from '../lib/log.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { asAuthor } from '../proto/rpc/author.js';
 import type { Holder } from '../proto/rpc/caller.js';
-import { peerCertificate } from '../proto/rpc/peer-certificate.js';
+import { peerChain } from '../proto/rpc/peer-chain.js';
 
 const WARN_EVERY: Millis = HOUR;
 
@@ -43,7 +43,7 @@ export class NetworkClients {
   }
 
   async #identify(socket: TLSSocket): Promise<Holder> {
-    const certificate = peerCertificate(socket);
+    const [certificate] = peerChain(socket);
     if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
     const name = nameIn(certificate);
     // The root itself has signed only the certificates of versions without roles.

@@ -15,7 +15,7 @@ import { connectionsMax } from '../lib/open-files.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
 import type { Holder } from '../proto/rpc/caller.js';
 import { Connections } from '../proto/rpc/connections.js';
-import { peerCertificate } from '../proto/rpc/peer-certificate.js';
+import { peerChain } from '../proto/rpc/peer-chain.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { NetworkClients } from './network-clients.js';
@@ -101,7 +101,7 @@ export class TlsListener {
 
   /** A client whose certificate is not valid stays pending, and its first request gets the reason. */
   #accept(socket: TLSSocket): void {
-    if (!peerCertificate(socket)) return void socket.destroy();
+    if (peerChain(socket).length === 0) return void socket.destroy();
     // As with local sockets: a client that has ended a program's input still waits for its output.
     socket.allowHalfOpen = true;
     this.holderOf(socket).then(

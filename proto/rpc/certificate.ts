@@ -38,7 +38,7 @@ export function verifyNodeCertificate(
   certificate: X509Certificate,
   { rootPem, clusterId }: Trust,
   now: Millis,
-  between: readonly X509Certificate[] = certificate.issuerCertificate ? [certificate.issuerCertificate] : [],
+  between: readonly X509Certificate[] = [],
 ): NodeCertificateFacts & { /** The one that vouches for it, PEM. */ root: string } {
   const root = voucherOf(certificate, certificatesIn(rootPem), between, now);
   if (root === undefined) throw refused(strangeness(certificate, clusterId));

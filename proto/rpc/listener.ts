@@ -13,7 +13,7 @@ import { connectionsMax } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from './address.js';
 import { Connections } from './connections.js';
 import { secureContext, type LiveIdentity } from './identity.js';
-import { peerCertificate } from './peer-certificate.js';
+import { peerChain } from './peer-chain.js';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** The agents of a lost manager connect at once. The kernel drops those that do not fit, and they wait for a second. */
@@ -31,6 +31,8 @@ export interface Connection {
    * Undefined: none, or a local socket.
    */
   certificate: X509Certificate | undefined;
+  /** Its issuer, which links it to a trusted root while the root is replaced. */
+  between?: readonly X509Certificate[];
 }
 
 export interface Listener {
@@ -94,11 +96,13 @@ export async function listenTls(
       return void socket.destroy();
     }
     waiting.delete(peer);
+    const [certificate, ...between] = peerChain(socket);
     accept({
       socket,
       ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
       peer,
-      certificate: peerCertificate(socket),
+      certificate,
+      between,
     });
   });
   server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {

@@ -7,7 +7,7 @@ import { parseAddr } from './address.js';
 import { readNodeCertificate, ROLE_UNITS, type NodeCertificateFacts } from './certificate.js';
 import { checkManager } from './client.js';
 import { secureContext, type LiveIdentity } from './identity.js';
-import { peerCertificate } from './peer-certificate.js';
+import { peerChain } from './peer-chain.js';
 
 /** Timeout of the handshake. A busy host takes much longer than the network. */
 const TIMEOUT_MS = 3_000;
@@ -60,7 +60,7 @@ export function whoAnswers(addr: string, clock: Clock): Promise<NodeCertificateF
       settle();
     });
     socket.on('error', () => settle());
-    socket.once('secureConnect', () => settle(factsOf(peerCertificate(socket))));
+    socket.once('secureConnect', () => settle(factsOf(peerChain(socket)[0])));
   });
 }
 

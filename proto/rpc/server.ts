@@ -168,13 +168,13 @@ export class RpcServer {
         ? void connection.tunnel.destroy()
         : this.#accept(connection, { kind: 'anonymous', refused }, this.#clock.now() + ANONYMOUS_LIFETIME_MS);
     if (!connection.certificate) return anonymous(undefined);
-    const verified = this.#verified(connection.certificate, identity);
+    const verified = this.#verified(connection.certificate, connection.between, identity);
     if (verified instanceof SwarmError) return anonymous(verified);
     const { nodeId, clusterId, role, notAfter } = verified;
-    const { certificate, tunnel } = connection;
+    const { certificate, between, tunnel } = connection;
     const isTrusted = (): boolean =>
       identity.current.rootPem.includes(verified.root) ||
-      !(this.#verified(certificate, identity) instanceof SwarmError);
+      !(this.#verified(certificate, between, identity) instanceof SwarmError);
     if (tunnel) return this.#acceptTunnel(tunnel, nodeId, notAfter, isTrusted);
     this.#accept(connection, { kind: 'node', nodeId, clusterId, role }, notAfter, {
       wasDemoted: () => this.#wasDemoted(verified),
@@ -192,10 +192,11 @@ export class RpcServer {
   /** Returns what the certificate says, or why it is not valid. */
   #verified(
     certificate: X509Certificate,
+    between: Connection['between'],
     identity: LiveIdentity,
   ): ReturnType<typeof verifyNodeCertificate> | SwarmError {
     try {
-      return verifyNodeCertificate(certificate, identity.current, this.#clock.now());
+      return verifyNodeCertificate(certificate, identity.current, this.#clock.now(), between);
     } catch (error) {
       if (error instanceof SwarmError) return error;
       throw error;

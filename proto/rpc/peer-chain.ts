@@ -1,0 +1,17 @@
+import { X509Certificate } from 'node:crypto';
+import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
+
+/**
+ * Returns the certificate that the other side has presented, and then its issuer if that is known. Empty if there is
+ * none that can be read. Use it in place of `getPeerX509Certificate`, which in Node.js 20 never frees the issuer: 5 kB
+ * for each connection.
+ */
+export function peerChain(socket: TLSSocket): X509Certificate[] {
+  try {
+    const own = socket.getPeerCertificate(true);
+    const issuer = own.issuerCertificate as DetailedPeerCertificate | undefined;
+    return (issuer ? [own, issuer] : [own]).map(({ raw }) => new X509Certificate(raw));
+  } catch {
+    return [];
+  }
+}
