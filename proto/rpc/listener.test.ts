@@ -5,8 +5,9 @@ import test from 'node:test';
 import tls from 'node:tls';
 import { SimClock } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
+import { verifyNodeCertificate } from './certificate.js';
 import { LiveIdentity } from './identity.js';
-import { listening, listenTls } from './listener.js';
+import { listening, listenTls, type Connection } from './listener.js';
 import { TestRoot } from '../testing/rpc.js';
 
 test('listener: a connection that cannot be accepted does not end the program', async (t) => {
@@ -16,6 +17,23 @@ test('listener: a connection that cannot be accepted does not end the program', 
   server.emit('error', new Error('accept EMFILE')); // without a listener for it, this throws
   const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1');
   assert.equal(String((await once(client, 'data'))[0]), 'hello');
+});
+
+test('listener: a node of the next root is trusted by the issuer that it presents', async (t) => {
+  const clock = new SimClock(Date.now());
+  const [root, next] = [await TestRoot.create(clock, 'c1'), await TestRoot.create(clock, 'c1')];
+  const [own, other] = [await root.identity('n1'), await next.identity('n2')];
+  let accept = (_: Connection): void => undefined;
+  const accepted = new Promise<Connection>((resolve) => (accept = resolve));
+  const listener = await listenTls({ host: '127.0.0.1', port: 0 }, new LiveIdentity(own), accept, () => undefined);
+  t.after(() => listener.close());
+  const cert = `${other.certificatePem}\n${await root.crossSign(next)}`;
+  const client = tls.connect({ ...parseAddr(listener.addr), cert, key: other.keyPem, rejectUnauthorized: false });
+  t.after(() => client.on('error', () => undefined).destroy());
+  const { socket, certificate, between } = await accepted;
+  t.after(() => socket.destroy());
+  assert.equal(verifyNodeCertificate(certificate!, own, clock.now(), between).nodeId, 'n2');
+  assert.throws(() => verifyNodeCertificate(certificate!, own, clock.now()), { code: 'CERTIFICATE_REFUSED' });
 });
 
 test('listener: a connection without any data is not reported; a failed handshake is, with the peer and the reason', async (t) => {

@@ -42,6 +42,20 @@ export class TestRoot {
   get pem(): string {
     return this.#certificate.toString('pem');
   }
+  /** Returns a certificate with the name and key of `next`, signed by this root. */
+  async crossSign(next: TestRoot): Promise<string> {
+    const certificate = await X509CertificateGenerator.create({
+      serialNumber: (++this.#serial).toString(16).padStart(4, '0'),
+      subject: next.#certificate.subjectName.toJSON(),
+      issuer: this.#certificate.subjectName.toJSON(),
+      ...validity(this.#clock),
+      signingAlgorithm: SIGNATURE_ALGORITHM,
+      signingKey: this.#keys.privateKey,
+      publicKey: next.#keys.publicKey,
+      extensions: [new BasicConstraintsExtension(true, undefined, true)],
+    });
+    return certificate.toString('pem');
+  }
   /** Returns another certificate and key with each call. */
   async identity(nodeId: string, role: NodeRole = 'manager'): Promise<Identity> {
     const keys = await generateKeys();
