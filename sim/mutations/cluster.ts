@@ -197,7 +197,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'modified > until',
     replace: 'false',
     rules: LEDGER,
-    seed: 349,
+    seed: 493,
   },
   {
     title: 'does not wait for a node with data after a recovery',
@@ -210,6 +210,6 @@ export const clusterMutations: readonly ClusterMutation[] = [
       replace: "!has_data || !isFollowed(volume) || survey === 'after_recovery'",
     },
     rules: LEDGER,
-    seed: 163,
+    seed: 214,
   },
 ];
