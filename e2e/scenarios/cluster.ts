@@ -185,7 +185,7 @@ export class Cluster {
     const pairs = rows.map((row) => row.split(' '));
     return Object.fromEntries(pairs.filter(([, status]) => status)) as Record<string, string>;
   }
-  /** The same, but empty if the command gives up waiting for a leader, as it may on a busy machine. */
+  /** As `managers`, but empty if the command gives up waiting for a leader, as it may on a busy machine. */
   #managersIfLed(host: string): Promise<Record<string, string>> {
     return this.managers(host).catch((error: unknown) => {
       if (error instanceof CommandFailure && error.result.stderr.includes('no leader after')) return {};

@@ -29,7 +29,7 @@ const RULES: Record<Gauge, Rule> = {
   volumes: { name: 'volumes', show: String, limit: { growth: 4 } },
   logs: { name: 'kept logs', show: bytes, limit: { most: 2 * KEPT_LOGS_BYTES } },
   // A manager gets the base image, of 38 MiB, with the first release that it receives. That may be at any time.
-  // A layer that it passes on lies there a second time until it is read, since only then is its id known.
+  // While it relays a layer, the cache has a second copy, since the id is known only at the end.
   layers: { name: 'cache of layers', show: bytes, limit: { stays: 48 * MIB } },
   // The receiver of the method `postgres` empties its volume when that has 256 MiB.
   archive: { name: 'received log of PostgreSQL', show: bytes, limit: { most: 384 * MIB } },

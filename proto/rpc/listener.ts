@@ -31,7 +31,7 @@ export interface Connection {
    * Undefined: none, or a local socket.
    */
   certificate: X509Certificate | undefined;
-  /** Its issuer, which links it to a trusted root while the root is replaced. */
+  /** The issuer of `certificate`, which links it to a trusted root while the root is replaced. */
   between?: readonly X509Certificate[];
 }
 
