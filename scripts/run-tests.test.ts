@@ -57,6 +57,7 @@ test('run-tests: counts passed, failed and skipped tests, and prints only those 
   assert.match(output, /✖ .*mixed\.mjs: inner\n {4}AssertionError.*\n(.*\n)*? *1 !== 2/);
   assert.match(output, /left out: skipped, no engine/);
   assert.doesNotMatch(output, /fine|✖ .*outer/);
+  assert.match(output, /all 2 files\n\nFailed:\n\n✖ .*mixed\.mjs: inner\n/, 'the failure is repeated at the end');
 });
 
 test('run-tests: a file that crashes, or fails after its last test, is a failure', (t) => {

@@ -79,7 +79,8 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
     journal?.add(nameOf(path));
   });
   progress.printSlowest();
-  if (failures.length > 1) console.log(`${failures.length} failures:\n\n${failures.join('\n')}`);
+  // The end of a long output is what people read, and often all that CI keeps.
+  if (failures.length > 0 && files.length > 1) console.log(`\nFailed:\n\n${failures.join('\n')}`);
   console.log(`${tally.passed} of ${tally.passed + tally.failed} tests in ${files.length} files passed`);
   return tally;
 }
