@@ -64,7 +64,8 @@ export class Sampler {
     const { meter, proxy, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
-    const reading = await meter.read(containers, folders());
+    // The proxy is asked at once, since the leader assumes that its requests end at `at`.
+    const [requests, reading] = await Promise.all([proxy?.sample(), meter.read(containers, folders())]);
     const answers = await this.#askEngine(containers.filter(({ id }) => !reading.containers.has(id)));
 
     const before = this.#before;
@@ -74,7 +75,7 @@ export class Sampler {
       return useBetween(before.get(key), counted);
     };
     return {
-      ...(proxy && { requests: await proxy.sample() }),
+      ...(requests && { requests }),
       host: { ...reading.host, use: useOf(HOST, { at, totals: reading.host.use ?? {} }) },
       tasks: running.flatMap(({ task, container: { id } }) => {
         const counted = reading.containers.get(id) ?? answers.get(id);
