@@ -11,6 +11,7 @@ import { Visitors } from '../testing/visitors.js';
 const ATOMIC = { rollback_on_failure: true };
 const WATCHED = { ...ATOMIC, rollback_within: 600e9 };
 const MINUTE = 60_000;
+const QUICK = { ...ROUTED, update_config: { parallelism: 0, order: 'start_first', monitor: 1e9 } } as const;
 const release = (tag: string, worker = '1') => [
   shop('web', `web:${tag}`, { ...ROUTED, mode: { replicated: { replicas: 2 } } }),
   shop('worker', `worker:${worker}`),
@@ -42,11 +43,26 @@ test('a release that fails its visitors is taken back if that was asked, and is 
 });
 
 test('a rush of visitors just before a release does not hide its first errors', async () => {
-  const quick = { update_config: { parallelism: 0, order: 'start_first', monitor: 1e9 } } as const;
   const { world, visitors } = await visited(1_000);
   visitors.perSecond = 5;
-  await world.deploy([shop('web', 'web:500', { ...ROUTED, ...quick })], ATOMIC);
+  await world.deploy([shop('web', 'web:500', QUICK)], ATOMIC);
   assert.equal(states(world)[1], 'failed');
+});
+
+test('a broken release is taken back whenever the proxies take their samples, even after its first visit', async () => {
+  for (const phase of [0, 9_000])
+    for (const visitedFor of [0, MINUTE])
+      for (const second of [1, 3, 5, 7, 9]) {
+        const world = await DeployWorld.start();
+        await world.deploy(release('1'));
+        await world.pass(second * 1_000);
+        new Visitors(world, phase).perSecond = 10;
+        await world.pass(visitedFor);
+        await world.deploy([shop('web', 'web:500', QUICK)], ATOMIC);
+        const { state, answers_before } = world.revisions[1]!;
+        const errorsBefore = answers_before[0]?.errors ?? 0;
+        assert.deepEqual([state, errorsBefore], ['failed', 0], `${phase} ms, ${visitedFor} ms, second ${second}`);
+      }
 });
 
 test('a release that breaks the routes of a service that it has not changed is taken back too', async () => {
@@ -63,8 +79,8 @@ test('the verdict survives a change of leader at any moment, also when the earli
     visitors.perSecond = 50;
     await world.begin([shop('web', 'web:2', { ...ROUTED, mode: { replicated: { replicas: 4 } } })], ATOMIC);
     await world.pass(1_000 + seconds * 1_000);
-    const [{ requestsOf }, now] = [world, world.clock.now()];
-    world.requestsOf = (id) => requestsOf(id).filter(({ at }) => seconds < 10 || at > now - 10_000);
+    const [{ answersOf }, now] = [world, world.clock.now()];
+    world.answersOf = (id) => answersOf(id).filter(({ at }) => seconds < 10 || at > now - 10_000);
     await world.changeLeader();
     await world.finish();
     assert.equal(states(world)[1], 'failed', `after ${seconds} s`);

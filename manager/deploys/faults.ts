@@ -17,7 +17,7 @@ import { lastGood } from '../../model/revision/stack-history.js';
 import { isJob } from '../../model/service/mode.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
 import { hasPresentContainer } from '../../model/task/up-to-date.js';
-import { NO_REQUESTS, type Period, type Tally } from '../../model/usage/requests.js';
+import { NO_REQUESTS, type Tally, type TimedPeriod } from '../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
@@ -30,7 +30,7 @@ import { serviceOf, servicesOf } from './stack.js';
 /** What the proxies have answered. It is only in the leader's memory. */
 export interface RouteAnswers {
   /** Returns the periods of the last minutes, the oldest first. */
-  ofService(serviceId: string): readonly Period[];
+  ofService(serviceId: string): readonly TimedPeriod[];
   /** Returns the time up to which the samples of all connected nodes have arrived. */
   knownUntil(): Millis;
 }
@@ -74,7 +74,11 @@ export function firstAnswersOf(evidence: Evidence, revision: StackRevision): Fau
   const { answers } = evidence;
   const isVisited = ({ id }: Service): boolean =>
     answers?.ofService(id).some(({ stable, canary }) => stable.requests + canary.requests > 0) ?? false;
-  if (!answers || !routedOf(evidence, revision).some(isVisited)) return null;
+  // The first visitors may be in no sample yet. That is worth a wait only if their errors would take the release back.
+  const isAtStake = (service: Service): boolean =>
+    revision.rollback_on_failure && beforeOf(evidence, revision, service) !== undefined;
+  if (!answers || !routedOf(evidence, revision).some((service) => isVisited(service) || isAtStake(service)))
+    return null;
   if (answers.knownUntil() < parseTime(revision.settled_at)) return isWellAlready(evidence, revision) ? null : 'open';
   const verdicts = verdictsOf(evidence, revision, LASTING.inDeploy);
   return faultAmong(evidence, verdicts) ?? (verdicts.some(({ kind }) => kind === 'doubtful') ? 'open' : null);

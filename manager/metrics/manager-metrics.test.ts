@@ -38,7 +38,7 @@ function managerOf({ store, clock }: { store: Store; clock: Clock }, { leads = t
         onLeadership: (listener) => leading.follow(listener),
       },
       dispatcher: { sessions: { open: 1, opened: 1 } },
-      requests: { ofService: () => [{ ...ANSWERED, at: clock.now() }], totalOf: () => ANSWERED },
+      requests: { ofService: () => [{ ...ANSWERED, at: clock.now(), from: 0, until: 0 }], totalOf: () => ANSWERED },
       recentUse: {
         ofNode: (id) => (id === 'n1' ? { use: { cpu: 0.5 }, engine_disk: null, state_disk: null } : undefined),
         ofServices: () => new Map([['web', { memory: 9 }]]),

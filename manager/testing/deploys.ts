@@ -16,6 +16,7 @@ import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/type
 import { ServiceApi } from '../control/services.js';
 import { StackApi } from '../control/stacks.js';
 import { Deployer } from '../deploys/deployer.js';
+import type { RouteAnswers } from '../deploys/faults.js';
 import type { AskProxies } from '../deploys/proxies.js';
 import { servicesOf } from '../deploys/stack.js';
 import { RevisionRecorder } from '../revisions/recorder.js';
@@ -47,7 +48,9 @@ export class DeployWorld extends World {
   /** What each node uses. */
   readonly use = new Map<string, HostSample>();
   /** The requests to each service. */
-  requestsOf: Measured['requestsOf'] = () => [];
+  requestsOf: Measured['requestsOf'] = (id) => this.answersOf(id);
+  /** The same, as the deployer gets them. */
+  answersOf: RouteAnswers['ofService'] = () => [];
   knownUntil = (): Millis => this.clock.now() - (this.clock.now() % SAMPLE_EVERY);
   askProxies: AskProxies = () => Promise.resolve(undefined);
   readonly measured: Measured = { ofNode: (id) => this.use.get(id), requestsOf: (id) => this.requestsOf(id) };
@@ -77,7 +80,7 @@ export class DeployWorld extends World {
     await this.stopLeader();
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
-    const answers = { ofService: (id: string) => this.requestsOf(id), knownUntil: () => this.knownUntil() };
+    const answers = { ofService: (id: string) => this.answersOf(id), knownUntil: () => this.knownUntil() };
     const askProxies: AskProxies = (...call) => this.askProxies(...call);
     this.#loops = [new Deployer({ ...options, answers, askProxies }), new RevisionRecorder(options)];
     for (const loop of this.#loops) loop.start();

@@ -1,5 +1,6 @@
+import type { Millis } from '../../lib/clock.js';
 import { isWanted } from '../../model/task/state.js';
-import { addTallies, bothSides, NO_REQUESTS, type Period, type Tally } from '../../model/usage/requests.js';
+import { addTallies, bothSides, NO_REQUESTS, type Tally, type TimedPeriod } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
 import type { DeployWorld } from './deploys.js';
@@ -17,12 +18,16 @@ export class Visitors {
   outage = 0;
   isBroken = (task: Task): boolean => task.spec.container_spec.image.endsWith(':500');
   readonly #world: DeployWorld;
-  readonly #periods = new Map<string, Period[]>();
+  readonly #phase: Millis;
+  readonly #periods = new Map<string, TimedPeriod[]>();
 
-  constructor(world: DeployWorld) {
+  /** `phase`: how long after a full period of the clock the proxies take their samples. */
+  constructor(world: DeployWorld, phase: Millis = 0) {
     this.#world = world;
+    this.#phase = phase;
     const { clock } = world;
-    world.requestsOf = (id) => (this.#periods.get(id) ?? []).filter(({ at }) => at <= clock.now());
+    world.knownUntil = () => clock.now() - ((clock.now() - phase) % SAMPLE_EVERY);
+    world.answersOf = (id) => (this.#periods.get(id) ?? []).filter(({ until }) => until <= clock.now());
     world.askProxies = (ids) => {
       const latest = (id: string): Tally =>
         (this.#periods.get(id) ?? []).slice(-2).map(bothSides).reduce(addTallies, NO_REQUESTS);
@@ -37,7 +42,8 @@ export class Visitors {
 
   #visit(): void {
     const { clock, store } = this.#world;
-    const at = Math.ceil(clock.now() / SAMPLE_EVERY) * SAMPLE_EVERY;
+    const at = Math.ceil((clock.now() - this.#phase) / SAMPLE_EVERY) * SAMPLE_EVERY;
+    const span = { from: at + this.#phase - SAMPLE_EVERY, until: at + this.#phase };
     for (const { id, spec } of store.view.services.values()) {
       if (spec.routes.length === 0) continue;
       const serving = [...store.view.tasks.byService(id)].filter(
@@ -48,7 +54,7 @@ export class Visitors {
       const sum = periods.at(-1)?.at === at ? periods.pop()!.stable : NO_REQUESTS;
       const requests = sum.requests + this.perSecond;
       const errors = sum.errors + this.perSecond * Math.max(share, this.outage);
-      periods.push({ at, stable: { requests, errors, timed: requests, waited: 0 }, canary: NO_REQUESTS });
+      periods.push({ at, ...span, stable: { requests, errors, timed: requests, waited: 0 }, canary: NO_REQUESTS });
       this.#periods.set(id, periods.slice(-KEPT));
     }
   }

@@ -1,26 +1,29 @@
 import type { Millis } from '../../lib/clock.js';
-import { addSides, NO_SIDES, type Period, type Sides } from '../../model/usage/requests.js';
+import { addSides, bothSides, type Sides, type Span, type TimedPeriod } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 
 /** The requests of one service, summed over the nodes for each period. Samples may arrive in any order. */
 export class Periods {
   /** By the period's number, counted from the Unix epoch. */
-  readonly #sums = new Map<number, Sides>();
+  readonly #sums = new Map<number, Sides & Span>();
 
   get isEmpty(): boolean {
     return this.#sums.size === 0;
   }
 
-  add(slot: number, sides: Sides): void {
-    this.#sums.set(slot, addSides(this.#sums.get(slot) ?? NO_SIDES, sides));
+  add(slot: number, sides: Sides, span: Span): void {
+    const sum = this.#sums.get(slot);
+    // A node without requests does not widen the span.
+    if (!sum || bothSides(sum).requests === 0) this.#sums.set(slot, { ...sides, ...span });
+    else if (bothSides(sides).requests > 0) this.#sums.set(slot, { ...addSides(sum, sides), ...around(sum, span) });
   }
 
   /** Oldest first. */
-  between(from: Millis, until: Millis): Period[] {
-    const periods: Period[] = [];
-    for (const [slot, sides] of this.#sums) {
+  between(from: Millis, until: Millis): TimedPeriod[] {
+    const periods: TimedPeriod[] = [];
+    for (const [slot, sum] of this.#sums) {
       const at = slot * SAMPLE_EVERY;
-      if (at >= from && at < until) periods.push({ at, ...sides });
+      if (at >= from && at < until) periods.push({ at, ...sum });
     }
     return periods.sort((a, b) => a.at - b.at);
   }
@@ -30,3 +33,5 @@ export class Periods {
     for (const slot of this.#sums.keys()) if (Math.abs(slot * SAMPLE_EVERY - now) > span) this.#sums.delete(slot);
   }
 }
+
+const around = (a: Span, b: Span): Span => ({ from: Math.min(a.from, b.from), until: Math.max(a.until, b.until) });

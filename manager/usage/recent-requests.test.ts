@@ -45,6 +45,26 @@ test('recent requests: nodes add up, with latency by requests, and each minute i
   assert.deepEqual([recent.requestsOf('web'), recent.requests.totalOf('web')], [[], undefined]);
 });
 
+test('recent requests: a period spans the time of its requests, wherever in it the nodes measure', async () => {
+  const { w, recent } = await setUp();
+  await w.clock.advance(SAMPLE_EVERY - (w.clock.now() % SAMPLE_EVERY));
+  const begin = w.clock.now();
+  for (const requests of [0, 5]) {
+    await w.clock.advance(1_000);
+    recent.take('n1', requestSample([{ requests }]));
+    await w.clock.advance(8_000);
+    recent.take('n2', requestSample([{ requests: 5 }]));
+    await w.clock.advance(1_000);
+  }
+  assert.deepEqual(
+    recent.requests.ofService('web').map(({ from, until }) => [from - begin, until - begin]),
+    [
+      [-1_000, 9_000],
+      [1_000, 19_000],
+    ],
+  );
+});
+
 test('recent requests: only nodes with a proxy are believed, about services with routes', async () => {
   const { recent, counts } = await setUp();
   recent.take('old', requestSample([{ requests: 5 }]));

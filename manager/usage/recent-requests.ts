@@ -17,6 +17,8 @@ import {
   tallyOf,
   type Period,
   type Sides,
+  type Span,
+  type TimedPeriod,
 } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY, SAMPLES_KEPT, SAMPLES_RETURN } from '../../model/usage/use.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
@@ -79,7 +81,7 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
   }
 
   /** Returns a service's periods of the last minutes, oldest first. The last two may still lack some nodes. */
-  ofService(serviceId: string): Period[] {
+  ofService(serviceId: string): TimedPeriod[] {
     return this.#tracks.get(serviceId)?.periods.between(this.#clock.now() - WINDOW, Infinity) ?? [];
   }
   /** Returns the periods of each service that has some in this time. */
@@ -122,16 +124,16 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
     const track = this.#tracks.get(service.id) ?? { periods: new Periods(), total: NO_SIDES };
     this.#tracks.set(service.id, track);
     const sides = sumOfSides(samples.map((one) => ({ ...NO_SIDES, [one.canary ? 'canary' : 'stable']: tallyOf(one) })));
-    const span = 1000 * samples.reduce((most, { seconds }) => Math.max(most, seconds), 0);
+    const span = { from: at - 1000 * samples.reduce((most, { seconds }) => Math.max(most, seconds), 0), until: at };
     spread(track.periods, slot, span, sides);
     // The leader before has counted the samples that agents repeat.
     if (this.#clock.now() - at <= this.#leadsFor()) track.total = addSides(track.total, sides);
 
     const began = service.update_status?.started_at ?? '';
-    const isOfTrial = awaitsPromotion(service) && at - span >= parseTime(began);
+    const isOfTrial = awaitsPromotion(service) && span.from >= parseTime(began);
     if (!isOfTrial || !samples.some(({ canary }) => canary)) return;
     if (track.trial?.began !== began) track.trial = { began, periods: new Periods() };
-    track.trial.periods.add(slot, sides);
+    track.trial.periods.add(slot, sides, span);
   }
 
   #leadsFor(): Millis {
@@ -140,8 +142,8 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
 }
 
 /** A node that has missed a measurement counts for several periods at once, which must not look like a peak. */
-function spread(periods: Periods, slot: number, span: Millis, { stable, canary }: Sides): void {
-  const count = Math.max(1, Math.round(span / SAMPLE_EVERY));
+function spread(periods: Periods, slot: number, span: Span, { stable, canary }: Sides): void {
+  const count = Math.max(1, Math.round((span.until - span.from) / SAMPLE_EVERY));
   const part = { stable: scaled(stable, 1 / count), canary: scaled(canary, 1 / count) };
-  for (let back = 0; back < Math.min(count, SAMPLES_KEPT / SAMPLE_EVERY); back++) periods.add(slot - back, part);
+  for (let back = 0; back < Math.min(count, SAMPLES_KEPT / SAMPLE_EVERY); back++) periods.add(slot - back, part, span);
 }

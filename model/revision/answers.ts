@@ -4,11 +4,16 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import { chanceOfErrors } from '../usage/chance.js';
-import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
-import { SAMPLE_EVERY } from '../usage/use.js';
+import {
+  addTallies,
+  bothSides,
+  errorShare,
+  NO_REQUESTS,
+  type Period,
+  type Tally,
+  type TimedPeriod,
+} from '../usage/requests.js';
 
-/** Nodes take their samples at different times, so a period has requests from this far around its end. */
-const REACH = { back: 1.5 * SAMPLE_EVERY, on: 0.5 * SAMPLE_EVERY };
 /** Fewer requests prove nothing. */
 const LEAST_REQUESTS = 10;
 /** The same, where there is nothing to compare them with. */
@@ -44,19 +49,22 @@ export interface Comparison {
  * Returns the worst stretch that ends at `until`, since a site that has just begun to fail gets its fix next. Errors
  * that have ended are left out. They would excuse a release that breaks a site which works again.
  */
-export function answersBefore(periods: readonly Period[], from: Millis, until: Millis): Tally {
-  const within = talliesOf(periods.filter(({ at }) => at - REACH.back >= from && at + REACH.on <= until));
+export function answersBefore(periods: readonly TimedPeriod[], from: Millis, until: Millis): Tally {
+  const within = talliesOf(periods.filter((period) => period.from >= from && period.until <= until));
   const calm = within.slice(within.findLastIndex((tally) => errorShare(tally) >= CLEARLY) + 1);
   const stretches = endsOf(sumOf(calm).requests >= LEAST_REQUESTS ? calm : within).map(sumOf);
   const telling = stretches.filter(({ requests }) => requests >= LEAST_REQUESTS);
   return telling.toSorted((a, b) => errorShare(b) - errorShare(a))[0] ?? stretches[0] ?? NO_REQUESTS;
 }
 
-export function answersVerdict(periods: readonly Period[], { before, since, lasting }: Comparison): AnswersVerdict {
-  const own = talliesOf(periods.filter(({ at }) => at - REACH.back >= since));
+export function answersVerdict(
+  periods: readonly TimedPeriod[],
+  { before, since, lasting }: Comparison,
+): AnswersVerdict {
+  const own = talliesOf(periods.filter(({ from }) => from >= since));
   const latest = own.at(-1);
   if (!latest) {
-    const mixed = sumOf(talliesOf(periods.filter(({ at }) => at + REACH.on > since)));
+    const mixed = sumOf(talliesOf(periods.filter(({ until }) => until >= since)));
     return { kind: raisesDoubt(mixed, before) ? 'doubtful' : 'no_worse' };
   }
   const stretches = endsOf(own).filter(({ length }) => length >= lasting);

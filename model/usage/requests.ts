@@ -20,9 +20,18 @@ export interface Sides {
 
 /** The requests of one service on all nodes, between two samples. */
 export interface Period extends Sides {
-  /** Its end, to the nearest sample. */
+  /** Its end, give or take a sample. */
   readonly at: Millis;
 }
+
+/** The time in which requests were answered. */
+export interface Span {
+  readonly from: Millis;
+  readonly until: Millis;
+}
+
+/** Nodes take their samples at different times, so the spans of neighbours may overlap. */
+export type TimedPeriod = Period & Span;
 
 export const NO_REQUESTS: Tally = { requests: 0, errors: 0, timed: 0, waited: 0 };
 export const NO_SIDES: Sides = { stable: NO_REQUESTS, canary: NO_REQUESTS };
