@@ -1,5 +1,5 @@
 import type { ChildProcess, StdioOptions } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { killAll, removeCgroups, usedByLab } from './cgroups.js';
 import * as hosts from './host.js';
@@ -125,6 +125,8 @@ export class Lab {
   /** Like `boot`, without the engine. */
   async powerOn(host: string): Promise<void> {
     const state = this.#host(host);
+    // Process ids begin at 1 again, so another process may soon have that of a daemon from before.
+    for (const daemon of Object.keys(PROGRAM)) rmSync(this.#pidFile(host, daemon), { force: true });
     state.init = await hosts.startInit(this.name, host);
     saveInit(this.name, host, state.init);
     await hosts.plugIn(this.#switch(), this.#on(host));
@@ -269,10 +271,13 @@ export class Lab {
 
   /** Returns the pid of the running daemon: the one that the lab has started, or another one in the host. */
   #pid(host: string, what: Daemon): string | undefined {
-    const file = join(hostDir(this.name, host), `${what}.pid`);
+    const file = this.#pidFile(host, what);
     const ours = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
     if (ours !== '' && hosts.isRunningInside(this.#init(host), ours)) return ours;
     return hosts.findInside(this.#init(host), PROGRAM[what]);
+  }
+  #pidFile(host: string, daemon: string): string {
+    return join(hostDir(this.name, host), `${daemon}.pid`);
   }
   #host(name: string): HostState {
     const host = this.hosts.find((each) => each.name === name);

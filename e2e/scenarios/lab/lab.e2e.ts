@@ -51,9 +51,11 @@ test('lab: hosts have their own engines, can be cut off and powered off, and lea
   await lab.heal('h1');
   assert.match(await lab.fetch('h2', PAGE), /root/);
 
+  await lab.must('h1', ['sh', '-c', 'echo 1 >/run/lab/swarmd.pid']);
   await lab.powerOff('h1');
   await assert.rejects(async () => lab.exec('h1', ['true']), /h1 .* is off/);
   await lab.boot('h1');
+  assert.equal(lab.isRunning('h1', 'swarmd'), false, 'another process has its id from before');
   assert.match(await lab.must('h1', ['docker', 'ps', '-a', '--format', '{{.Names}} {{.Status}}']), /^web Exited/);
 
   await lab.down();
