@@ -64,7 +64,7 @@ export class Sampler {
     const { meter, proxy, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
-    // The proxy is asked at once, since the leader assumes that its requests end at `at`.
+    // The proxy is asked at once, since the leader assumes that the counted requests end at `at`.
     const [requests, reading] = await Promise.all([proxy?.sample(), meter.read(containers, folders())]);
     const answers = await this.#askEngine(containers.filter(({ id }) => !reading.containers.has(id)));
 

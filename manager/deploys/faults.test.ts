@@ -49,7 +49,7 @@ test('a rush of visitors just before a release does not hide its first errors', 
   assert.equal(states(world)[1], 'failed');
 });
 
-test('a broken release is taken back whenever the proxies take their samples, even after its first visit', async () => {
+test('a broken release is taken back whenever the proxies take their samples, also if none has a visit', async () => {
   for (const phase of [0, 9_000])
     for (const visitedFor of [0, MINUTE])
       for (const second of [1, 3, 5, 7, 9]) {
