@@ -53,10 +53,19 @@ test('soak levels: memory may neither jump far nor creep', () => {
   assert.equal(judged('memory', creeps), 'memory of swarmd: h2 12.0 MiB to 18.0 MiB to 24.0 MiB to 30.0 MiB');
 });
 
-test('soak levels: kept logs may never be far over their limit', () => {
+test('soak levels: kept logs may be over their limit only for a compaction', () => {
+  const logs = (mibAt: (minute: number) => number) => judged('logs', (minute) => ({ value: mibAt(minute) * MIB }));
   assert.equal(
-    judged('logs', (minute) => ({ value: minute === 3 ? 5 * MIB : 0 })),
-    'kept logs: h2 up to 5.0 MiB',
+    logs((minute) => (minute === 3 ? 4.6 : 2)),
+    '',
+  );
+  assert.equal(
+    logs((minute) => (minute === 3 ? 7 : 2)),
+    'kept logs: h2 2.0 MiB (peak 7.0 MiB)',
+  );
+  assert.equal(
+    logs((minute) => (minute >= 90 ? 3 : 2)),
+    'kept logs: h2 3.0 MiB (peak 3.0 MiB)',
   );
 });
 

@@ -15,7 +15,7 @@ interface Rule {
    * `growth`: from the middle third of a series to its last. `creep`: a smaller growth, if each of the last three sixths
    * has it. `most`: for every sample. `stays`: for the floor of each sixth.
    */
-  limit: { growth: number; creep?: number } | { most: number } | { stays: number };
+  limit: { growth: number; creep?: number } | { most: number } | { stays: number; most?: number };
 }
 
 const bytes = (value: number): string => formatBytes(value, { round: (each) => each.toFixed(1) });
@@ -27,7 +27,8 @@ const RULES: Record<Gauge, Rule> = {
   files: { name: 'open files of swarmd', show: String, limit: { growth: 8 } },
   containers: { name: 'containers', show: String, limit: { growth: 4 } },
   volumes: { name: 'volumes', show: String, limit: { growth: 4 } },
-  logs: { name: 'kept logs', show: bytes, limit: { most: 2 * KEPT_LOGS_BYTES } },
+  // While LevelDB compacts, it has the old files, with the lines that are being evicted, beside the new ones.
+  logs: { name: 'kept logs', show: bytes, limit: { stays: 1.25 * KEPT_LOGS_BYTES, most: 3 * KEPT_LOGS_BYTES } },
   // A manager gets the base image, of 38 MiB, with the first release that it receives. That may be at any time.
   // While it relays a layer, the cache has a second copy, since the id is known only at the end.
   layers: { name: 'cache of layers', show: bytes, limit: { stays: 48 * MIB } },
@@ -71,11 +72,12 @@ function seriesOf(samples: readonly Sample[]): Map<string, Sample[]> {
 function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text: string; isLevel: boolean } {
   const host = samples[0]?.host ?? '';
   const peak = Math.max(...samples.map(({ value }) => value));
-  if ('most' in limit) return { text: `${host} up to ${show(peak)}`, isLevel: peak <= limit.most };
   if ('stays' in limit) {
     const floor = Math.max(...floorsOf(samples, 6));
-    return { text: `${host} ${show(floor)} (peak ${show(peak)})`, isLevel: floor <= limit.stays };
+    const isLevel = floor <= limit.stays && peak <= (limit.most ?? Infinity);
+    return { text: `${host} ${show(floor)} (peak ${show(peak)})`, isLevel };
   }
+  if ('most' in limit) return { text: `${host} up to ${show(peak)}`, isLevel: peak <= limit.most };
   const [, before = 0, after = 0] = floorsOf(samples, 3);
   const sixths = floorsOf(samples, 6).slice(2);
   const creeps = sixths.slice(1).every((floor, index) => floor - (sixths[index] ?? 0) > (limit.creep ?? Infinity));
@@ -88,8 +90,8 @@ function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text:
 }
 
 function describeLimit({ show, limit }: Rule): string {
+  if ('stays' in limit) return `may stay at ${show(limit.stays)}${limit.most ? `, and reach ${show(limit.most)}` : ''}`;
   if ('most' in limit) return `at most ${show(limit.most)}`;
-  if ('stays' in limit) return `may stay at ${show(limit.stays)}`;
   return `may grow by ${show(limit.growth)}${limit.creep ? `, but not by ${show(limit.creep)} in each sixth` : ''}`;
 }
 
