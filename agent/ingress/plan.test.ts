@@ -44,8 +44,8 @@ test('proxy plan: each host has an entry for its root, and HTTP leads to tasks o
     'd.test/ unknown',
   ]);
   assert.deepEqual(files.get('backends.cfg')?.match(/server .*/g), [
-    'server t1:10.0.0.1:80:http 10.0.0.1:80 weight 1',
-    'server t2:10.0.0.2:81:http 10.0.0.2:81 weight 1',
+    'server t1:10.0.0.1:80:http 10.0.0.1:80 weight 1 pool-purge-delay 100ms',
+    'server t2:10.0.0.2:81:http 10.0.0.2:81 weight 1 pool-purge-delay 100ms',
   ]);
 });
 
@@ -53,7 +53,7 @@ test('proxy plan: among 1,000 routes, a new task is three commands, and the old 
   const update_routes = Array.from({ length: 1_000 }, (_, i) => service(`s${i}`, `s${i}.test:80`));
   const withTask = (number: number): Setup => setupOf({ update_routes, update_targets: [target('s7', number)] });
   assert.deepEqual(commands(withTask(1), withTask(2)), [
-    'add server s7:80:http:turns/t2:10.0.0.2:80:http 10.0.0.2:80 weight 1',
+    'add server s7:80:http:turns/t2:10.0.0.2:80:http 10.0.0.2:80 weight 1 pool-purge-delay 100ms',
     'set server s7:80:http:turns/t2:10.0.0.2:80:http state ready',
     'set server s7:80:http:turns/t1:10.0.0.1:80:http state maint',
   ]);

@@ -46,12 +46,19 @@ function backendSection(name: string, rules: readonly string[], servers: Servers
   ]);
 }
 
+/**
+ * If a task closes an idle connection just when HAProxy uses it again, that request is lost. So HAProxy must close
+ * first: Gunicorn waits 2 s, and Node.js and Apache 5 s. After each such delay, it closes half of those that it does not
+ * need, which takes under a second for 50.
+ */
+const CLOSE_FIRST = 'pool-purge-delay 100ms';
+
 /** What follows the name of a server, in a file and in a command. */
 export function serverOptions(backend: string, server: string, weight: number): string {
   const { address, port, protocol } = serverOf(server);
   return [
     `${address}:${port} weight ${weight}`,
-    ...(protocol === 'h2c' ? ['proto h2'] : []),
+    protocol === 'h2c' ? 'proto h2' : CLOSE_FIRST,
     ...(backendOf(backend).isSticky ? [`id ${placeOf(server)}`] : []),
   ].join(' ');
 }

@@ -146,6 +146,17 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
     assert.equal(await it.site('a').next(), '1');
   });
 
+  await t.test('it closes an idle connection before a task does, which could lose a request', async () => {
+    // A backend of its own: one that has idle connections closes a further one at once.
+    it.route('idle', ['idle.test:8080,tls=none']);
+    it.tasks('idle', 'a');
+    // A busy machine may be late, but with HAProxy's default it never happens.
+    await until('a connection is closed within the 2 s that Gunicorn waits', async () => {
+      await it.tellUntil('http://idle.test/idle');
+      return Number(await it.site('a').next()) < 2_000;
+    });
+  });
+
   await t.test('canaries get their exact share, and the counts tell them apart', async () => {
     const counted = async () =>
       (await it.sample('web')).map(({ canary, requests, errors }) => [canary, requests, errors]);

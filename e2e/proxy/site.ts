@@ -8,6 +8,7 @@ import { HEADER_ROOM, manyHeaders } from './headers.js';
  * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "pending"
  * for each request that it keeps open. The line "release" ends these, and "count" prints how many came to /crash.
  * /quiet never answers, nor does the task that x-hang names.
+ * After /idle, it prints how many milliseconds the proxy has kept that connection.
  * /headers answers with large headers, and /echo of h2c sends back what it gets.
  */
 
@@ -32,7 +33,11 @@ const servers = [8080, 8082].map((port) =>
     request.on('end', () => {
       const answer = (): void =>
         void response.end(JSON.stringify({ task, port, url, peer: socket.remoteAddress, headers, bytes }));
-      if (url === '/crash') {
+      if (url === '/idle') {
+        const since = performance.now();
+        socket.once('close', () => console.log(performance.now() - since));
+        answer();
+      } else if (url === '/crash') {
         crashes++;
         socket.destroy();
       } else if (url === '/events') {
