@@ -15,7 +15,7 @@ interface Rule {
    * `growth`: from the middle third of a series to its last. `creep`: a smaller growth, if each of the last three sixths
    * has it. `most`: for every sample. `stays`: for the floor of each sixth.
    */
-  limit: { growth: number; creep?: number } | { most: number } | { stays: number; most?: number };
+  limit: { growth: number; creep?: number } | { stays?: number; most?: number };
 }
 
 const bytes = (value: number): string => formatBytes(value, { round: (each) => each.toFixed(1) });
@@ -71,13 +71,12 @@ function seriesOf(samples: readonly Sample[]): Map<string, Sample[]> {
 
 function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text: string; isLevel: boolean } {
   const host = samples[0]?.host ?? '';
-  const peak = Math.max(...samples.map(({ value }) => value));
-  if ('stays' in limit) {
+  if (!('growth' in limit)) {
+    const peak = Math.max(...samples.map(({ value }) => value));
     const floor = Math.max(...floorsOf(samples, 6));
-    const isLevel = floor <= limit.stays && peak <= (limit.most ?? Infinity);
+    const isLevel = floor <= (limit.stays ?? Infinity) && peak <= (limit.most ?? Infinity);
     return { text: `${host} ${show(floor)} (peak ${show(peak)})`, isLevel };
   }
-  if ('most' in limit) return { text: `${host} up to ${show(peak)}`, isLevel: peak <= limit.most };
   const [, before = 0, after = 0] = floorsOf(samples, 3);
   const sixths = floorsOf(samples, 6).slice(2);
   const creeps = sixths.slice(1).every((floor, index) => floor - (sixths[index] ?? 0) > (limit.creep ?? Infinity));
@@ -90,8 +89,10 @@ function judgeSeries({ show, limit }: Rule, samples: readonly Sample[]): { text:
 }
 
 function describeLimit({ show, limit }: Rule): string {
-  if ('stays' in limit) return `may stay at ${show(limit.stays)}${limit.most ? `, and reach ${show(limit.most)}` : ''}`;
-  if ('most' in limit) return `at most ${show(limit.most)}`;
+  if (!('growth' in limit)) {
+    const parts = [limit.stays && `stay at ${show(limit.stays)}`, limit.most && `reach ${show(limit.most)}`];
+    return `may ${parts.filter(Boolean).join(', and ')}`;
+  }
   return `may grow by ${show(limit.growth)}${limit.creep ? `, but not by ${show(limit.creep)} in each sixth` : ''}`;
 }
 
