@@ -48,8 +48,8 @@ function backendSection(name: string, rules: readonly string[], servers: Servers
 
 /**
  * If a task closes an idle connection just when HAProxy uses it again, that request is lost. So HAProxy must close
- * first: Gunicorn waits 2 s, and Node.js and Apache 5 s. After each such delay, it closes half of those that it does not
- * need, which takes under a second for 50.
+ * first: Gunicorn waits 2 s, and Node.js and Apache 5 s. Every 100 ms, HAProxy closes half of the connections that it
+ * does not need, so 50 are gone within a second.
  */
 const CLOSE_FIRST = 'pool-purge-delay 100ms';
 

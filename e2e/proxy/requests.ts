@@ -146,7 +146,7 @@ export async function requestTests(t: TestContext, it: ProxyStage): Promise<void
     assert.equal(await it.site('a').next(), '1');
   });
 
-  await t.test('it closes an idle connection before a task does, which could lose a request', async () => {
+  await t.test('it closes an idle connection to a task before the task would', async () => {
     // A backend of its own: one that has idle connections closes a further one at once.
     it.route('idle', ['idle.test:8080,tls=none']);
     it.tasks('idle', 'a');
