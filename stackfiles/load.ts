@@ -46,6 +46,8 @@ export interface LoadInput {
    * environment or the files.
    */
   name?: string;
+  /** The name of a stack to which neither `name` nor the environment nor the files give one. */
+  defaultName?: string;
   /** Also requires what a deploy needs and `stack config` does not: images, and the content of secrets and configs. */
   toDeploy?: boolean;
   /** The deploy builds the services that have `build`, so these need no `image`. */
@@ -60,7 +62,7 @@ export interface LoadedStack {
   project: Project;
   /** Empty without `toBuild`. */
   builds: ServiceBuild[];
-  /** The stack's name from the input, the environment or the files, in this order. */
+  /** The stack's name from the input, the environment, the files or `defaultName`, in this order. */
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
   warnings: string[];
@@ -152,7 +154,10 @@ export function examineStack(input: LoadInput): ExaminedStack {
   // A project that still contains variables cannot be checked. It is only printed, never deployed.
   const stack = variable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
   if (isWhole && !context.skipInterpolation) {
-    checkProject(project, { ...context, toDeploy: input.toDeploy === true, toBuild: input.toBuild === true, stack });
+    // Files that are only printed may be deployed under any name, so a folder with a long one is no problem.
+    const checked = input.toDeploy || stack !== input.defaultName ? stack : undefined;
+    const purpose = { toDeploy: input.toDeploy === true, toBuild: input.toBuild === true };
+    checkProject(project, { ...context, ...purpose, stack: checked });
   }
   const builds = input.toBuild && tree && isWhole ? readBuilds(tree, project, context) : [];
   if (input.toDeploy) checkContents(project, problems);
@@ -193,7 +198,7 @@ function variablesOf(input: LoadInput, folder: string, named: string | undefined
   const known = addEnvFiles({ env: input.env, remarks: new Map() }, files, context.warnings);
   const template = named === undefined ? undefined : interpolate(named, lookupIn(known, context.warnings));
   const ownName = template && 'text' in template ? template.text : undefined;
-  const name = input.name ?? (variable(known.env, 'COMPOSE_PROJECT_NAME') || ownName);
+  const name = input.name ?? (variable(known.env, 'COMPOSE_PROJECT_NAME') || ownName || input.defaultName);
   return name === undefined ? known : { ...known, env: { ...known.env, COMPOSE_PROJECT_NAME: name } };
 }
 

@@ -11,3 +11,13 @@ export function checkStackName(name: string): string {
   }
   return name;
 }
+
+/**
+ * Returns the name that Docker Compose gives the project in a folder, so that the stack's volumes have the names of
+ * the project's. "": nothing of the folder's name is left.
+ */
+export const stackNameOfFolder = (folder: string): string =>
+  folder
+    .toLowerCase()
+    .replace(/[^a-z0-9_-]/g, '')
+    .replace(/^[_-]+/, '');

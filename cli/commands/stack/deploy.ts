@@ -8,13 +8,14 @@ import { printProgress } from '../../progress/deploy.js';
 import { tellWhereServed } from '../route/served.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
+import { STACK_OPERAND } from './load.js';
 import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
 import { printPlan } from './plan.js';
 import { commitOf } from './release-name.js';
 import { readRequest } from './request.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('[stack]', 'name of the stack (default: the "name" given in the stack files)');
+  command.argument('[stack]', STACK_OPERAND);
   addPlanOptions(command, {
     build: 'Build the images of services with "build" on this machine, and send them to the nodes',
     prune: 'Prune services that are no longer referenced (secrets and configs too)',

@@ -59,9 +59,33 @@ test('the name of a stack may come from its file', async () => {
   const named = { 'compose.yaml': `name: shop\n${image('a')}` };
   assert.match((await stack(named, {}, 'deploy', '-d')).out, /^Creating service shop_web$/m);
   assert.match((await stack(named, {}, 'deploy', '-d', 'other')).out, /^Creating service other_web$/m);
-  const { code, err } = await stack({ 'compose.yaml': image('a') }, {}, 'deploy', '-d');
+});
+
+test('otherwise a stack has the name that Compose makes of its folder', async () => {
+  const deployed = async (folder: string, env = {}, top = ''): Promise<string | undefined> => {
+    const file = `${folder}/compose.yaml`;
+    const { out } = await stack({ [file]: top + image('a') }, env, 'deploy', '-d', '-c', file);
+    return /^Creating service (.*)_web$/m.exec(out)?.[1];
+  };
+  assert.equal(await deployed('photos-app'), 'photos-app');
+  assert.equal(await deployed('_My Photos.v2'), 'myphotosv2');
+  assert.equal(await deployed('a', {}, 'name: file\n'), 'file');
+  assert.equal(await deployed('b', { COMPOSE_PROJECT_NAME: 'shell' }, 'name: file\n'), 'shell');
+  assert.equal(await deployed('c', { EMPTY: '' }, 'name: $EMPTY\n'), 'c');
+});
+
+test('a folder that gives no valid name is named in the error', async () => {
+  const { code, err } = await stack({ '写真/compose.yaml': image('a') }, {}, 'plan', '-c', '写真/compose.yaml');
   assert.equal(code, 1);
-  assert.match(err, /^Error: the stack has no name: give one/);
+  assert.match(err, /^Error: the stack has no name, and the folder .*\/写真 gives no valid one: give a name after/);
+});
+
+test("the files see the folder's name, and are printed even if it is too long for a deploy", async () => {
+  const folder = 'x'.repeat(70);
+  const file = `${folder}/compose.yaml`;
+  const files = { [file]: image('"${COMPOSE_PROJECT_NAME}"') };
+  assert.match((await stack(files, {}, 'config', '-c', file)).out, new RegExp(`image: ${folder}$`, 'm'));
+  assert.match((await stack(files, {}, 'plan', '-c', file)).err, /shorten the name of the service or the stack/);
 });
 
 test('an env file that can be read only once, such as a pipe, also works for the search', async () => {

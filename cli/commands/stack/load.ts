@@ -4,7 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { suggestion } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { checkStackName, stackNameOfFolder } from '../../../model/stack/name.js';
 import type { Service } from '../../../proto/types.js';
 import { loadStack, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
 import { variable } from '../../../stackfiles/origin.js';
@@ -26,6 +26,10 @@ export interface FileOptions {
   profile?: string[];
   skipInterpolation?: boolean;
 }
+
+/** The help text of the operand of commands that read stack files. */
+export const STACK_OPERAND =
+  'name of the stack (default: $COMPOSE_PROJECT_NAME, else "name" in the stack files, else the name of their folder)';
 
 export function addFileOptions(command: Command): Command {
   return command
@@ -72,9 +76,11 @@ export async function readStack(
     files.push({ name: path, text: path === '-' ? await io.readStdin() : readFile(path) });
   }
   const workingDir = dirname(absolute(files[0]?.name ?? '-'));
+  const defaultName = defaultNameIn(workingDir);
   const input: LoadInput = {
     files,
     workingDir,
+    ...(defaultName !== '' && { defaultName }),
     env: io.env,
     readFile: (path) => readFile(absolute(path)),
     readData: (path) => io.readBytes(absolute(path), READ_MAX),
@@ -96,6 +102,10 @@ export async function readStack(
     throw error;
   }
 }
+
+/** "": the folder gives none. A file such as /dev/fd/63 is a pipe, which is in no project's folder. */
+const defaultNameIn = (folder: string): string =>
+  /^\/(dev|dev\/fd|proc\/[^/]+\/fd)$/.test(folder) ? '' : stackNameOfFolder(basename(folder));
 
 /**
  * Returns the env files that the environment names instead of `--env-file`, as in docker compose. Returns an empty list
@@ -119,7 +129,7 @@ function fileExists(io: Io, path: string): boolean {
   }
 }
 
-/** Reads the stack files for a plan or a deploy. The name of the stack is `operand`, or the name in the files. */
+/** Reads the stack files for a plan or a deploy. `operand`: the name of the stack, if the user gave one. */
 export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
@@ -138,7 +148,7 @@ export async function loadToDeploy(
   });
   if (name === undefined) {
     throw swarmError('USAGE', {
-      why: 'the stack has no name: give one after the options, or "name: NAME" in its file',
+      why: `the stack has no name, and the folder ${workingDir} gives no valid one: give a name after the options, or "name: NAME" in its file`,
     });
   }
   return { stack: checkStackName(name), project, builds, workingDir };

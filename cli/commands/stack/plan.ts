@@ -6,11 +6,12 @@ import { contextOf } from '../../cluster-client.js';
 import { printProgress } from '../../progress/deploy.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
+import { STACK_OPERAND } from './load.js';
 import { addPlanFormat, addPlanOptions, type PlanFormat, type PlanOptions } from './options.js';
 import { readRequest } from './request.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('[stack]', 'name of the stack (default: the "name" given in the stack files)');
+  command.argument('[stack]', STACK_OPERAND);
   addPlanOptions(command, {
     build: 'Build the images of services with "build" on this machine, but do not send them',
     prune: 'Also show what a deploy with --prune would remove',
