@@ -62,6 +62,8 @@ const OMITTED_AT_ZERO = new Set([
   'undated',
   'has_left',
   'on_loss',
+  'shared_by_tasks',
+  'former_id',
   'alert_delay',
   'max_pause',
   'not_ready',

@@ -49,10 +49,15 @@ export function overrulesHistory(task: Task, nodeId: string, service: Service, v
   );
 }
 
-/** Whether the next task of the slot must write to the same copy of a volume as `old`, and so cannot run beside it. */
+/**
+ * Whether the next task of the slot must write to the same copy of a volume as `old`, and so cannot run beside it.
+ * `x-shared` says that it can.
+ */
 export function sharesCopy(old: Task, service: Service, view: StoreView): boolean {
   const next = nextOf(old, service);
-  return needsOf(next, service, view).some(({ name, isStrict }) => isStrict && bothWrite(old, next, name));
+  return needsOf(next, service, view).some(
+    ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
+  );
 }
 
 /** Whether the next task of a slot runs beside the old one for a short time. `tasks`: those of the slot. */

@@ -192,9 +192,9 @@ export class VolumeTerms {
    * Whether the task would start while one of its predecessors still writes, as after "service rm" and "service
    * create". A task that is only to be prepared is started by the orchestrator, after the others of its slot.
    */
-  #follows(old: Task, { name }: Bond): boolean {
+  #follows(old: Task, { name, isShared }: Bond): boolean {
     const task = this.#task;
-    if (isWanted(old) || !isAlive(old, this.#view) || !bothWrite(old, task, name)) return false;
+    if (isShared || isWanted(old) || !isAlive(old, this.#view) || !bothWrite(old, task, name)) return false;
     if (old.service_id !== task.service_id) return !this.#view.services.get(old.service_id);
     return task.desired_state === 'running' || old.slot !== task.slot;
   }

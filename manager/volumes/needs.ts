@@ -1,7 +1,7 @@
 /** What the records of volumes demand of a task. The scheduler and the orchestrator apply the same rules. Pure. */
 import { isJob } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
-import { bindingsOf, onLossOf, type Binding } from '../../model/volume/binding.js';
+import { bindingsOf, onLossOf, sharesName, type Binding } from '../../model/volume/binding.js';
 import { copyOn, isReplacedOn } from '../../model/volume/copies.js';
 import { lastingName, type Mounter } from '../../model/volume/names.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
@@ -15,6 +15,8 @@ import { hasStarted, hasUsed, tasksOn } from './find.js';
 export interface Need extends Binding {
   /** The task waits for the true copy. Otherwise it goes elsewhere if it must, and the volume is split. */
   isStrict: boolean;
+  /** The task may write to it beside others of its service. */
+  isShared: boolean;
 }
 export interface KnownNeed extends Need {
   volume: Volume;
@@ -24,6 +26,7 @@ export function needsOf(task: Mounter, service: Service, view: StoreView): Need[
   return bindingsOf(task, service.spec, view).map((binding) => ({
     ...binding,
     isStrict: isStrict(binding, task, service, view),
+    isShared: sharesName(service.spec, binding.name, task),
   }));
 }
 
@@ -34,7 +37,7 @@ function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, v
   if (volume && (isRelocating(volume) || (isJob(spec) && isOfService(volume, view)))) return true;
   // The record gets a new choice of the service only with the next commit.
   const asked = spec.volumes.find(({ source }) => lastingName(source, task) === name);
-  const own = asked && (!volume || asked.on_loss !== 'inherit') ? [asked] : [];
+  const own = asked && (!volume || asked.on_loss !== 'inherit' || asked.shared_by_tasks) ? [asked] : [];
   const policies = [volume?.policy ?? asked ?? makeVolumePolicy({}), ...own];
   return policies.some((policy) => onLossOf({ policy }, view.cluster()) !== 'empty');
 }

@@ -4,9 +4,18 @@ import { limits } from '../../lib/limits.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
 import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
-import { onLossOf, ownNamesOf } from '../../model/volume/binding.js';
-import { copyOn, isFollowed, outdated, split, withCopy, withoutTrueCopy } from '../../model/volume/copies.js';
+import { boundNamesOf, isSharedBy, onLossOf, sharesName } from '../../model/volume/binding.js';
+import {
+  copyOn,
+  isFollowed,
+  isUsedBy,
+  outdated,
+  split,
+  withCopiesOf,
+  withoutTrueCopy,
+} from '../../model/volume/copies.js';
 import { lastingName, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
+import { recordToShare } from '../../model/volume/sharing.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeVolume, sameMessage } from '../../proto/objects.js';
 import type { OnLoss, Service, Task, Volume, VolumePolicy } from '../../proto/types.js';
@@ -25,6 +34,8 @@ interface User {
   sample: Mounter;
   /** Whether its tasks go to a true copy. Otherwise each uses that of its node. */
   isBound: boolean;
+  /** Whether it has `x-shared`. */
+  shares: boolean;
 }
 
 /** Returns the changes for the records of this name. `now`: RFC 3339. */
@@ -34,12 +45,13 @@ export function trackVolume(view: StoreView, name: string, now: string): StoreCh
   const users = usersOf(view, name, stored);
   const [bound, unbound] = [users.filter(({ isBound }) => isBound), users.filter(({ isBound }) => !isBound)];
   for (const { service } of unbound) records.spread(service);
+  records.share(users);
   const returned = bound.filter(({ service }) => records.rejoin(service));
   for (const user of bound) if (!isJob(user.service.spec)) records.joinService(user);
   for (const { tasks } of unbound) for (const task of tasks) if (hasStarted(task)) records.noteOwnCopy(task);
   for (const user of bound) if (isJob(user.service.spec)) records.joinJob(user, unbound);
   records.refresh(users);
-  for (const user of bound) records.gather(user.service, returned.includes(user), now);
+  for (const user of bound) records.gather(user.service, user.shares || returned.includes(user), now);
   return changesBetween(
     stored,
     records.all.filter((one) => isWorthKeeping(view, one, records.all)),
@@ -72,6 +84,33 @@ class Records {
     return volume !== undefined;
   }
 
+  /** Binds all services with `x-shared` to one record. The other copies that they have used are left for `gather`. */
+  share(users: readonly User[]): void {
+    const sharers = users.filter(({ shares, service }) => shares && !isJob(service.spec));
+    const [first] = sharers;
+    if (!first) return;
+    for (const { service, tasks } of sharers)
+      if (!this.#of(service.spec.name)) for (const task of tasks.filter(hasStarted)) this.noteOwnCopy(task);
+    const mountings = users.map(({ service, sample, shares, tasks }) => ({
+      name: service.spec.name,
+      writes: writesTo(sample, this.#name),
+      shares,
+      tasks,
+    }));
+    const chosen =
+      recordToShare(mountings, {
+        records: this.all,
+        nodeOf: ({ node_id }) => this.#view.nodes.get(node_id),
+        suits: (volume) => sharers.some(({ service }) => this.#suits(volume, service)),
+      }) ?? this.#create(first.service.spec.name, undefined);
+    this.#put(chosen);
+    for (const { service } of sharers) {
+      if (this.#of(service.spec.name)?.id === chosen.id) continue;
+      this.#leave(service);
+      this.#join(this.all.find(({ id }) => id === chosen.id) ?? chosen, service);
+    }
+  }
+
   /**
    * A service that has run with the volume stays with the data that it had. Another one shares a record if its
    * constraints allow that. If they do not, as for two databases that are tied to two nodes, it has separate data.
@@ -100,7 +139,7 @@ class Records {
       own ??
       prefer(this.all.filter(({ services }) => !services.some((name) => this.#isApart(name, service))));
     if (own && volume === own) return;
-    if (own) this.#put({ ...own, services: without(own.services, service.spec.name) });
+    this.#leave(service);
     this.#join(volume ?? this.#create(service.spec.name, homeOf(tasks)), service);
   }
 
@@ -122,17 +161,17 @@ class Records {
 
   /**
    * The copies that other tasks of the service have left have writes that its true copy lacks, so they are split. One
-   * that its constraints exclude may be the data of another service, unless this one has just had several tasks.
+   * that its constraints exclude may be the data of another service, unless this one has had several tasks.
    */
-  gather(service: Service, hasReturned: boolean, now: string): void {
+  gather(service: Service, hadSeveral: boolean, now: string): void {
     for (const other of this.all) {
       const own = this.#of(service.spec.name);
-      const { node_id, has_data, mark, in_use, operation, shared } = other;
+      const { node_id, in_use, operation, shared } = other;
       if (!own || own.node_id === '' || own.node_id === node_id || own.shared || isJob(service.spec)) continue;
-      if (isFollowed(other) || in_use || operation || shared || !has_data || !this.#view.nodes.get(node_id)) continue;
-      if (!hasReturned && !this.#suits(other, service)) continue;
-      this.#put(withCopy(own, { node_id, mark, since: now, ...split('replica') }));
-      this.#put(withoutTrueCopy(other, now));
+      if (isFollowed(other) || in_use || operation || shared || !this.#view.nodes.get(node_id)) continue;
+      if (!hadSeveral && !this.#suits(other, service)) continue;
+      this.#put(withCopiesOf(own, other, split('replica'), now));
+      this.#put({ ...withoutTrueCopy(other, now), copies: [] });
     }
   }
 
@@ -148,6 +187,12 @@ class Records {
     const former = volume.services.filter((name) => !this.#view.services.byName(name));
     const forgotten = former.slice(0, -limits.volume_former_services_max);
     this.#put({ ...volume, services: [...volume.services.filter((name) => !forgotten.includes(name)), spec.name] });
+  }
+  #leave({ spec: { name } }: Service): void {
+    for (const volume of this.all.filter((each) => isUsedBy(each, name))) {
+      const { services, spread_services } = volume;
+      this.#put({ ...volume, services: without(services, name), spread_services: without(spread_services, name) });
+    }
   }
   #of(service: string): Volume | undefined {
     return this.all.find(({ services }) => services.includes(service));
@@ -204,7 +249,9 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
     const present: Mounter = { service_id: id, service_name, service_labels, spec, slot: own.at(-1)?.slot ?? 1 };
     // During an update, only old tasks may still have the volume.
     const sample = volumeNamesOf(present).includes(name) ? present : own.findLast(isWanted);
-    return sample ? [{ service, tasks: own, sample, isBound: ownNamesOf(sample, service.spec).includes(name) }] : [];
+    if (!sample) return [];
+    const isBound = boundNamesOf(sample, service.spec).includes(name);
+    return [{ service, tasks: own, sample, isBound, shares: isBound && sharesName(service.spec, name, sample) }];
   });
 }
 
@@ -244,6 +291,9 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     const isRemote = (task: Task): boolean => task.node_id !== '' && !isHere(task);
     return isSpread(service) && !isJob(service.spec) && wanted.length > 0 && wanted.every(isRemote);
   };
+  // The copy of a replica has data from the beginning. If it has none, it was removed after the tasks that have ended.
+  const hasFilled = ({ tasks }: User): boolean =>
+    tasks.some((task) => hasUsed(task, volume) && (isFollowed(volume) || !isTerminal(task.status.state)));
   return {
     ...volume,
     spread_services,
@@ -251,7 +301,7 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     in_use,
     // While nothing used it, somebody may have removed it in the engine.
     survey: in_use && !volume.in_use && volume.survey === 'done' ? 'due' : volume.survey,
-    has_data: volume.has_data || users.some(({ tasks }) => tasks.some((task) => hasUsed(task, volume))),
+    has_data: volume.has_data || users.some(hasFilled),
     copies: isWritten ? copies.map(outdated) : copies,
     policy,
   };
@@ -266,14 +316,16 @@ function policyOf(users: readonly User[], name: string): VolumePolicy {
   const asked = ordered.flatMap(({ service: { spec }, sample }) =>
     spec.volumes
       .filter(({ source }) => localVolumes(spec.task_template).includes(source) && lastingName(source, sample) === name)
-      .map(({ on_loss, backup }) => ({
+      .map(({ source, on_loss, backup }) => ({
         on_loss,
+        isShared: isSharedBy(spec, source),
         backup: backup && { ...backup, service: backup.service || spec.name },
       })),
   );
   return makeVolumePolicy({
     on_loss: ON_LOSS.find((choice) => asked.some(({ on_loss }) => on_loss === choice)) ?? 'inherit',
     backup: asked.find(({ backup }) => backup)?.backup ?? null,
+    shared_by_tasks: asked.some(({ isShared }) => isShared),
   });
 }
 

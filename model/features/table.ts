@@ -88,6 +88,7 @@ export const FEATURES: readonly Feature[] = [
       ...['BackupStatus.test_turn', 'BackupStatus.untested_since', 'BackupStatus.test_failure'],
     ],
   },
+  { name: 'x-shared', level: 12, marks: ['VolumePolicy.shared_by_tasks'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

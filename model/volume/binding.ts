@@ -21,10 +21,7 @@ export interface Binding {
 /** Whether the store has records of volumes. Until all managers know them, it has none. */
 export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 
-/**
- * Whether only one task of the service at a time uses the volume of this source. Otherwise each node has its own copy,
- * and tasks run on any node.
- */
+/** Whether only one task of the service at a time uses the volume of this source. */
 export function isSoleUser(spec: ServiceSpec, source: string, task: Mounter): boolean {
   const { replicated, replicated_job: job } = spec.mode;
   if (!replicated && !job) return false;
@@ -33,20 +30,33 @@ export function isSoleUser(spec: ServiceSpec, source: string, task: Mounter): bo
   return replicated.replicas <= 1 && !spec.autoscale;
 }
 
-/** Returns the names of the volumes of which the task is its service's only user. `spec`: that of its service now. */
-export function ownNamesOf(task: Mounter, spec: ServiceSpec): string[] {
+/** Whether the service's tasks use one copy of the volume together. Those of a global service are on all nodes. */
+export const isSharedBy = ({ mode, volumes }: ServiceSpec, source: string): boolean =>
+  Boolean(mode.replicated ?? mode.replicated_job) &&
+  volumes.some((policy) => policy.source === source && policy.shared_by_tasks);
+
+/** As `isSharedBy`, for a name in the engine. */
+export const sharesName = (spec: ServiceSpec, name: string, task: Mounter): boolean =>
+  spec.volumes.some(({ source }) => isSharedBy(spec, source) && lastingName(source, task) === name);
+
+/** Whether the service's tasks go to a true copy. Otherwise each node has its own copy, and tasks run on any node. */
+export const isBound = (spec: ServiceSpec, source: string, task: Mounter): boolean =>
+  isSharedBy(spec, source) || isSoleUser(spec, source, task);
+
+/** Returns the names of the volumes to which the task's service is bound. `spec`: that of its service now. */
+export function boundNamesOf(task: Mounter, spec: ServiceSpec): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
-  const sources = localVolumes(task.spec).filter((source) => isSoleUser(spec, source, task));
+  const sources = localVolumes(task.spec).filter((source) => isBound(spec, source, task));
   return [...new Set(sources.flatMap((source) => lastingName(source, task) ?? []))];
 }
 
 /**
- * Returns the volumes whose true copies the task needs. A job with several tasks at a time needs only those that
- * belong to another service. `spec`: that of the task's service now.
+ * Returns the volumes whose true copies the task needs. A job that is not bound needs only those that belong to
+ * another service. `spec`: that of the task's service now.
  */
 export function bindingsOf(task: Mounter, spec: ServiceSpec, view: VolumeLookup): Binding[] {
   if (task.spec.container_spec.mounts.length === 0 || !tracksVolumes(view.cluster())) return [];
-  const own = ownNamesOf(task, spec);
+  const own = boundNamesOf(task, spec);
   return volumeNamesOf(task).flatMap((name): Binding[] => {
     const records = [...view.volumes.byName(name)];
     const isOwn = own.includes(name);
@@ -64,8 +74,12 @@ export function volumesUsedBy(task: Task, view: Pick<VolumeLookup, 'volumes'>): 
   );
 }
 
-/** Returns what happens if a task cannot run on the node with the volume. Backups show that the data matters. */
+/**
+ * Returns what happens if a task cannot run on the node with the volume. Backups show that the data matters. A task that
+ * left a shared volume would no longer see what the others write.
+ */
 export function onLossOf({ policy }: Pick<Volume, 'policy'>, cluster: Cluster | undefined): Exclude<OnLoss, 'inherit'> {
+  if (policy.shared_by_tasks && policy.on_loss !== 'restore') return 'wait';
   if (policy.on_loss !== 'inherit') return policy.on_loss;
   return policy.backup || cluster?.spec.on_loss === 'wait' ? 'wait' : 'empty';
 }

@@ -14,6 +14,10 @@ export const isSplit = ({ copies }: Volume): boolean => copies.some(({ state }) 
 export const isFollowed = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;
 
+/** Whether the service goes to the true copy, or will when it has one task again. */
+export const isUsedBy = ({ services, spread_services }: Volume, service: string): boolean =>
+  services.includes(service) || spread_services.includes(service);
+
 /** Whether a task that uses the copy may continue there. Only `empty` makes such a copy. */
 export const isFork = (copy: VolumeCopy | undefined): boolean => copy?.state === 'split' && copy.cause === 'forked';
 
@@ -38,6 +42,16 @@ export function withCopy(volume: Volume, input: VolumeCopyInput): Volume {
   const copy = makeVolumeCopy(input);
   const others = volume.copies.filter(({ node_id, name }) => node_id !== copy.node_id || name !== copy.name);
   return { ...volume, copies: [...others, copy] };
+}
+
+/** Returns the volume with all copies of another record of its name. `leaves`: what becomes of that one's true copy. */
+export function withCopiesOf(volume: Volume, other: Volume, leaves: Fate, now: string): Volume {
+  const { id: former_id, node_id, mark, has_data } = other;
+  const isKnown = (copy: VolumeCopy): boolean =>
+    copy.name === '' && (copy.node_id === volume.node_id || copyOn(volume, copy.node_id) !== undefined);
+  const copies = other.copies.filter((copy) => !isKnown(copy)).map(outdated);
+  const merged = copies.reduce((each, copy) => withCopy(each, copy), volume);
+  return has_data ? withCopy(merged, { node_id, mark, former_id, since: now, ...leaves }) : merged;
 }
 
 export interface Succession {

@@ -56,3 +56,6 @@ export const retentionText = (keep: BackupPolicy['keep']): string =>
   Object.entries(keep ?? {})
     .flatMap(([period, count]) => (count ? [`${period} ${count}`] : []))
     .join(', ');
+
+export const SHARED_NEVER_EMPTY =
+  'a shared volume cannot have on-loss "empty", since a task that started elsewhere would not share it';

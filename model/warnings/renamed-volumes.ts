@@ -9,7 +9,8 @@ import { isFollowed } from '../volume/copies.js';
 import { lastingName } from '../volume/names.js';
 import { firstTaskOf } from '../volume/policy.js';
 import { isWithin } from './host-folders.js';
-import { hasLocalData, isUsedBy, type VolumeFacts } from './volume-facts.js';
+import { isUsedBy } from '../volume/copies.js';
+import { hasLocalData, type VolumeFacts } from './volume-facts.js';
 
 /** The data that a new volume lacks. */
 interface Left {

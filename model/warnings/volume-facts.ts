@@ -6,7 +6,8 @@ import type { Cluster, Node, OnLoss, ServiceSpec, Volume } from '../../proto/typ
 import type { ClusterAccess } from '../cluster-access.js';
 import { matches, parseConstraint } from '../service/constraint.js';
 import { localVolumes } from '../service/local-volumes.js';
-import { isSoleUser, onLossOf, tracksVolumes } from '../volume/binding.js';
+import { isBound, onLossOf, tracksVolumes } from '../volume/binding.js';
+import { isUsedBy } from '../volume/copies.js';
 import { lastingName } from '../volume/names.js';
 import { firstTaskOf } from '../volume/policy.js';
 
@@ -29,10 +30,6 @@ export async function volumeFacts({ cluster: api, call }: FactsAccess): Promise<
 export const hasLocalData = ({ has_data, shared, missing }: Volume): boolean =>
   has_data && !shared && missing !== 'gone';
 
-/** Whether the service goes to the true copy, or will when it has one task again. */
-export const isUsedBy = ({ services, spread_services }: Volume, service: string): boolean =>
-  services.includes(service) || spread_services.includes(service);
-
 /** A volume whose true copy a task of the service needs. */
 export interface Need {
   source: string;
@@ -48,7 +45,7 @@ export interface Need {
 export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): Need[] {
   const first = firstTaskOf(spec);
   const slots = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => at + 1);
-  const sources = localVolumes(spec.task_template).filter((source) => isSoleUser(spec, source, first));
+  const sources = localVolumes(spec.task_template).filter((source) => isBound(spec, source, first));
   const records = new Map(volumes.filter((one) => isUsedBy(one, spec.name)).map((one) => [one.name, one]));
   return sources.flatMap((source) => {
     const names = new Set(slots.flatMap((slot) => lastingName(source, { ...first, slot }) ?? []));
@@ -58,7 +55,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
       // The policy of a record that only this service uses is about to be replaced.
       const joint = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
       const policy = spec.volumes.find((each) => each.source === source) ?? joint ?? makeVolumePolicy({});
-      const isChosen = policy.on_loss !== 'inherit' || policy.backup !== null;
+      const isChosen = policy.on_loss !== 'inherit' || policy.backup !== null || policy.shared_by_tasks;
       return [{ source, name, record, onLoss: onLossOf({ policy }, cluster), isChosen }];
     });
   });

@@ -140,6 +140,7 @@ const policy = message<VolumePolicy>({
   source: hidden,
   on_loss: at('x-on-loss', withDefault('inherit', word)),
   backup: at('x-backup', backup),
+  shared_by_tasks: at('x-shared'),
 });
 
 const canary = message<Canary>({

@@ -2568,6 +2568,10 @@ export const schema: object = {
         "backup": {
          "type": "BackupPolicy",
          "id": 3
+        },
+        "shared_by_tasks": {
+         "type": "bool",
+         "id": 4
         }
        },
        "nested": {
@@ -2718,6 +2722,10 @@ export const schema: object = {
         "settled_at": {
          "type": "string",
          "id": 7
+        },
+        "former_id": {
+         "type": "string",
+         "id": 8
         }
        },
        "nested": {

@@ -5,7 +5,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
 import type { OwnKey } from '../../../model/volume/methods/method.js';
 import { commandsOf, uselessKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
-import { namedVolumes, whyUntracked } from '../../../model/volume/policy.js';
+import { namedVolumes, SHARED_NEVER_EMPTY, whyUntracked } from '../../../model/volume/policy.js';
 import type { BackupPolicy, BackupTarget, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { atLeastZero, isServiceName, knownWord, problem } from './problem.js';
@@ -35,8 +35,10 @@ function targetOf({ backupTargets: targets }: StoreView, source: string, name: s
   throw problem(`volume ${source}: there is no backup target ${name}${remedy}`);
 }
 
-function faultOf(spec: ServiceSpec, { source, on_loss, backup }: VolumePolicy): string | undefined {
+function faultOf(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
+  const { source, on_loss, backup } = policy;
   if (!namedVolumes(spec.task_template).includes(source)) return 'it has a policy, but the service does not mount it';
+  if (policy.shared_by_tasks && on_loss === 'empty') return SHARED_NEVER_EMPTY;
   if (!backup)
     return on_loss === 'restore' ? '"restore" needs backups: give the volume x-backup in a stack file' : undefined;
   const why = whyUntracked(spec, source);

@@ -54,6 +54,7 @@ export interface VolumeCopyInput {
   'cause'?: (_swarm_v1_VolumeCopy_CauseInput);
   'mark'?: (string);
   'settled_at'?: (string);
+  'former_id'?: (string);
 }
 
 export interface VolumeCopy {
@@ -64,4 +65,5 @@ export interface VolumeCopy {
   'cause': (_swarm_v1_VolumeCopy_Cause);
   'mark': (string);
   'settled_at': (string);
+  'former_id': (string);
 }

@@ -27,10 +27,12 @@ export interface VolumePolicyInput {
   'source'?: (string);
   'on_loss'?: (_swarm_v1_VolumePolicy_OnLossInput);
   'backup'?: (_swarm_v1_BackupPolicyInput | null);
+  'shared_by_tasks'?: (boolean);
 }
 
 export interface VolumePolicy {
   'source': (string);
   'on_loss': (_swarm_v1_VolumePolicy_OnLoss);
   'backup': (_swarm_v1_BackupPolicy | null);
+  'shared_by_tasks': (boolean);
 }
