@@ -86,6 +86,8 @@ const NEVER_SHOWN = new Set([
   'volume_marks',
   'confinement',
   'driver_volumes',
+  'extra_start_time',
+  'start_overrun',
   'unsurveyed_nodes',
   'last_outage',
   'log_purges',

@@ -84,6 +84,7 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     aliases: names,
     virtual_ip: orEmpty(ipv4),
     sticky: anything,
+    checked_by_name: anything,
   }),
   port: fields<PublishedPort>({
     key,

@@ -309,6 +309,7 @@ export class TaskRunner {
       not_ready,
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
+      start_overrun: this.#status.start_overrun,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };
     this.#send();

@@ -49,7 +49,7 @@ export function service(
 ): NetworkService {
   return {
     ...{ key: `service-${name}/id-${within}`, network_id: `id-${within}`, service_id: `service-${name}`, name },
-    ...{ aliases: [], virtual_ip: '', sticky: false },
+    ...{ aliases: [], virtual_ip: '', sticky: false, checked_by_name: false },
     ...more,
   };
 }

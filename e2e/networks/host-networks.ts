@@ -112,6 +112,7 @@ export class Cluster {
       name,
       aliases,
       virtual_ip: virtualIp,
+      checked_by_name: false,
     });
   }
   port(serviceId: string, protocol: 'tcp' | 'udp' | 'sctp', published: number, target: number, hostIp = ''): void {

@@ -236,6 +236,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     replaces: task.replaces,
     crashes: task.crashes,
     ran_well: task.ran_well,
+    extra_start_time: task.extra_start_time,
     data_node_id: task.data_node_id,
     follows: task.follows,
     expected_volumes: task.expected_volumes,

@@ -733,6 +733,10 @@ export const schema: object = {
         "run": {
          "type": "Run",
          "id": 35
+        },
+        "extra_start_time": {
+         "type": "int64",
+         "id": 45
         }
        },
        "nested": {
@@ -875,6 +879,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 14
+        },
+        "start_overrun": {
+         "type": "int64",
+         "id": 20
         }
        }
       },
@@ -8668,6 +8676,10 @@ export const schema: object = {
         "sticky": {
          "type": "bool",
          "id": 7
+        },
+        "checked_by_name": {
+         "type": "bool",
+         "id": 8
         }
        }
       },

@@ -215,3 +215,32 @@ test('message: names that it can contain', () => {
   ];
   for (const [name, expected] of cases) assert.equal(fitsMessage(name), expected, name);
 });
+
+test('answer: a task that does not serve reaches itself by its service’s names, unless it may want the others', () => {
+  const ask = (name: string, source: string, has: { peer: boolean; check: boolean }): string => {
+    const starting = new NameTable(
+      records(
+        [network('front', { '10.0.1.0/24': '10.0.1.1' })],
+        [
+          endpoint('api.1.x', { in: 'front', addresses: ['10.0.1.5'], serving: false }),
+          endpoint('api.2.x', { in: 'front', addresses: ['10.0.1.6'], serving: has.peer }),
+          endpoint('web.1.x', { in: 'front', addresses: ['10.0.1.7'], serving: false }),
+        ],
+        [service('api', { in: 'front', virtual_ip: '10.0.1.2', aliases: ['Rest'], checked_by_name: has.check })],
+      ),
+      'self',
+    );
+    const query = readQuery(question(name));
+    assert.ok(query && !('reply' in query));
+    const decision = decide(query, { table: starting, asked: { ...fromWeb, source }, random });
+    return 'reply' in decision ? told(decision.reply) : 'forward';
+  };
+  for (const name of ['api', 'rest', 'api.front']) {
+    assert.equal(ask(name, '10.0.1.5', { peer: false, check: false }), 'NOERROR 10.0.1.5', name);
+    assert.equal(ask(name, '10.0.1.5', { peer: true, check: true }), 'NOERROR 10.0.1.5', name);
+    assert.equal(ask(name, '10.0.1.5', { peer: true, check: false }), 'NOERROR 10.0.1.2', 'it joins the others');
+    assert.equal(ask(name, '10.0.1.6', { peer: true, check: true }), 'NOERROR 10.0.1.2', 'a task that serves');
+    assert.equal(ask(name, '10.0.1.7', { peer: false, check: true }), 'NOERROR 10.0.1.2', 'another service');
+  }
+  assert.equal(ask('tasks.api', '10.0.1.5', { peer: true, check: true }), 'NOERROR 10.0.1.6');
+});

@@ -85,6 +85,30 @@ export class NameTable {
   }
 
   /**
+   * Returns the asker's own addresses, if the name is that of its service and must lead to the asker itself. A task
+   * serves only when it is healthy, so a check that calls the service would find no task, or pass by another one.
+   * Without such a check, the name leads to the tasks that serve as long as there are any: a new task may want to join
+   * them.
+   */
+  ownAddresses({ id, networks }: Asker, name: string): readonly string[] | undefined {
+    for (const [unqualified, within] of readings(name, networks)) {
+      for (const network of within) {
+        const own = this.#records.endpoints.get(`${id}/${network.id}`);
+        const service = own && this.#records.services.get(`${own.service_id}/${network.id}`);
+        const hasName = service && [service.name, ...service.aliases].some((one) => one.toLowerCase() === unqualified);
+        if (!own || !hasName) {
+          if (this.#reachable(network.id, unqualified)?.length) return undefined; // another service has the name first
+          continue;
+        }
+        if (own.serving) return undefined;
+        const isAlone = !this.#reachable(network.id, `tasks.${unqualified}`)?.length;
+        return service.checked_by_name || isAlone ? own.addresses : undefined;
+      }
+    }
+    return undefined;
+  }
+
+  /**
    * Returns the names of the containers with an address. Empty: the address is in these networks, but has no name.
    * Undefined: it is not in these networks.
    */

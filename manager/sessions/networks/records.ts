@@ -22,6 +22,7 @@ import { dataPathPortOf } from '../../reserved-ports.js';
 import type { StoreView } from '../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { runsReady } from '../../../model/task/readiness.js';
+import { isCheckedByName } from './checked-by-name.js';
 import { lastingNames } from './lasting-names.js';
 
 /**
@@ -109,14 +110,16 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
   for (const network_id of new Set([...configs.keys(), ...virtual.keys()])) {
     // Services do not find each other in the mesh's network.
     if (view.networks.get(network_id)?.spec.ingress !== false) continue;
+    const aliases = namesIn(network_id, configs.get(network_id)?.aliases ?? [], olderTasks);
     const value: NetworkService = {
       key: `${service.id}/${network_id}`,
       network_id,
       service_id: service.id,
       name: spec.name,
-      aliases: namesIn(network_id, configs.get(network_id)?.aliases ?? [], olderTasks),
+      aliases,
       virtual_ip: virtual.get(network_id) ?? '',
       sticky: spec.sticky,
+      checked_by_name: isCheckedByName(spec.task_template, [spec.name, ...aliases]),
     };
     records.push({ group: network_id, kind: 'services', value });
   }

@@ -9,6 +9,7 @@ export interface NetworkServiceInput {
   'aliases'?: (string)[];
   'virtual_ip'?: (string);
   'sticky'?: (boolean);
+  'checked_by_name'?: (boolean);
 }
 
 export interface NetworkService {
@@ -19,4 +20,5 @@ export interface NetworkService {
   'aliases': (string)[];
   'virtual_ip': (string);
   'sticky': (boolean);
+  'checked_by_name': (boolean);
 }

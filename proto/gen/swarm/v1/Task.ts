@@ -97,6 +97,7 @@ export interface TaskInput {
   'volume_marks'?: ({[key: string]: string});
   'confinement'?: (_swarm_v1_ConfinementInput | null);
   'run'?: (_swarm_v1_RunInput | null);
+  'extra_start_time'?: (number | string | Long);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -135,4 +136,5 @@ export interface Task {
   'volume_marks': ({[key: string]: string});
   'confinement': (_swarm_v1_Confinement | null);
   'run': (_swarm_v1_Run | null);
+  'extra_start_time': (number);
 }

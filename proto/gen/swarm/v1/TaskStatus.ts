@@ -3,6 +3,7 @@
 import type { _swarm_v1_Task_StateInput, _swarm_v1_Task_State } from '../../swarm/v1/Task.js';
 import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerStatus as _swarm_v1_ContainerStatus } from '../../swarm/v1/ContainerStatus.js';
 import type { PortConfigInput as _swarm_v1_PortConfigInput, PortConfig as _swarm_v1_PortConfig } from '../../swarm/v1/PortConfig.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface TaskStatusInput {
   'timestamp'?: (string);
@@ -19,6 +20,7 @@ export interface TaskStatusInput {
   'awaited_services'?: (string)[];
   'not_ready'?: (boolean);
   'driver_volumes'?: (string)[];
+  'start_overrun'?: (number | string | Long);
 }
 
 export interface TaskStatus {
@@ -36,4 +38,5 @@ export interface TaskStatus {
   'awaited_services': (string)[];
   'not_ready': (boolean);
   'driver_volumes': (string)[];
+  'start_overrun': (number);
 }
