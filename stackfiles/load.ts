@@ -10,6 +10,7 @@ import { lookupIn, variable, type Environment, type Origin, type Variables } fro
 import type { MapNode, StackNode } from './yaml/parse.js';
 import { cannotRead, Problems, StackFileError, type Position, type Problem, type StackFile } from './problems.js';
 import { withProfiles } from './combine/profiles.js';
+import { withVolumesFrom } from './combine/volumes-from.js';
 import type { Project } from './project.js';
 import { withOwnKeysAtHome } from './schema/own-keys.js';
 import type { ReadContext } from './schema/read.js';
@@ -130,7 +131,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     ...rest
   } = config ?? {};
   let places: ReadonlyMap<string, Position> | undefined;
-  const project: Project = {
+  const read: Project = {
     ...(name !== undefined && { name }),
     version,
     services: Object.fromEntries(Object.entries(services).map(([key, service]) => [key, inOrder(service)])),
@@ -152,8 +153,10 @@ export function examineStack(input: LoadInput): ExaminedStack {
     },
   };
   // A project that still contains variables cannot be checked. It is only printed, never deployed.
+  const isCheckable = isWhole && !context.skipInterpolation;
+  const project = isCheckable ? withVolumesFrom(read, context) : read;
   const stack = variable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
-  if (isWhole && !context.skipInterpolation) {
+  if (isCheckable) {
     // Files that are only printed may be deployed under any name, so a folder with a long one is no problem.
     const checked = input.toDeploy || stack !== input.defaultName ? stack : undefined;
     const purpose = { toDeploy: input.toDeploy === true, toBuild: input.toBuild === true };

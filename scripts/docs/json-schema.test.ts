@@ -63,7 +63,7 @@ const MISTAKES: readonly [file: string, place: string][] = [
   [web('read_only: maybe'), '/services/web/read_only'],
   [web('stop_grace_period: 30'), '/services/web/stop_grace_period'],
   [web('mem_limit: 2 gigs'), '/services/web/mem_limit'],
-  [web('volumes_from: [db]'), '/services/web/volumes_from'],
+  [web('volume_driver: nfs'), '/services/web/volume_driver'],
   [web('depends_on: {db: {condition: healthy}}'), '/services/web/depends_on/db/condition'],
   [web('deploy: {replicas: two}'), '/services/web/deploy/replicas'],
   [web('deploy: {replicas: -1}'), '/services/web/deploy/replicas'],

@@ -394,6 +394,7 @@ const rules: ReadonlyMap<string, Rule> = new Map([
     tmpfs: matched(keyOf('target', (text) => cleanTarget(text.split(':')[0] ?? ''))),
     ulimits: keyed(/(?!)/),
     volumes: matched(mountPlace, (item) => mountTarget(item) ?? ''),
+    volumes_from: matched(textOf),
     'x-pre-deploy': replace,
     'x-ready': mergeReady,
     'x-route': replaceUnlessEmpty,

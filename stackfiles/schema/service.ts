@@ -62,6 +62,7 @@ import {
 } from './read.js';
 import type { Field, Reader } from './read.js';
 import { extendsField } from './reuse.js';
+import { volumesFrom } from './volumes-from.js';
 
 /**
  * Keys without effect in a stack: those of docker/cli's UnsupportedProperties that have no effect here either, and
@@ -90,9 +91,6 @@ function forbidden(instead: string): Field<never> {
 }
 const inResources = forbidden('set resource limits under deploy.resources');
 const noPart = 'a service is given an amount of CPU, and no share or certain processors: set "cpus"';
-const inVolumes = forbidden(
-  'define the volume under the top-level key "volumes" and name it in "volumes" of the service',
-);
 const tuning = unsupported(
   'services have limits and reservations of CPUs, memory and processes: remove it, and set those (deploy.resources)',
 );
@@ -241,6 +239,10 @@ const serviceFields = {
   runtime: field(text, 'The container runtime, by the name that the engine has for it.'),
   scale: field(withZero(whole), 'The same as `deploy.replicas`.'),
   storage_opt: field(mapOf(textOrNumber), 'Options of the storage driver for the container, such as `size`.'),
+  volumes_from: field(
+    volumesFrom,
+    'Also mounts all that these services list under `volumes`, and waits for their start.',
+  ),
   'x-pre-deploy': field(
     preDeploy,
     'Runs once in each new version, in place of `command`. The tasks change only after it has succeeded.',
@@ -269,8 +271,9 @@ const serviceFields = {
     'nodes do not have your credentials: mount /var/run/docker.sock, and give the credentials as a secret',
   ),
   uts: unsupported('set "hostname" and "domainname"'),
-  volume_driver: inVolumes,
-  volumes_from: inVolumes,
+  volume_driver: forbidden(
+    'define the volume under the top-level key "volumes" and name it in "volumes" of the service',
+  ),
 };
 const serviceKeys = extensible(serviceFields);
 export type ServiceConfig = NonNullable<ReturnType<typeof serviceKeys>>;
