@@ -216,6 +216,7 @@ export class Agent {
         log,
         state,
         logs: this.#kept,
+        keptVolumes: this.#tunnels?.keptVolumes,
         onStatus: (taskId, status) => reporter.report(taskId, status),
         onForgotten: (taskId) => reporter.forget(taskId),
       },
@@ -355,7 +356,8 @@ export class Agent {
       };
       const folders = () => ({ engine: facts?.rootDir, state: stateDir });
       const running = () => worker.running();
-      void new Sampler({ meter, engine, proxy, tasks: running, folders, onMeasured, clock, log }).run(signal);
+      const sources = { meter, engine, proxy, anonymousVolumes: this.#tunnels?.anonymousVolumes };
+      void new Sampler({ ...sources, tasks: running, folders, onMeasured, clock, log }).run(signal);
     }
     this.#talking = sessions.run(signal);
     this.#state = state;

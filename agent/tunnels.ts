@@ -3,7 +3,9 @@ import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskHost } from './backups/deps.js';
 import type { CallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
+import type { AnonymousSurvey } from './volumes/anonymous-survey.js';
 import type { TaskMounts } from './volumes/driver-options.js';
+import type { KeptVolumes } from './volumes/kept-volumes.js';
 import type { VolumeWork } from './volumes/work.js';
 
 export interface Tunnels {
@@ -11,8 +13,10 @@ export interface Tunnels {
   open(request: TunnelRequest): void;
   /** Knows the marks of volumes, and which have only a part of their data, because a copy runs or was interrupted. */
   readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
-  /** Missing if the engine has no volumes, as in some tests. */
+  /** These are missing if the engine has no volumes, as in some tests. */
   readonly driverOptions?: TaskMounts;
+  readonly keptVolumes?: Pick<KeptVolumes, 'around'>;
+  readonly anonymousVolumes?: Pick<AnonymousSurvey, 'written'>;
   close(): void;
 }
 

@@ -29,11 +29,12 @@ import type { AgentState } from './state.js';
 import { Gate } from './task/gate.js';
 import { Images } from './task/images.js';
 import type { Preparer } from './task/prepare.js';
+import { removeEnded, type Keepers } from './task/removal.js';
 import { hasToWaitFor } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
 import type { RunningTask } from './usage/sampler.js';
 
-export interface WorkerOptions {
+export interface WorkerOptions extends Keepers {
   engine: Engine;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
@@ -232,7 +233,7 @@ export class Worker {
     });
   }
   #start(entry: Entry): void {
-    const { engine, preparer, probes, clock, random, log, state, logs } = this.#options;
+    const { engine, preparer, probes, clock, random, log, state, logs, keptVolumes } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#halted) return;
       entry.status = status;
@@ -249,7 +250,7 @@ export class Worker {
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };
     logs?.note({ ...task, status });
-    entry.runner = new TaskRunner({ ...shared, logs, backoff, onStatus: report }, start);
+    entry.runner = new TaskRunner({ ...shared, logs, keptVolumes, backoff, onStatus: report }, start);
   }
   #report(entry: Entry): void {
     const { task, status } = entry;
@@ -278,7 +279,7 @@ export class Worker {
   async #removeStray(taskId: string, id: string): Promise<void> {
     const { engine, logs, log } = this.#options;
     try {
-      await removeContainer(engine, id, logs);
+      await removeContainer(engine, id, this.#options);
       logs?.forget(taskId);
       this.#listed?.delete(taskId);
       log.info({ container: id }, 'removed a container without a task');
@@ -292,12 +293,11 @@ export class Worker {
 }
 
 /** Stops a container with its grace period, then removes it. It is no error if the container does not exist. */
-export async function removeContainer(engine: Engine, id: string, logs?: TaskLogs): Promise<void> {
+export async function removeContainer(engine: Engine, id: string, keepers: Keepers = {}): Promise<void> {
   try {
     await engine.stopContainer(id);
   } catch (error) {
     if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
   }
-  await logs?.beforeRemoval(id);
-  await engine.removeContainer(id);
+  await removeEnded({ ...keepers, engine }, id);
 }

@@ -236,8 +236,8 @@ export class DockerEngine implements Engine {
     await this.#call(context, () => this.#acting.post(`/containers/${id}/update`, { body }));
   }
 
-  async removeContainer(id: string): Promise<void> {
-    const remove = () => this.#acting.delete(`/containers/${id}`, { force: true, v: true });
+  async removeContainer(id: string, { keepVolumes } = { keepVolumes: false }): Promise<void> {
+    const remove = () => this.#acting.delete(`/containers/${id}`, { force: true, v: !keepVolumes });
     try {
       await this.#call({ action: 'removing container failed', container: id }, () => this.#unlessDone(remove));
     } catch (error) {

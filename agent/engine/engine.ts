@@ -228,8 +228,11 @@ export interface Engine {
   stopContainer(id: string, graceMs?: Millis): Promise<boolean>;
   /** Stops the engine from restarting the container by itself. */
   neverRestart(id: string): Promise<void>;
-  /** Also removes its anonymous volumes, and kills it if it runs. Resolves even if the container does not exist. */
-  removeContainer(id: string): Promise<void>;
+  /**
+   * Also removes its anonymous volumes, unless `keepVolumes` is set, and kills it if it runs. Resolves even if the
+   * container does not exist.
+   */
+  removeContainer(id: string, how?: { keepVolumes: boolean }): Promise<void>;
   /** Returns containers in any state that have all of these labels. */
   listContainers(labels: Record<string, string>): Promise<ContainerSummary[]>;
   /**

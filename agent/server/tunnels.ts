@@ -9,6 +9,8 @@ import { Backups } from '../backups/backups.js';
 import type { TaskHost } from '../backups/deps.js';
 import { BuiltImages } from '../disk/built-images.js';
 import type { Engine } from '../engine/engine.js';
+import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
+import { KeptVolumes } from '../volumes/kept-volumes.js';
 import { receiverCalls } from '../volumes/receiver.js';
 import { Sender } from '../volumes/sender.js';
 import { imageCalls } from './prepare-image.js';
@@ -16,11 +18,13 @@ import { DriverOptions } from '../volumes/driver-options.js';
 import { Staging } from '../volumes/staging.js';
 import { surveyCalls } from '../volumes/survey.js';
 import { CallServer, type CallHandlers } from './calls.js';
+import { composeCalls } from './compose-projects.js';
 import { layerCalls } from './present-layers.js';
 import { NodeServer } from './node-server.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { Volumes } from '../volumes/volumes.js';
 import type { Clock } from '../../lib/clock.js';
+import { diskSpace } from '../../lib/disk.js';
 import type { EngineGuard } from '../../engine/client.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -48,6 +52,8 @@ export interface NodeTunnelsOptions {
 
 export class NodeTunnels {
   readonly driverOptions: DriverOptions;
+  readonly keptVolumes: KeptVolumes;
+  readonly anonymousVolumes: AnonymousSurvey;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: Volumes;
@@ -63,6 +69,8 @@ export class NodeTunnels {
     this.#volumes = new Volumes(this.#engine.client, options);
     const { work } = this.#volumes;
     this.driverOptions = new DriverOptions(work.engine, options.random);
+    this.keptVolumes = new KeptVolumes({ engine: work.engine, disk: diskSpace, clock, log });
+    this.anonymousVolumes = new AnonymousSurvey({ engine: this.#engine.client, kept: this.keptVolumes, clock, log });
     this.#staging = new Staging(work, options);
     this.#sender = new Sender(work, options.clock);
     const parts = { client: this.#engine.client, work, staging: this.#staging };
@@ -71,6 +79,8 @@ export class NodeTunnels {
     const handlers = {
       ...builtImages.calls,
       ...surveyCalls(work, options.clock),
+      ...this.anonymousVolumes.calls,
+      ...composeCalls(this.#engine.client),
       ...this.#staging.calls,
       ...this.#sender.calls,
       ...receiverCalls(this.#staging, work.engine, options.clock),
@@ -105,6 +115,7 @@ export class NodeTunnels {
       check: (...call) => work.check(...call),
       mark: (...call) => work.mark(...call),
       removeLeft: async () => {
+        void this.keptVolumes.sweep(); // tasks need not wait for it
         await work.removeLeft();
         await this.#staging.removeLeft();
         await this.#backups.removeLeft();
@@ -114,6 +125,7 @@ export class NodeTunnels {
 
   close(): void {
     this.#server.close();
+    this.keptVolumes.close();
     this.#sender.close();
     this.#staging.close();
     this.#volumes.close();

@@ -11,23 +11,22 @@ import { containerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
-import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import { returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
 import { makeContainer, type Made } from './create.js';
 import type { Gate } from './gate.js';
 import type { Images } from './images.js';
 import type { Preparer } from './prepare.js';
+import { removeEnded, type Keepers } from './removal.js';
 import type { Step } from './step.js';
 import type { Wakeup } from './wakeup.js';
 
 export type Effect = Exclude<Step['do'], 'wait' | 'report' | 'withdraw'> | 'remove';
 
-export interface EffectDeps {
+export interface EffectDeps extends Keepers {
   engine: Engine;
   preparer: Preparer;
   images: Images;
   gate: Gate;
-  logs?: Pick<TaskLogs, 'beforeRemoval'> | undefined;
   clock: Clock;
   log: Log;
 }
@@ -88,8 +87,7 @@ export class Effects {
       case 'forbid-restart':
         return this.#forbidRestart(id);
       case 'remove':
-        await this.#deps.logs?.beforeRemoval(id);
-        await engine.removeContainer(id);
+        await removeEnded(this.#deps, id, runner.task().service_labels);
         return runner.learn({ is: 'removed' });
       case 'release':
         await preparer.release(runner.task());

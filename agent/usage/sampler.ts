@@ -14,6 +14,7 @@ import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { Proxy } from '../ingress/proxy.js';
 import { pause } from '../pause.js';
+import type { AnonymousSurvey } from '../volumes/anonymous-survey.js';
 import type { Measured } from './measured.js';
 import type { Folders, Meter, RunningContainer } from './meter.js';
 
@@ -31,6 +32,7 @@ export interface SamplerOptions {
   meter: Meter;
   engine: Pick<Engine, 'containerTotals'>;
   proxy?: Pick<Proxy, 'sample'> | undefined;
+  anonymousVolumes?: Pick<AnonymousSurvey, 'written'> | undefined;
   tasks: () => readonly RunningTask[];
   folders: () => Folders;
   /** `at`: by the monotonic clock. */
@@ -61,11 +63,15 @@ export class Sampler {
   }
 
   async #measure(at: Millis): Promise<Measured> {
-    const { meter, proxy, tasks, folders } = this.#options;
+    const { meter, proxy, anonymousVolumes, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
     // The proxy is asked at once, since the leader assumes that the counted requests end at `at`.
-    const [requests, reading] = await Promise.all([proxy?.sample(), meter.read(containers, folders())]);
+    const [requests, reading, volumes = []] = await Promise.all([
+      proxy?.sample(),
+      meter.read(containers, folders()),
+      anonymousVolumes?.written(containers.map(({ id }) => id)),
+    ]);
     const answers = await this.#askEngine(containers.filter(({ id }) => !reading.containers.has(id)));
 
     const before = this.#before;
@@ -76,7 +82,11 @@ export class Sampler {
     };
     return {
       ...(requests && { requests }),
-      host: { ...reading.host, use: useOf(HOST, { at, totals: reading.host.use ?? {} }) },
+      host: {
+        ...reading.host,
+        ...(volumes.length > 0 && { anonymous: { volumes } }),
+        use: useOf(HOST, { at, totals: reading.host.use ?? {} }),
+      },
       tasks: running.flatMap(({ task, container: { id } }) => {
         const counted = reading.containers.get(id) ?? answers.get(id);
         return counted ? [{ task, totals: counted.totals, use: useOf(id, counted) }] : [];

@@ -4,6 +4,7 @@ import type { EngineClient } from '../../engine/client.js';
 import { filtersText } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { isOfTask } from '../../engine/own-containers.js';
+import { isAnonymousName } from '../../model/volume/anonymous.js';
 import { mayHaveData } from '../../model/warnings/host-folders.js';
 import type { HostData } from '../../model/warnings/leave.js';
 import { readMark } from './marks.js';
@@ -14,9 +15,6 @@ interface Listed {
   State: string;
   Mounts: { Type: string; Name?: string; Source: string; RW: boolean }[] | null;
 }
-
-/** The name that an engine gives a volume without one. */
-const ANONYMOUS = /^[0-9a-f]{64}$/;
 
 /** Call it while the node's containers exist. Throws the errors of the client, and FILE_UNREADABLE. */
 export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: string | undefined): Promise<HostData> {
@@ -29,7 +27,7 @@ export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: stri
   const running = containers.filter(({ State: state }) => state === 'running');
   const mountsOf = (some: readonly Listed[]) => some.flatMap(({ Mounts: mounts }) => mounts ?? []);
   const hasData = (volume: EngineVolume): boolean => {
-    if (isShared(volume) || ANONYMOUS.test(volume.Name)) return false;
+    if (isShared(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
     // A copy that a move has replaced has no mark, but the containers of ended tasks still have it.
     return (

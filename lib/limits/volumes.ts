@@ -16,6 +16,22 @@ export const volumes = {
   volume_stop_ms: 30_000,
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
+  /** An anonymous volume that a task has written to is kept this long after its end: a loss is noticed within a week. */
+  anonymous_kept_ms: 7 * 24 * 3600_000,
+  /** Such volumes for one slot and path, so that a crash loop does not fill the disk. */
+  anonymous_kept_per_slot_max: 3,
+  /** The same for a node, whose services may come and go. */
+  anonymous_kept_per_node_max: 200,
+  /** A node reads its anonymous volumes for this long for a plan or a list. It is well within `findings_ms`. */
+  anonymous_listing_ms: 1000,
+  /** Anonymous volumes with data in one sample of a node. The smaller ones are left out. */
+  sample_anonymous_volumes_max: 50,
+  /** A plan waits this long for the nodes to say what their engines have. */
+  findings_ms: 3000,
+  /** The same if it gives no service new data or ports, as an unchanged deploy does. */
+  findings_quick_ms: 750,
+  /** Nodes that are asked that, each through a tunnel of its own. */
+  findings_nodes_max: 100,
   /** Names of removed services that a volume remembers. */
   volume_former_services_max: 20,
   /** Ended operations in a volume's record. The command that has requested one reads its result there. */

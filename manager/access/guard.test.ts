@@ -19,10 +19,10 @@ import { callAs, labelsOf, PASSWORD, serviceOf, twoStacks, whole } from '../test
 const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisionNeeds listServiceRevisions
   listStackRevisions listTasks getTask explainTask listSecrets getSecret listConfigs getConfig listNetworks getNetwork
   listAlertChannels getAlertChannel getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
-  serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone`.split(/\s+/);
+  serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes`.split(/\s+/);
 const FOR_DEPLOY = `createService updateService removeService promote setStopped deployStack preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
-  findListeners setMaintenance prepareRun followRun endRun`.split(/\s+/);
+  findListeners setMaintenance prepareRun followRun endRun findImageVolumes`.split(/\s+/);
 
 const METHODS = Object.keys(methodsOf('Control'))
   .filter((name) => !name.startsWith('Stream'))

@@ -130,5 +130,6 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name>
   createNetwork: byItsWrites,
   removeNetwork: byItsWrites,
   setMaintenance: byItsWrites,
+  findImageVolumes: () => undefined, // it names no node, and a task of the image would show as much
   findListeners: () => undefined, // it only names the programs that a published port would displace
 };

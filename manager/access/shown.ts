@@ -98,6 +98,8 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   listVolumes: ({ volumes }) => ({ volumes: volumes.map(hiddenVolume) }),
   getVolume: hiddenVolume,
   measureVolumes: asItIs,
+  listAnonymousVolumes: asItIs,
+  findImageVolumes: asItIs,
 
   watch: (event, own, view) => ({
     ...event,

@@ -46,6 +46,7 @@ import { resolveImage } from './images.js';
 import { purgeLogs } from './log-purges.js';
 import { setMaintenance } from './maintenance.js';
 import { NetworkApi } from './networks.js';
+import { NodeFindings } from './node-findings.js';
 import { NodeApi } from './nodes.js';
 import { configApi, secretApi } from './payload-api.js';
 import { previewOf } from './preview.js';
@@ -158,6 +159,7 @@ function handlers(options: Options): Handlers {
   const backups = new BackupApi(options);
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
+  const findings = new NodeFindings(options);
   const settings = new SettingsApi(options);
 
   return {
@@ -261,6 +263,9 @@ function handlers(options: Options): Handlers {
     listVolumes: () => ({ volumes: volumes.list() }),
     getVolume: ({ ref }) => volumes.get(ref),
     measureVolumes: ({ ref }, { signal }) => volumes.measure(ref, signal),
+    listAnonymousVolumes: (request, { signal }) => findings.anonymousVolumes(request, signal),
+    findImageVolumes: (request, { signal }) => findings.imageVolumes(request, signal),
+    findComposeProjects: (request, { signal }) => findings.composeProjects(request, signal),
     useVolume: (request, { signal }) => volumes.use(request, signal),
     noteVolumeCopy: (request, { signal }) => volumes.noteCopy(request, signal),
     removeVolumeCopy: (request, { signal }) => volumes.removeCopy(request, signal),

@@ -105,6 +105,9 @@ export const CLUSTER_CALLS = {
   listVolumes: 'view',
   getVolume: 'view',
   measureVolumes: 'view',
+  listAnonymousVolumes: 'view',
+  findImageVolumes: 'deploy',
+  findComposeProjects: 'admin', // it shows the hosts' other containers, and their folders
   useVolume: 'admin',
   noteVolumeCopy: 'admin',
   removeVolumeCopy: 'admin',

@@ -15,6 +15,7 @@ import type { AgentMessageInput as _swarm_v1_AgentMessageInput, AgentMessage as 
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from './swarm/v1/AlertChannel.js';
 import type { AlertChannelSpecInput as _swarm_v1_AlertChannelSpecInput, AlertChannelSpec as _swarm_v1_AlertChannelSpec } from './swarm/v1/AlertChannelSpec.js';
 import type { AlertChannelStatusInput as _swarm_v1_AlertChannelStatusInput, AlertChannelStatus as _swarm_v1_AlertChannelStatus } from './swarm/v1/AlertChannelStatus.js';
+import type { AnonymousVolumeInput as _swarm_v1_AnonymousVolumeInput, AnonymousVolume as _swarm_v1_AnonymousVolume } from './swarm/v1/AnonymousVolume.js';
 import type { AnswersInput as _swarm_v1_AnswersInput, Answers as _swarm_v1_Answers } from './swarm/v1/Answers.js';
 import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } from './swarm/v1/ApiCa.js';
 import type { AppArmorInput as _swarm_v1_AppArmorInput, AppArmor as _swarm_v1_AppArmor } from './swarm/v1/AppArmor.js';
@@ -44,6 +45,10 @@ import type { CertificateReportInput as _swarm_v1_CertificateReportInput, Certif
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from './swarm/v1/CheckBackupTargetRequest.js';
 import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Cluster } from './swarm/v1/Cluster.js';
 import type { ClusterSpecInput as _swarm_v1_ClusterSpecInput, ClusterSpec as _swarm_v1_ClusterSpec } from './swarm/v1/ClusterSpec.js';
+import type { ComposeContainerInput as _swarm_v1_ComposeContainerInput, ComposeContainer as _swarm_v1_ComposeContainer } from './swarm/v1/ComposeContainer.js';
+import type { ComposeMountInput as _swarm_v1_ComposeMountInput, ComposeMount as _swarm_v1_ComposeMount } from './swarm/v1/ComposeMount.js';
+import type { ComposeProjectInput as _swarm_v1_ComposeProjectInput, ComposeProject as _swarm_v1_ComposeProject } from './swarm/v1/ComposeProject.js';
+import type { ComposeVolumeInput as _swarm_v1_ComposeVolumeInput, ComposeVolume as _swarm_v1_ComposeVolume } from './swarm/v1/ComposeVolume.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from './swarm/v1/Config.js';
 import type { ConfigReferenceInput as _swarm_v1_ConfigReferenceInput, ConfigReference as _swarm_v1_ConfigReference } from './swarm/v1/ConfigReference.js';
 import type { ConfigSpecInput as _swarm_v1_ConfigSpecInput, ConfigSpec as _swarm_v1_ConfigSpec } from './swarm/v1/ConfigSpec.js';
@@ -97,6 +102,10 @@ import type { FetchTimelineRequestInput as _swarm_v1_FetchTimelineRequestInput, 
 import type { FetchTimelineResponseInput as _swarm_v1_FetchTimelineResponseInput, FetchTimelineResponse as _swarm_v1_FetchTimelineResponse } from './swarm/v1/FetchTimelineResponse.js';
 import type { FileTargetInput as _swarm_v1_FileTargetInput, FileTarget as _swarm_v1_FileTarget } from './swarm/v1/FileTarget.js';
 import type { FilterValuesInput as _swarm_v1_FilterValuesInput, FilterValues as _swarm_v1_FilterValues } from './swarm/v1/FilterValues.js';
+import type { FindComposeProjectsRequestInput as _swarm_v1_FindComposeProjectsRequestInput, FindComposeProjectsRequest as _swarm_v1_FindComposeProjectsRequest } from './swarm/v1/FindComposeProjectsRequest.js';
+import type { FindComposeProjectsResponseInput as _swarm_v1_FindComposeProjectsResponseInput, FindComposeProjectsResponse as _swarm_v1_FindComposeProjectsResponse } from './swarm/v1/FindComposeProjectsResponse.js';
+import type { FindImageVolumesRequestInput as _swarm_v1_FindImageVolumesRequestInput, FindImageVolumesRequest as _swarm_v1_FindImageVolumesRequest } from './swarm/v1/FindImageVolumesRequest.js';
+import type { FindImageVolumesResponseInput as _swarm_v1_FindImageVolumesResponseInput, FindImageVolumesResponse as _swarm_v1_FindImageVolumesResponse } from './swarm/v1/FindImageVolumesResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from './swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from './swarm/v1/FindListenersResponse.js';
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from './swarm/v1/FollowRunRequest.js';
@@ -120,6 +129,7 @@ import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health }
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from './swarm/v1/Heartbeat.js';
 import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from './swarm/v1/HostSample.js';
+import type { ImageVolumesInput as _swarm_v1_ImageVolumesInput, ImageVolumes as _swarm_v1_ImageVolumes } from './swarm/v1/ImageVolumes.js';
 import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from './swarm/v1/Incident.js';
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from './swarm/v1/IpamConfig.js';
 import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _swarm_v1_IpamOptions } from './swarm/v1/IpamOptions.js';
@@ -130,6 +140,8 @@ import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer }
 import type { JobStatusInput as _swarm_v1_JobStatusInput, JobStatus as _swarm_v1_JobStatus } from './swarm/v1/JobStatus.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from './swarm/v1/ListAlertChannelsRequest.js';
 import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from './swarm/v1/ListAlertChannelsResponse.js';
+import type { ListAnonymousVolumesRequestInput as _swarm_v1_ListAnonymousVolumesRequestInput, ListAnonymousVolumesRequest as _swarm_v1_ListAnonymousVolumesRequest } from './swarm/v1/ListAnonymousVolumesRequest.js';
+import type { ListAnonymousVolumesResponseInput as _swarm_v1_ListAnonymousVolumesResponseInput, ListAnonymousVolumesResponse as _swarm_v1_ListAnonymousVolumesResponse } from './swarm/v1/ListAnonymousVolumesResponse.js';
 import type { ListBackupTargetsRequestInput as _swarm_v1_ListBackupTargetsRequestInput, ListBackupTargetsRequest as _swarm_v1_ListBackupTargetsRequest } from './swarm/v1/ListBackupTargetsRequest.js';
 import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsResponseInput, ListBackupTargetsResponse as _swarm_v1_ListBackupTargetsResponse } from './swarm/v1/ListBackupTargetsResponse.js';
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from './swarm/v1/ListBackupsRequest.js';
@@ -383,6 +395,7 @@ import type { WayBackInput as _swarm_v1_WayBackInput, WayBack as _swarm_v1_WayBa
 import type { WelcomeInput as _swarm_v1_WelcomeInput, Welcome as _swarm_v1_Welcome } from './swarm/v1/Welcome.js';
 import type { WithdrawalAckInput as _swarm_v1_WithdrawalAckInput, WithdrawalAck as _swarm_v1_WithdrawalAck } from './swarm/v1/WithdrawalAck.js';
 import type { WithdrawalRequestInput as _swarm_v1_WithdrawalRequestInput, WithdrawalRequest as _swarm_v1_WithdrawalRequest } from './swarm/v1/WithdrawalRequest.js';
+import type { WrittenVolumesInput as _swarm_v1_WrittenVolumesInput, WrittenVolumes as _swarm_v1_WrittenVolumes } from './swarm/v1/WrittenVolumes.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -405,6 +418,7 @@ export interface ProtoGrpcType {
       AlertChannel: MessageTypeDefinition<_swarm_v1_AlertChannelInput, _swarm_v1_AlertChannel>
       AlertChannelSpec: MessageTypeDefinition<_swarm_v1_AlertChannelSpecInput, _swarm_v1_AlertChannelSpec>
       AlertChannelStatus: MessageTypeDefinition<_swarm_v1_AlertChannelStatusInput, _swarm_v1_AlertChannelStatus>
+      AnonymousVolume: MessageTypeDefinition<_swarm_v1_AnonymousVolumeInput, _swarm_v1_AnonymousVolume>
       Answers: MessageTypeDefinition<_swarm_v1_AnswersInput, _swarm_v1_Answers>
       ApiCa: MessageTypeDefinition<_swarm_v1_ApiCaInput, _swarm_v1_ApiCa>
       AppArmor: MessageTypeDefinition<_swarm_v1_AppArmorInput, _swarm_v1_AppArmor>
@@ -434,6 +448,10 @@ export interface ProtoGrpcType {
       CheckBackupTargetRequest: MessageTypeDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_CheckBackupTargetRequest>
       Cluster: MessageTypeDefinition<_swarm_v1_ClusterInput, _swarm_v1_Cluster>
       ClusterSpec: MessageTypeDefinition<_swarm_v1_ClusterSpecInput, _swarm_v1_ClusterSpec>
+      ComposeContainer: MessageTypeDefinition<_swarm_v1_ComposeContainerInput, _swarm_v1_ComposeContainer>
+      ComposeMount: MessageTypeDefinition<_swarm_v1_ComposeMountInput, _swarm_v1_ComposeMount>
+      ComposeProject: MessageTypeDefinition<_swarm_v1_ComposeProjectInput, _swarm_v1_ComposeProject>
+      ComposeVolume: MessageTypeDefinition<_swarm_v1_ComposeVolumeInput, _swarm_v1_ComposeVolume>
       Config: MessageTypeDefinition<_swarm_v1_ConfigInput, _swarm_v1_Config>
       ConfigReference: MessageTypeDefinition<_swarm_v1_ConfigReferenceInput, _swarm_v1_ConfigReference>
       ConfigSpec: MessageTypeDefinition<_swarm_v1_ConfigSpecInput, _swarm_v1_ConfigSpec>
@@ -487,6 +505,10 @@ export interface ProtoGrpcType {
       FetchTimelineResponse: MessageTypeDefinition<_swarm_v1_FetchTimelineResponseInput, _swarm_v1_FetchTimelineResponse>
       FileTarget: MessageTypeDefinition<_swarm_v1_FileTargetInput, _swarm_v1_FileTarget>
       FilterValues: MessageTypeDefinition<_swarm_v1_FilterValuesInput, _swarm_v1_FilterValues>
+      FindComposeProjectsRequest: MessageTypeDefinition<_swarm_v1_FindComposeProjectsRequestInput, _swarm_v1_FindComposeProjectsRequest>
+      FindComposeProjectsResponse: MessageTypeDefinition<_swarm_v1_FindComposeProjectsResponseInput, _swarm_v1_FindComposeProjectsResponse>
+      FindImageVolumesRequest: MessageTypeDefinition<_swarm_v1_FindImageVolumesRequestInput, _swarm_v1_FindImageVolumesRequest>
+      FindImageVolumesResponse: MessageTypeDefinition<_swarm_v1_FindImageVolumesResponseInput, _swarm_v1_FindImageVolumesResponse>
       FindListenersRequest: MessageTypeDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersRequest>
       FindListenersResponse: MessageTypeDefinition<_swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersResponse>
       FollowRunRequest: MessageTypeDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_FollowRunRequest>
@@ -510,6 +532,7 @@ export interface ProtoGrpcType {
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
       Heartbeat: MessageTypeDefinition<_swarm_v1_HeartbeatInput, _swarm_v1_Heartbeat>
       HostSample: MessageTypeDefinition<_swarm_v1_HostSampleInput, _swarm_v1_HostSample>
+      ImageVolumes: MessageTypeDefinition<_swarm_v1_ImageVolumesInput, _swarm_v1_ImageVolumes>
       Incident: MessageTypeDefinition<_swarm_v1_IncidentInput, _swarm_v1_Incident>
       IpamConfig: MessageTypeDefinition<_swarm_v1_IpamConfigInput, _swarm_v1_IpamConfig>
       IpamOptions: MessageTypeDefinition<_swarm_v1_IpamOptionsInput, _swarm_v1_IpamOptions>
@@ -520,6 +543,8 @@ export interface ProtoGrpcType {
       JobStatus: MessageTypeDefinition<_swarm_v1_JobStatusInput, _swarm_v1_JobStatus>
       ListAlertChannelsRequest: MessageTypeDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsRequest>
       ListAlertChannelsResponse: MessageTypeDefinition<_swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsResponse>
+      ListAnonymousVolumesRequest: MessageTypeDefinition<_swarm_v1_ListAnonymousVolumesRequestInput, _swarm_v1_ListAnonymousVolumesRequest>
+      ListAnonymousVolumesResponse: MessageTypeDefinition<_swarm_v1_ListAnonymousVolumesResponseInput, _swarm_v1_ListAnonymousVolumesResponse>
       ListBackupTargetsRequest: MessageTypeDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsRequest>
       ListBackupTargetsResponse: MessageTypeDefinition<_swarm_v1_ListBackupTargetsResponseInput, _swarm_v1_ListBackupTargetsResponse>
       ListBackupsRequest: MessageTypeDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsRequest>
@@ -775,6 +800,7 @@ export interface ProtoGrpcType {
       Welcome: MessageTypeDefinition<_swarm_v1_WelcomeInput, _swarm_v1_Welcome>
       WithdrawalAck: MessageTypeDefinition<_swarm_v1_WithdrawalAckInput, _swarm_v1_WithdrawalAck>
       WithdrawalRequest: MessageTypeDefinition<_swarm_v1_WithdrawalRequestInput, _swarm_v1_WithdrawalRequest>
+      WrittenVolumes: MessageTypeDefinition<_swarm_v1_WrittenVolumesInput, _swarm_v1_WrittenVolumes>
     }
   }
 }

@@ -6883,6 +6883,18 @@ export const schema: object = {
          "requestType": "GetRequest",
          "responseType": "MeasureVolumesResponse"
         },
+        "ListAnonymousVolumes": {
+         "requestType": "ListAnonymousVolumesRequest",
+         "responseType": "ListAnonymousVolumesResponse"
+        },
+        "FindImageVolumes": {
+         "requestType": "FindImageVolumesRequest",
+         "responseType": "FindImageVolumesResponse"
+        },
+        "FindComposeProjects": {
+         "requestType": "FindComposeProjectsRequest",
+         "responseType": "FindComposeProjectsResponse"
+        },
         "UseVolume": {
          "requestType": "UseVolumeRequest",
          "responseType": "Volume"
@@ -9078,6 +9090,11 @@ export const schema: object = {
          "oneof": [
           "memory_total"
          ]
+        },
+        "_anonymous": {
+         "oneof": [
+          "anonymous"
+         ]
         }
        },
        "fields": {
@@ -9106,6 +9123,22 @@ export const schema: object = {
         "state_disk": {
          "type": "DiskFill",
          "id": 5
+        },
+        "anonymous": {
+         "type": "WrittenVolumes",
+         "id": 6,
+         "options": {
+          "proto3_optional": true
+         }
+        }
+       }
+      },
+      "WrittenVolumes": {
+       "fields": {
+        "volumes": {
+         "rule": "repeated",
+         "type": "AnonymousVolume",
+         "id": 1
         }
        }
       },
@@ -9147,6 +9180,96 @@ export const schema: object = {
         "is_unlimited": {
          "type": "bool",
          "id": 5
+        }
+       }
+      },
+      "AnonymousVolume": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "node_id": {
+         "type": "string",
+         "id": 2
+        },
+        "service": {
+         "type": "string",
+         "id": 3
+        },
+        "slot": {
+         "type": "string",
+         "id": 4
+        },
+        "target": {
+         "type": "string",
+         "id": 5
+        },
+        "is_written": {
+         "type": "bool",
+         "id": 6
+        },
+        "written_bytes": {
+         "type": "double",
+         "id": 7
+        },
+        "kept_until": {
+         "type": "string",
+         "id": 8
+        }
+       }
+      },
+      "ListAnonymousVolumesRequest": {
+       "fields": {
+        "services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "node_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ListAnonymousVolumesResponse": {
+       "fields": {
+        "volumes": {
+         "rule": "repeated",
+         "type": "AnonymousVolume",
+         "id": 1
+        }
+       }
+      },
+      "FindImageVolumesRequest": {
+       "fields": {
+        "images": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "FindImageVolumesResponse": {
+       "fields": {
+        "images": {
+         "rule": "repeated",
+         "type": "ImageVolumes",
+         "id": 1
+        }
+       }
+      },
+      "ImageVolumes": {
+       "fields": {
+        "image": {
+         "type": "string",
+         "id": 1
+        },
+        "targets": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -9204,6 +9327,113 @@ export const schema: object = {
       },
       "NoteVisitResponse": {
        "fields": {}
+      },
+      "FindComposeProjectsRequest": {
+       "fields": {
+        "volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "is_quick": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "FindComposeProjectsResponse": {
+       "fields": {
+        "projects": {
+         "rule": "repeated",
+         "type": "ComposeProject",
+         "id": 1
+        },
+        "existing_volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ComposeProject": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "node": {
+         "type": "string",
+         "id": 2
+        },
+        "folder": {
+         "type": "string",
+         "id": 3
+        },
+        "containers": {
+         "rule": "repeated",
+         "type": "ComposeContainer",
+         "id": 4
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "ComposeVolume",
+         "id": 5
+        }
+       }
+      },
+      "ComposeContainer": {
+       "fields": {
+        "service": {
+         "type": "string",
+         "id": 1
+        },
+        "is_running": {
+         "type": "bool",
+         "id": 2
+        },
+        "mounts": {
+         "rule": "repeated",
+         "type": "ComposeMount",
+         "id": 3
+        },
+        "ports": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "ComposeMount": {
+       "fields": {
+        "type": {
+         "type": "string",
+         "id": 1
+        },
+        "source": {
+         "type": "string",
+         "id": 2
+        },
+        "target": {
+         "type": "string",
+         "id": 3
+        },
+        "read_only": {
+         "type": "bool",
+         "id": 4
+        }
+       }
+      },
+      "ComposeVolume": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "key": {
+         "type": "string",
+         "id": 2
+        }
+       }
       },
       "DnsZone": {
        "fields": {

@@ -6,8 +6,10 @@
  */
 import type { LogCalls } from '../../logs/calls.js';
 import type { RouteCalls } from '../../route/calls.js';
+import type { AnonymousCalls } from './anonymous.js';
 import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
+import type { ComposeCalls } from './compose.js';
 import type { DiskCalls } from './disk.js';
 import type { StagingCalls } from './staging.js';
 import type { SurveyCalls } from './survey.js';
@@ -16,6 +18,8 @@ import type { TransferCalls } from './transfer.js';
 /** Each member has the types `request` and `result`. */
 export type NodeCalls = DiskCalls &
   SurveyCalls &
+  AnonymousCalls &
+  ComposeCalls &
   StagingCalls &
   TransferCalls &
   BackupCalls &

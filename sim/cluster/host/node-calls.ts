@@ -71,7 +71,13 @@ export class NodeCalls {
 }
 
 /** Simulated tasks write no lines. */
-const logCalls = { 'logs-search': () => ({}), 'logs-purge': () => ({}) };
+const logCalls = {
+  'logs-search': () => ({}),
+  'anonymous-volumes': () => ({ volumes: [] }),
+  'image-volumes': () => ({ images: [] }),
+  'compose-projects': () => ({ projects: [], existing: [] }),
+  'logs-purge': () => ({}),
+};
 
 /** Simulated nodes have no visitors. */
 const routeCalls = { 'route-answers': () => ({ counts: [] }) };

@@ -29,6 +29,10 @@ import type { EndRunRequestInput as _swarm_v1_EndRunRequestInput, EndRunRequest 
 import type { EndRunResponseInput as _swarm_v1_EndRunResponseInput, EndRunResponse as _swarm_v1_EndRunResponse } from '../../swarm/v1/EndRunResponse.js';
 import type { EndSilenceRequestInput as _swarm_v1_EndSilenceRequestInput, EndSilenceRequest as _swarm_v1_EndSilenceRequest } from '../../swarm/v1/EndSilenceRequest.js';
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from '../../swarm/v1/ExplainTaskResponse.js';
+import type { FindComposeProjectsRequestInput as _swarm_v1_FindComposeProjectsRequestInput, FindComposeProjectsRequest as _swarm_v1_FindComposeProjectsRequest } from '../../swarm/v1/FindComposeProjectsRequest.js';
+import type { FindComposeProjectsResponseInput as _swarm_v1_FindComposeProjectsResponseInput, FindComposeProjectsResponse as _swarm_v1_FindComposeProjectsResponse } from '../../swarm/v1/FindComposeProjectsResponse.js';
+import type { FindImageVolumesRequestInput as _swarm_v1_FindImageVolumesRequestInput, FindImageVolumesRequest as _swarm_v1_FindImageVolumesRequest } from '../../swarm/v1/FindImageVolumesRequest.js';
+import type { FindImageVolumesResponseInput as _swarm_v1_FindImageVolumesResponseInput, FindImageVolumesResponse as _swarm_v1_FindImageVolumesResponse } from '../../swarm/v1/FindImageVolumesResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from '../../swarm/v1/FindListenersResponse.js';
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from '../../swarm/v1/FollowRunRequest.js';
@@ -47,6 +51,8 @@ import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRe
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from '../../swarm/v1/ListAlertChannelsRequest.js';
 import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from '../../swarm/v1/ListAlertChannelsResponse.js';
+import type { ListAnonymousVolumesRequestInput as _swarm_v1_ListAnonymousVolumesRequestInput, ListAnonymousVolumesRequest as _swarm_v1_ListAnonymousVolumesRequest } from '../../swarm/v1/ListAnonymousVolumesRequest.js';
+import type { ListAnonymousVolumesResponseInput as _swarm_v1_ListAnonymousVolumesResponseInput, ListAnonymousVolumesResponse as _swarm_v1_ListAnonymousVolumesResponse } from '../../swarm/v1/ListAnonymousVolumesResponse.js';
 import type { ListBackupTargetsRequestInput as _swarm_v1_ListBackupTargetsRequestInput, ListBackupTargetsRequest as _swarm_v1_ListBackupTargetsRequest } from '../../swarm/v1/ListBackupTargetsRequest.js';
 import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsResponseInput, ListBackupTargetsResponse as _swarm_v1_ListBackupTargetsResponse } from '../../swarm/v1/ListBackupTargetsResponse.js';
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from '../../swarm/v1/ListBackupsRequest.js';
@@ -288,6 +294,24 @@ export interface ControlClient extends grpc.Client {
   explainTask(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
   explainTask(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_ExplainTaskResponse>): grpc.ClientUnaryCall;
   
+  FindComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  FindComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  FindComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  FindComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  
+  FindImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  FindImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  FindImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  FindImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  findImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  findImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  findImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  findImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
+  
   FindListeners(argument: _swarm_v1_FindListenersRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   FindListeners(argument: _swarm_v1_FindListenersRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   FindListeners(argument: _swarm_v1_FindListenersRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
@@ -458,6 +482,15 @@ export interface ControlClient extends grpc.Client {
   listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
   listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
   listAlertChannels(argument: _swarm_v1_ListAlertChannelsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListAlertChannelsResponse>): grpc.ClientUnaryCall;
+  
+  ListAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  ListAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  ListAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  ListAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  listAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  listAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  listAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
+  listAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
   
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
@@ -1021,6 +1054,10 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ExplainTask: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponseInput>;
   
+  FindComposeProjects: grpc.handleUnaryCall<_swarm_v1_FindComposeProjectsRequest, _swarm_v1_FindComposeProjectsResponseInput>;
+  
+  FindImageVolumes: grpc.handleUnaryCall<_swarm_v1_FindImageVolumesRequest, _swarm_v1_FindImageVolumesResponseInput>;
+  
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
   
   FollowRun: grpc.handleUnaryCall<_swarm_v1_FollowRunRequest, _swarm_v1_TaskInput>;
@@ -1058,6 +1095,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   IssueApiCertificate: grpc.handleUnaryCall<_swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponseInput>;
   
   ListAlertChannels: grpc.handleUnaryCall<_swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponseInput>;
+  
+  ListAnonymousVolumes: grpc.handleUnaryCall<_swarm_v1_ListAnonymousVolumesRequest, _swarm_v1_ListAnonymousVolumesResponseInput>;
   
   ListBackupTargets: grpc.handleUnaryCall<_swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponseInput>;
   
@@ -1204,6 +1243,8 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   EndRun: MethodDefinition<_swarm_v1_EndRunRequestInput, _swarm_v1_EndRunResponseInput, _swarm_v1_EndRunRequest, _swarm_v1_EndRunResponse>
   EndSilence: MethodDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_EndSilenceRequest, _swarm_v1_Silence>
   ExplainTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ExplainTaskResponseInput, _swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponse>
+  FindComposeProjects: MethodDefinition<_swarm_v1_FindComposeProjectsRequestInput, _swarm_v1_FindComposeProjectsResponseInput, _swarm_v1_FindComposeProjectsRequest, _swarm_v1_FindComposeProjectsResponse>
+  FindImageVolumes: MethodDefinition<_swarm_v1_FindImageVolumesRequestInput, _swarm_v1_FindImageVolumesResponseInput, _swarm_v1_FindImageVolumesRequest, _swarm_v1_FindImageVolumesResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
   FollowRun: MethodDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_TaskInput, _swarm_v1_FollowRunRequest, _swarm_v1_Task>
   GetAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_AlertChannelInput, _swarm_v1_GetRequest, _swarm_v1_AlertChannel>
@@ -1223,6 +1264,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetVolume: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   IssueApiCertificate: MethodDefinition<_swarm_v1_IssueApiCertificateRequestInput, _swarm_v1_IssueApiCertificateResponseInput, _swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponse>
   ListAlertChannels: MethodDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponse>
+  ListAnonymousVolumes: MethodDefinition<_swarm_v1_ListAnonymousVolumesRequestInput, _swarm_v1_ListAnonymousVolumesResponseInput, _swarm_v1_ListAnonymousVolumesRequest, _swarm_v1_ListAnonymousVolumesResponse>
   ListBackupTargets: MethodDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsResponseInput, _swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponse>
   ListBackups: MethodDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponse>
   ListConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>

@@ -1,0 +1,19 @@
+/** Removes the container of a task, after what outlasts it has been saved. */
+import type { Engine } from '../engine/engine.js';
+import type { TaskLogs } from '../kept-logs/kept-logs.js';
+import type { KeptVolumes } from '../volumes/kept-volumes.js';
+
+export interface Keepers {
+  logs?: Pick<TaskLogs, 'beforeRemoval'> | undefined;
+  keptVolumes?: Pick<KeptVolumes, 'around'> | undefined;
+}
+
+export async function removeEnded(
+  { engine, logs, keptVolumes }: Keepers & { engine: Engine },
+  id: string,
+  serviceLabels: Record<string, string> = {},
+): Promise<void> {
+  await logs?.beforeRemoval(id);
+  if (keptVolumes) await keptVolumes.around(id, serviceLabels, (how) => engine.removeContainer(id, how));
+  else await engine.removeContainer(id);
+}

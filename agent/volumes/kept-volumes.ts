@@ -1,0 +1,126 @@
+/**
+ * Keeps the anonymous volumes that tasks have written to for some days after their containers.
+ *
+ * Owns: the volumes that have a record (kept-file.ts). Never: removes another volume or one that a container uses, or
+ * keeps a container from being removed.
+ */
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import type { DiskSpace } from '../../lib/disk.js';
+import { hasCode, messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { isNearlyFull } from '../../model/usage/disks.js';
+import { isAnonymousName, isCacheIn, keptUntil, staying, type Kept } from '../../model/volume/anonymous.js';
+import type { VolumeEngine } from './engine.js';
+import { forgetKept, readKept, writeKept } from './kept-file.js';
+import { taskVolumes } from './task-volumes.js';
+import { writtenIn } from './written.js';
+
+/** Half of the time for which a disk is nearly full before an alert. */
+const SWEEP_EVERY: Millis = 300_000;
+
+export interface KeptOptions {
+  engine: Pick<VolumeEngine, 'local' | 'removeUnused'> & { client: Pick<VolumeEngine['client'], 'find'> };
+  disk: (folder: string) => DiskSpace;
+  clock: Clock;
+  log: Log;
+}
+
+export interface KeptVolume extends Kept {
+  name: string;
+  folder: string;
+}
+
+/** Removes a container, and unless `keepVolumes` is set also its anonymous volumes. */
+type Remove = (how: { keepVolumes: boolean }) => Promise<void>;
+
+export class KeptVolumes {
+  readonly #options: KeptOptions;
+  #sweeping = Promise.resolve();
+  #cancelSweep: Cancel = () => undefined;
+  #isClosed = false;
+
+  constructor(options: KeptOptions) {
+    this.#options = options;
+  }
+
+  /** Runs `remove` for a task's container that has ended. Throws its errors, and ENGINE_UNREACHABLE. */
+  async around(containerId: string, serviceLabels: Record<string, string>, remove: Remove): Promise<void> {
+    const keepVolumes = await this.#record(containerId, serviceLabels).catch((error: unknown) => {
+      if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
+      this.#options.log.warn({ container: containerId, err: messageOf(error) }, 'cannot keep its anonymous volumes');
+      return false;
+    });
+    await remove({ keepVolumes });
+    if (keepVolumes) void this.sweep();
+  }
+
+  async list(): Promise<KeptVolume[]> {
+    const found: KeptVolume[] = [];
+    for (const { Name: name, Mountpoint: folder } of await this.#options.engine.local()) {
+      const kept = isAnonymousName(name) ? await readKept(folder) : undefined;
+      if (kept) found.push({ ...kept, name, folder });
+    }
+    return found;
+  }
+
+  /** Removes what is no longer kept, and repeats that for as long as something is. Never rejects. */
+  sweep(): Promise<void> {
+    const { clock, log } = this.#options;
+    return (this.#sweeping = this.#sweeping.then(async () => {
+      const isDone = await this.#removeSurplus().catch((error: unknown) => {
+        if (!this.#isClosed) log.warn({ err: messageOf(error) }, 'cannot remove the anonymous volumes of ended tasks');
+        return false;
+      });
+      this.#cancelSweep();
+      if (!isDone && !this.#isClosed) this.#cancelSweep = clock.after(SWEEP_EVERY, () => void this.sweep());
+    }));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelSweep();
+  }
+
+  /** Returns whether one of the volumes must outlast the container. An engine removes either all of them or none. */
+  async #record(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
+    const { engine, clock } = this.#options;
+    const task = await taskVolumes(engine.client, containerId);
+    if (!task) return false;
+    const { service, slot, startedAt, endedAt = clock.now() } = task;
+    for (const { folder } of task.adopted) await forgetKept(folder);
+    if (keptUntil({ endedAt }) <= clock.now()) return false;
+    const judged: KeptVolume[] = [];
+    for (const volume of task.anonymous) {
+      const isCache = isCacheIn([serviceLabels, task.labels], volume.target);
+      const until = clock.monotonic() + limits.volume_scan_ms;
+      const written = isCache ? undefined : await writtenIn(volume.folder, task, () => clock.monotonic() > until);
+      const { isWritten: isWanted = false, bytes: writtenBytes = 0 } = written ?? {};
+      const own = { service, slot, target: volume.target, startedAt, endedAt, writtenBytes, isWanted };
+      // Containers that share a volume have judged it before.
+      const earlier = await readKept(volume.folder);
+      judged.push({ ...volume, ...(earlier?.isWanted ? earlier : own) });
+    }
+    if (!judged.some(({ isWanted }) => isWanted)) return false;
+    for (const { name: _, folder, ...kept } of judged) await writeKept(folder, kept);
+    return true;
+  }
+
+  /** Returns whether there was nothing to look after. */
+  async #removeSurplus(): Promise<boolean> {
+    const { engine, disk, clock, log } = this.#options;
+    const all = await this.list();
+    const stays = staying(all, clock.now());
+    for (const { name } of all.filter((one) => !stays.includes(one))) await engine.removeUnused(name);
+    for (const { name, folder, slot, target } of stays.toReversed()) {
+      const { size, free } = disk(folder);
+      if (!isNearlyFull({ used: size - free, total: size })) break;
+      log.warn(
+        { slot, target, volume: name },
+        'the disk is nearly full: removing the anonymous volume of an ended task',
+      );
+      await engine.removeUnused(name);
+    }
+    return all.length === 0;
+  }
+}

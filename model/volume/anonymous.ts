@@ -1,0 +1,72 @@
+/** The rules for anonymous volumes: which ones a service has, and which are kept after their tasks. Pure. */
+import type { Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import { limits } from '../../lib/limits.js';
+import type { ServiceSpec } from '../../proto/types.js';
+
+/** On a service or its containers: the paths, with commas between them, of anonymous volumes whose data may be lost. */
+export const CACHE_LABEL = 'swarm.cache-volumes';
+
+type Labels = Readonly<Record<string, string>>;
+
+/** Whether an engine has made up this name. */
+export const isAnonymousName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name);
+
+/** Images and stack files may write "/data/" for "/data". */
+export const plainTarget = (path: string): string => path.trim().replace(/(?<=.)\/+$/, '');
+
+export const isCacheIn = (labels: readonly Labels[], target: string): boolean =>
+  labels.some((each) => (each[CACHE_LABEL] ?? '').split(',').map(plainTarget).includes(plainTarget(target)));
+
+export const isCache = ({ labels, task_template: { container_spec } }: ServiceSpec, target: string): boolean =>
+  isCacheIn([labels, container_spec.labels], target);
+
+/** Returns the paths at which tasks can write to an anonymous volume. `ofImage`: those that the image declares. */
+export function anonymousTargets({ task_template }: ServiceSpec, ofImage: readonly string[] = []): string[] {
+  const { mounts } = task_template.container_spec;
+  const mounted = new Set(mounts.map(({ target }) => plainTarget(target)));
+  const own = mounts.filter(({ type, source, read_only }) => type === 'volume' && source === '' && !read_only);
+  const implied = ofImage.map(plainTarget).filter((target) => !mounted.has(target));
+  return [...new Set([...own.map(({ target }) => plainTarget(target)), ...implied])].sort();
+}
+
+export const KEPT_DAYS = `${limits.anonymous_kept_ms / (24 * 3600_000)} days`;
+
+export const howToMarkCache = (targets: readonly string[]): string =>
+  `If it is a cache, give the service the label ${CACHE_LABEL}=${targets.join(',')}`;
+
+/** An anonymous volume whose container is removed. */
+export interface Kept {
+  service: string;
+  slot: string;
+  target: string;
+  /** When its task has started and ended, by the node's clock. */
+  startedAt: Millis;
+  endedAt: Millis;
+  writtenBytes: number;
+  /** False: it only waits for its removal, since the container had another volume to keep. */
+  isWanted: boolean;
+}
+
+export const keptUntil = ({ endedAt }: Pick<Kept, 'endedAt'>): Millis => endedAt + limits.anonymous_kept_ms;
+
+/**
+ * Returns the volumes of a node that stay, the first to give up last. The longer a task has run, the more it may have
+ * collected, so the tasks of a crash loop never displace the one that worked before them. The latest of a slot also
+ * stays, since that is the one that a user looks for.
+ */
+export function staying<One extends Kept>(all: readonly One[], now: Millis): One[] {
+  const byLife = (a: Kept, b: Kept): number => b.endedAt - b.startedAt - (a.endedAt - a.startedAt);
+  const current = all.filter((one) => one.isWanted && keptUntil(one) > now);
+  const places = groupBy(current, ({ slot, target }) => `${slot} ${target}`);
+  return [...places.values()]
+    .flatMap((ofPlace) => {
+      const latestFirst = ofPlace.toSorted((a, b) => b.endedAt - a.endedAt);
+      return [...latestFirst.slice(0, 1), ...latestFirst.slice(1).sort(byLife)].slice(
+        0,
+        limits.anonymous_kept_per_slot_max,
+      );
+    })
+    .sort(byLife)
+    .slice(0, limits.anonymous_kept_per_node_max);
+}

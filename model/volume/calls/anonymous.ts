@@ -1,0 +1,9 @@
+import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
+
+export interface AnonymousCalls {
+  /** With `services`: those of their running tasks. Without: those of all tasks, and the kept ones. */
+  'anonymous-volumes': { request: { services?: string[] }; result: { volumes: AnonymousVolume[] } };
+  /** Returns the volumes that these images declare. Pulls nothing, and leaves out the images that the node lacks. */
+  'image-volumes': { request: { images: string[] }; result: { images: ImageVolumes[] } };
+}

@@ -1,0 +1,10 @@
+// Original file: proto/anonymous-volume.proto
+
+
+export interface FindImageVolumesRequestInput {
+  'images'?: (string)[];
+}
+
+export interface FindImageVolumesRequest {
+  'images': (string)[];
+}

@@ -1,0 +1,12 @@
+// Original file: proto/anonymous-volume.proto
+
+
+export interface ListAnonymousVolumesRequestInput {
+  'services'?: (string)[];
+  'node_ids'?: (string)[];
+}
+
+export interface ListAnonymousVolumesRequest {
+  'services': (string)[];
+  'node_ids': (string)[];
+}
