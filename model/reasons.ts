@@ -20,6 +20,8 @@ const TASK_REASONS = [
   'volume_held', // it is stopped or waits, since a move, a backup or a restore needs its volume for a moment
   'volume_replaced', // it is stopped, since another copy of its volume has become the true one
   'node_unfit', // it is stopped, since its node no longer meets its constraints
+  'owner_ended', // it is stopped, since the task whose network it shares ends
+  'follows_member', // it is stopped, since a service that shares its network needs another node
   'node_left',
   'evicted', // it is stopped, since its node no longer has what it has reserved
   'stopped_first', // it is stopped before its successor starts, although the update's order is start-first

@@ -56,6 +56,7 @@ const OMITTED_AT_ZERO = new Set([
   'stopped',
   'sticky',
   'keep_logs_off',
+  'network_owner',
   'canary',
   'networks_beside',
   'former_manager',

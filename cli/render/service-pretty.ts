@@ -218,7 +218,8 @@ function genericResource({ discrete_resource_spec: counted, named_resource_spec:
   return counted ? `${counted.kind}:\t\t${counted.value}` : `${named?.kind ?? ''}:\t\t${named?.value ?? ''}`;
 }
 
-function networkLines({ networks }: TaskSpec, names: ReadonlyMap<string, string>): string[] {
+function networkLines({ networks, network_owner }: TaskSpec, names: ReadonlyMap<string, string>): string[] {
+  if (network_owner !== '') return [`Network of service: ${network_owner}`];
   if (networks.length === 0) return [];
   return [`Networks: ${networks.map(({ target }) => `${names.get(target) ?? target} `).join('')}`];
 }

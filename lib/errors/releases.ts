@@ -16,6 +16,10 @@ export const releases = {
     'cannot run a command with the data of service {name}: {why}. Use "--volumes none" to run it without',
     'FAILED_PRECONDITION',
   ),
+  RUN_WITHOUT_NETWORK: row(
+    'cannot run a command in the network of service {name}: it is that of {owner}, which has no running task there. See "swarm service ps {owner}"',
+    'FAILED_PRECONDITION',
+  ),
   RUN_FAILED: row('the command {what}: {why}', 'ABORTED'),
   RUN_TOO_NEW: row(
     '"swarm run" needs swarm-ts 0.10 or later on the managers. Use "swarm upgrade", or "swarm exec" in a running task',

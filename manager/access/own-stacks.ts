@@ -108,6 +108,9 @@ export class OwnStacks {
     if (stored) for (const each of [stored.spec, spec]) this.checkOwn('service', each);
     else this.checkNew('service', spec);
     this.#checkConfined(spec, `the service ${spec.name}`, 'it');
+    // An administrator may have put the owner, in another of these stacks, into the network of its node.
+    const owner = this.#view.services.byName(spec.task_template.network_owner);
+    if (owner) this.checkUntouchedByAdmin(owner.spec);
     this.#checkHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
     // While no version has run well, a failed update returns to the one before the present one.
     if (stored?.previous_spec && returnsByItself(spec) && !lastGood(this.#view.serviceRevisions.byService(stored.id)))
@@ -207,6 +210,7 @@ export class OwnStacks {
     if (typeof finding === 'string') return { why: `${subject} ${finding}`, remedy: BY_ADMIN };
     const { kind } = finding;
     const { name } = this.#stored(finding) ?? finding;
+    if (finding.isJoined) return { why: `${subject} shares the network of the service ${name}`, remedy: BY_ADMIN };
     if (kind === 'service') return { why: `${subject} runs commands in the service ${name}`, remedy: BY_ADMIN };
     if (finding.isPrefix) {
       const why = `${subject} uses volumes that begin with "${name}", which may be those of another stack`;

@@ -66,6 +66,9 @@ class Services extends DraftTable<Service, StoreView['services']> {
   byRouteHost(host: string): Service[] {
     return this.reselect(this.stored.byRouteHost(host), (service) => claimedHosts(service).includes(host));
   }
+  byNetworkOwner(name: string): Service[] {
+    return this.reselect(this.stored.byNetworkOwner(name), ({ spec }) => spec.task_template.network_owner === name);
+  }
 }
 
 class Tasks extends DraftTable<Task, StoreView['tasks']> {

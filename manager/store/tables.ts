@@ -189,6 +189,7 @@ class ServiceTable extends NamedTable<Service> {
   readonly #byNetwork = this.addMultiIndex((service) => namedIds(service, ['network']));
   readonly #byPayload = this.addMultiIndex((service) => namedIds(service, ['secret', 'config']));
   readonly #byRouteHost = this.addMultiIndex(claimedHosts);
+  readonly #byNetworkOwner = this.addIndex(({ spec }) => spec.task_template.network_owner);
 
   byCaselessName(name: string): Iterable<Service> {
     return this.#byCaselessName.get(name.toLowerCase());
@@ -207,6 +208,9 @@ class ServiceTable extends NamedTable<Service> {
   }
   byRouteHost(host: string): Iterable<Service> {
     return this.#byRouteHost.get(host);
+  }
+  byNetworkOwner(name: string): Iterable<Service> {
+    return this.#byNetworkOwner.get(name);
   }
 }
 

@@ -239,6 +239,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     extra_start_time: task.extra_start_time,
     data_node_id: task.data_node_id,
     follows: task.follows,
+    owner_task: task.owner_task,
     expected_volumes: task.expected_volumes,
     volume_marks: task.volume_marks,
     excused: task.excused,

@@ -117,6 +117,8 @@ export interface StoreView {
     byPayload(id: string): Iterable<Service>;
     /** Returns the services with a route for this host in their present or previous specification. */
     byRouteHost(host: string): Iterable<Service>;
+    /** Returns the services whose tasks share the network of the service with this name. */
+    byNetworkOwner(name: string): Iterable<Service>;
   };
   readonly tasks: Table<Task> & {
     byService(serviceId: string): Iterable<Task>;

@@ -27,6 +27,8 @@ export interface Use {
   isPrefix?: boolean;
   /** It is not enough that the object is shared. */
   isChanged?: boolean;
+  /** Tasks join the network namespace of this service. */
+  isJoined?: boolean;
 }
 
 /** A text says what is never allowed, such as "adds capabilities". */
@@ -120,8 +122,9 @@ const TASK: Rules<TaskSpec> = {
     ),
   container_spec: (container, spec) => findings(CONTAINER, container, spec),
   log_driver: (driver) => oneOf('logging.driver', ...LOG_DRIVERS)(driver?.name ?? '').concat(ofLogOptions(driver)),
-  networks: (all) =>
-    all.length === 0
+  network_owner: (name) => (name === '' ? [] : [{ kind: 'service', name, isJoined: true }]),
+  networks: (all, { task_template }) =>
+    all.length === 0 && task_template.network_owner === ''
       ? ['has no network, and so would be in the network "bridge" of its node']
       : all.flatMap(({ target, driver_opts }) => [
           ...ofNetworkTarget(target),

@@ -25,7 +25,7 @@ const HARMLESS = new Set([
   'Placement.constraints', 'SpreadOver.spread_descriptor', 'Platform.os', 'Platform.architecture',
   'NamedGenericResource.kind', 'NamedGenericResource.value', 'DiscreteGenericResource.kind',
   'VolumePolicy.source', 'BackupPolicy.target', 'BackupPolicy.schedule', 'BackupPolicy.service',
-  'BackupPolicy.test_schedule',
+  'BackupPolicy.test_schedule', 'TaskSpec.network_owner',
   'Route.host', 'Route.path', 'Route.redirect', 'Route.secret_name', 'Route.secret_id',
   'Route.allow', 'UsersSecret.secret_name', 'UsersSecret.secret_id',
 ]);

@@ -20,7 +20,7 @@ const OPEN_KEYS = [
   'healthcheck.(interval|timeout|retries|start_period|start_interval)',
   'x-ready.(port|interval|timeout|retries|start_period)',
   // What it is connected to
-  'ports', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
+  'ports', 'network_mode', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
   '(secrets|configs).*', '(secrets|configs).*.(uid|gid|mode)',
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared)', 'volumes.*.(bind|tmpfs).*',
   'volumes.*.volume.(nocopy|subpath|driver)',

@@ -88,6 +88,7 @@ export const FEATURES: readonly Feature[] = [
       ...['BackupStatus.test_turn', 'BackupStatus.untested_since', 'BackupStatus.test_failure'],
     ],
   },
+  { name: 'network_mode: service', level: 12, marks: ['TaskSpec.network_owner'] },
   { name: 'x-shared', level: 12, marks: ['VolumePolicy.shared_by_tasks'] },
 ];
 

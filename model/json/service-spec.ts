@@ -79,7 +79,7 @@ const OWN_OF_SERVICE = [
   'canary',
   'routes',
 ] as const;
-const OWN_OF_TASK = ['ready'] as const;
+const OWN_OF_TASK = ['ready', 'network_owner'] as const;
 const OWN_OF_CONTAINER = [
   'privileged',
   'devices',

@@ -2,7 +2,7 @@ import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 
 /** Returns the template of a task that runs one command beside the tasks of a service: `x-pre-deploy`, or `swarm run`. */
 export function companionTemplate(template: TaskSpecInput, args: string[]) {
-  const { container_spec, resources, placement, log_driver = null, networks = [] } = template;
+  const { container_spec, resources, placement, log_driver = null, networks = [], network_owner = '' } = template;
   return {
     container_spec: { ...container_spec, args, healthcheck: { test: ['NONE'] } },
     // The service's tasks hold their reservations, so a full cluster would have no room for it.
@@ -12,5 +12,6 @@ export function companionTemplate(template: TaskSpecInput, args: string[]) {
     log_driver,
     // With the aliases, it would get connections that are meant for the service.
     networks: networks.map((network) => ({ ...network, aliases: [] })),
+    network_owner,
   } satisfies TaskSpecInput;
 }

@@ -78,6 +78,7 @@ export const task = message<TaskSpec>({
     }),
   ),
   networks: at('networks', networks),
+  network_owner: at('network_mode', (name) => (name === '' ? [] : said(`service:${name}`))),
   log_driver: at('logging', driver('options')),
   resources,
   restart_policy: at(

@@ -226,6 +226,7 @@ import type { OpenRequestsInput as _swarm_v1_OpenRequestsInput, OpenRequests as 
 import type { OriginInput as _swarm_v1_OriginInput, Origin as _swarm_v1_Origin } from './swarm/v1/Origin.js';
 import type { OutagesClient as _swarm_v1_OutagesClient, OutagesDefinition as _swarm_v1_OutagesDefinition } from './swarm/v1/Outages.js';
 import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from './swarm/v1/OwnListener.js';
+import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from './swarm/v1/OwnerTask.js';
 import type { PlacementInput as _swarm_v1_PlacementInput, Placement as _swarm_v1_Placement } from './swarm/v1/Placement.js';
 import type { PlacementPreferenceInput as _swarm_v1_PlacementPreferenceInput, PlacementPreference as _swarm_v1_PlacementPreference } from './swarm/v1/PlacementPreference.js';
 import type { PlanRebootRequestInput as _swarm_v1_PlanRebootRequestInput, PlanRebootRequest as _swarm_v1_PlanRebootRequest } from './swarm/v1/PlanRebootRequest.js';
@@ -629,6 +630,7 @@ export interface ProtoGrpcType {
       Origin: MessageTypeDefinition<_swarm_v1_OriginInput, _swarm_v1_Origin>
       Outages: SubtypeConstructor<typeof grpc.Client, _swarm_v1_OutagesClient> & { service: _swarm_v1_OutagesDefinition }
       OwnListener: MessageTypeDefinition<_swarm_v1_OwnListenerInput, _swarm_v1_OwnListener>
+      OwnerTask: MessageTypeDefinition<_swarm_v1_OwnerTaskInput, _swarm_v1_OwnerTask>
       Placement: MessageTypeDefinition<_swarm_v1_PlacementInput, _swarm_v1_Placement>
       PlacementPreference: MessageTypeDefinition<_swarm_v1_PlacementPreferenceInput, _swarm_v1_PlacementPreference>
       PlanRebootRequest: MessageTypeDefinition<_swarm_v1_PlanRebootRequestInput, _swarm_v1_PlanRebootRequest>

@@ -209,6 +209,22 @@ export const schema: object = {
         "ready": {
          "type": "ReadyCheck",
          "id": 8
+        },
+        "network_owner": {
+         "type": "string",
+         "id": 9
+        }
+       }
+      },
+      "OwnerTask": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "node_id": {
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -733,6 +749,10 @@ export const schema: object = {
         "run": {
          "type": "Run",
          "id": 35
+        },
+        "owner_task": {
+         "type": "OwnerTask",
+         "id": 36
         },
         "extra_start_time": {
          "type": "int64",

@@ -9,6 +9,7 @@ import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm
 import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, NetworkAttachment as _swarm_v1_NetworkAttachment } from '../../swarm/v1/NetworkAttachment.js';
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { RunInput as _swarm_v1_RunInput, Run as _swarm_v1_Run } from '../../swarm/v1/Run.js';
+import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from '../../swarm/v1/OwnerTask.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -97,6 +98,7 @@ export interface TaskInput {
   'volume_marks'?: ({[key: string]: string});
   'confinement'?: (_swarm_v1_ConfinementInput | null);
   'run'?: (_swarm_v1_RunInput | null);
+  'owner_task'?: (_swarm_v1_OwnerTaskInput | null);
   'extra_start_time'?: (number | string | Long);
   '_stop_grace_period'?: "stop_grace_period";
 }
@@ -136,5 +138,6 @@ export interface Task {
   'volume_marks': ({[key: string]: string});
   'confinement': (_swarm_v1_Confinement | null);
   'run': (_swarm_v1_Run | null);
+  'owner_task': (_swarm_v1_OwnerTask | null);
   'extra_start_time': (number);
 }

@@ -18,6 +18,7 @@ export interface TaskSpecInput {
   'log_driver'?: (_swarm_v1_DriverInput | null);
   'networks'?: (_swarm_v1_NetworkAttachmentConfigInput)[];
   'ready'?: (_swarm_v1_ReadyCheckInput | null);
+  'network_owner'?: (string);
 }
 
 export interface TaskSpec {
@@ -29,4 +30,5 @@ export interface TaskSpec {
   'log_driver': (_swarm_v1_Driver | null);
   'networks': (_swarm_v1_NetworkAttachmentConfig)[];
   'ready': (_swarm_v1_ReadyCheck | null);
+  'network_owner': (string);
 }
