@@ -7,6 +7,7 @@ import { channels } from './limits/channels.js';
 import { dns } from './limits/dns.js';
 import { files } from './limits/files.js';
 import { host } from './limits/host.js';
+import { hostPaths } from './limits/host-paths.js';
 import { images } from './limits/images.js';
 import { incidents } from './limits/incidents.js';
 import { logs } from './limits/logs.js';
@@ -39,6 +40,7 @@ export const limits = {
   ...dns,
   ...files,
   ...host,
+  ...hostPaths,
   ...images,
   ...incidents,
   ...logs,

@@ -90,6 +90,7 @@ export type { SecretSpec } from './gen/swarm/v1/SecretSpec.js';
 export type { ServiceDependency } from './gen/swarm/v1/ServiceDependency.js';
 export type { EndpointSpec } from './gen/swarm/v1/EndpointSpec.js';
 export type { HealthConfig } from './gen/swarm/v1/HealthConfig.js';
+export type { HostPath } from './gen/swarm/v1/HostPath.js';
 export type { ManagerStatus } from './gen/swarm/v1/ManagerStatus.js';
 export type { Mount } from './gen/swarm/v1/Mount.js';
 export type { AttachedContainer } from './gen/swarm/v1/AttachedContainer.js';

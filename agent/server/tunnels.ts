@@ -11,6 +11,7 @@ import { BuiltImages } from '../disk/built-images.js';
 import type { Engine } from '../engine/engine.js';
 import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
 import { KeptVolumes } from '../volumes/kept-volumes.js';
+import { hostPathCalls } from '../host-paths/calls.js';
 import { receiverCalls } from '../volumes/receiver.js';
 import { Sender } from '../volumes/sender.js';
 import { imageCalls } from './prepare-image.js';
@@ -86,6 +87,7 @@ export class NodeTunnels {
       ...receiverCalls(this.#staging, work.engine, options.clock),
       ...imageCalls(this.#engine.client, options.pullImage),
       ...layerCalls(this.#engine.client, builtImages),
+      ...hostPathCalls(this.#engine.client, clock),
       ...this.#backups.calls,
       ...options.calls,
     };

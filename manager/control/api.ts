@@ -24,6 +24,7 @@ import type { Task } from '../../proto/types.js';
 import { guarded } from '../access/guard.js';
 import { StoredGrants } from '../access/stored-grants.js';
 import { requestCheck } from '../features/guards.js';
+import { findHostPaths } from '../host-paths/find.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
 import type { GroupMember } from '../members/group.js';
 import { notLeader } from '../not-leader.js';
@@ -226,6 +227,7 @@ function handlers(options: Options): Handlers {
     removeNetwork: (request) => networks.remove(request),
     verifyNetworks: (_, call) => nodeQuestions(options, call.caller).verifyNetworks(),
     findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
+    findHostPaths: (request, { signal }) => findHostPaths(options, request, signal),
 
     listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),
     setMaintenance: (request) => setMaintenance(options, request),

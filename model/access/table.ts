@@ -66,6 +66,7 @@ export const CLUSTER_CALLS = {
   removeNetwork: 'deploy',
   verifyNetworks: 'admin',
   findListeners: 'deploy',
+  findHostPaths: 'admin',
 
   listRoutes: 'view',
   setMaintenance: 'deploy',

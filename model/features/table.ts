@@ -90,6 +90,7 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'network_mode: service', level: 12, marks: ['TaskSpec.network_owner'] },
   { name: 'x-shared', level: 12, marks: ['VolumePolicy.shared_by_tasks'] },
+  { name: 'the records of host paths', level: 12, marks: ['Node.host_paths'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -126,3 +127,5 @@ export const REBOOT_LEVEL = 10;
 export const MOMENTS_LEVEL = 11;
 /** From this level on, a node stores base backups, and the log of a database. */
 export const ARCHIVE_LEVEL = 11;
+/** From this level on, a node says which sources of bind mounts it has, and the store knows where tasks have written. */
+export const HOST_PATHS_LEVEL = 12;

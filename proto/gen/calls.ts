@@ -48,6 +48,7 @@ export interface ControlCalls {
   RemoveNetwork: { request: import("./swarm/v1/RemoveNetworkRequest.js").RemoveNetworkRequest; answer: import("./swarm/v1/RemoveNetworkResponse.js").RemoveNetworkResponse; answerName: "RemoveNetworkResponse"; isStream: false };
   VerifyNetworks: { request: import("./swarm/v1/VerifyNetworksRequest.js").VerifyNetworksRequest; answer: import("./swarm/v1/VerifyNetworksResponse.js").VerifyNetworksResponse; answerName: "VerifyNetworksResponse"; isStream: false };
   FindListeners: { request: import("./swarm/v1/FindListenersRequest.js").FindListenersRequest; answer: import("./swarm/v1/FindListenersResponse.js").FindListenersResponse; answerName: "FindListenersResponse"; isStream: false };
+  FindHostPaths: { request: import("./swarm/v1/FindHostPathsRequest.js").FindHostPathsRequest; answer: import("./swarm/v1/FindHostPathsResponse.js").FindHostPathsResponse; answerName: "FindHostPathsResponse"; isStream: false };
   ListRoutes: { request: import("./swarm/v1/ListRoutesRequest.js").ListRoutesRequest; answer: import("./swarm/v1/ListRoutesResponse.js").ListRoutesResponse; answerName: "ListRoutesResponse"; isStream: false };
   SetMaintenance: { request: import("./swarm/v1/SetMaintenanceRequest.js").SetMaintenanceRequest; answer: import("./swarm/v1/SetMaintenanceResponse.js").SetMaintenanceResponse; answerName: "SetMaintenanceResponse"; isStream: false };
   AddDnsZone: { request: import("./swarm/v1/AddDnsZoneRequest.js").AddDnsZoneRequest; answer: import("./swarm/v1/DnsZone.js").DnsZone; answerName: "DnsZone"; isStream: false };

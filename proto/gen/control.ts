@@ -104,11 +104,14 @@ import type { FileTargetInput as _swarm_v1_FileTargetInput, FileTarget as _swarm
 import type { FilterValuesInput as _swarm_v1_FilterValuesInput, FilterValues as _swarm_v1_FilterValues } from './swarm/v1/FilterValues.js';
 import type { FindComposeProjectsRequestInput as _swarm_v1_FindComposeProjectsRequestInput, FindComposeProjectsRequest as _swarm_v1_FindComposeProjectsRequest } from './swarm/v1/FindComposeProjectsRequest.js';
 import type { FindComposeProjectsResponseInput as _swarm_v1_FindComposeProjectsResponseInput, FindComposeProjectsResponse as _swarm_v1_FindComposeProjectsResponse } from './swarm/v1/FindComposeProjectsResponse.js';
+import type { FindHostPathsRequestInput as _swarm_v1_FindHostPathsRequestInput, FindHostPathsRequest as _swarm_v1_FindHostPathsRequest } from './swarm/v1/FindHostPathsRequest.js';
+import type { FindHostPathsResponseInput as _swarm_v1_FindHostPathsResponseInput, FindHostPathsResponse as _swarm_v1_FindHostPathsResponse } from './swarm/v1/FindHostPathsResponse.js';
 import type { FindImageVolumesRequestInput as _swarm_v1_FindImageVolumesRequestInput, FindImageVolumesRequest as _swarm_v1_FindImageVolumesRequest } from './swarm/v1/FindImageVolumesRequest.js';
 import type { FindImageVolumesResponseInput as _swarm_v1_FindImageVolumesResponseInput, FindImageVolumesResponse as _swarm_v1_FindImageVolumesResponse } from './swarm/v1/FindImageVolumesResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from './swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from './swarm/v1/FindListenersResponse.js';
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from './swarm/v1/FollowRunRequest.js';
+import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from './swarm/v1/GetClusterRequest.js';
 import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from './swarm/v1/GetHealthRequest.js';
@@ -128,6 +131,7 @@ import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants }
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from './swarm/v1/Health.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from './swarm/v1/Heartbeat.js';
+import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from './swarm/v1/HostSample.js';
 import type { ImageVolumesInput as _swarm_v1_ImageVolumesInput, ImageVolumes as _swarm_v1_ImageVolumes } from './swarm/v1/ImageVolumes.js';
 import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from './swarm/v1/Incident.js';
@@ -508,11 +512,14 @@ export interface ProtoGrpcType {
       FilterValues: MessageTypeDefinition<_swarm_v1_FilterValuesInput, _swarm_v1_FilterValues>
       FindComposeProjectsRequest: MessageTypeDefinition<_swarm_v1_FindComposeProjectsRequestInput, _swarm_v1_FindComposeProjectsRequest>
       FindComposeProjectsResponse: MessageTypeDefinition<_swarm_v1_FindComposeProjectsResponseInput, _swarm_v1_FindComposeProjectsResponse>
+      FindHostPathsRequest: MessageTypeDefinition<_swarm_v1_FindHostPathsRequestInput, _swarm_v1_FindHostPathsRequest>
+      FindHostPathsResponse: MessageTypeDefinition<_swarm_v1_FindHostPathsResponseInput, _swarm_v1_FindHostPathsResponse>
       FindImageVolumesRequest: MessageTypeDefinition<_swarm_v1_FindImageVolumesRequestInput, _swarm_v1_FindImageVolumesRequest>
       FindImageVolumesResponse: MessageTypeDefinition<_swarm_v1_FindImageVolumesResponseInput, _swarm_v1_FindImageVolumesResponse>
       FindListenersRequest: MessageTypeDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersRequest>
       FindListenersResponse: MessageTypeDefinition<_swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersResponse>
       FollowRunRequest: MessageTypeDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_FollowRunRequest>
+      FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
       GetClusterRequest: MessageTypeDefinition<_swarm_v1_GetClusterRequestInput, _swarm_v1_GetClusterRequest>
       GetHealthRequest: MessageTypeDefinition<_swarm_v1_GetHealthRequestInput, _swarm_v1_GetHealthRequest>
@@ -532,6 +539,7 @@ export interface ProtoGrpcType {
       Health: MessageTypeDefinition<_swarm_v1_HealthInput, _swarm_v1_Health>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
       Heartbeat: MessageTypeDefinition<_swarm_v1_HeartbeatInput, _swarm_v1_Heartbeat>
+      HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSample: MessageTypeDefinition<_swarm_v1_HostSampleInput, _swarm_v1_HostSample>
       ImageVolumes: MessageTypeDefinition<_swarm_v1_ImageVolumesInput, _swarm_v1_ImageVolumes>
       Incident: MessageTypeDefinition<_swarm_v1_IncidentInput, _swarm_v1_Incident>

@@ -1026,6 +1026,11 @@ export const schema: object = {
         "reboot": {
          "type": "Reboot",
          "id": 14
+        },
+        "host_paths": {
+         "rule": "repeated",
+         "type": "HostPath",
+         "id": 15
         }
        }
       },
@@ -3874,6 +3879,79 @@ export const schema: object = {
         "start_interval": {
          "type": "int64",
          "id": 6
+        }
+       }
+      },
+      "HostPath": {
+       "fields": {
+        "path": {
+         "type": "string",
+         "id": 1
+        },
+        "content": {
+         "type": "Content",
+         "id": 2
+        },
+        "shared": {
+         "type": "bool",
+         "id": 3
+        },
+        "written": {
+         "type": "bool",
+         "id": 4
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 5
+        }
+       },
+       "nested": {
+        "Content": {
+         "values": {
+          "unknown": 0,
+          "missing": 1,
+          "empty": 2,
+          "files": 3,
+          "file": 4,
+          "special": 5
+         }
+        }
+       }
+      },
+      "FindHostPathsRequest": {
+       "fields": {
+        "paths": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "FindHostPathsResponse": {
+       "fields": {
+        "paths": {
+         "rule": "repeated",
+         "type": "FoundHostPath",
+         "id": 1
+        },
+        "unanswered_node_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "FoundHostPath": {
+       "fields": {
+        "path": {
+         "type": "string",
+         "id": 1
+        },
+        "node_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
         }
        }
       },
@@ -6770,6 +6848,10 @@ export const schema: object = {
         "FindListeners": {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
+        },
+        "FindHostPaths": {
+         "requestType": "FindHostPathsRequest",
+         "responseType": "FindHostPathsResponse"
         },
         "ListRoutes": {
          "requestType": "ListRoutesRequest",

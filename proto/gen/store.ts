@@ -67,6 +67,9 @@ import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm
 import type { FetchTimelineRequestInput as _swarm_v1_FetchTimelineRequestInput, FetchTimelineRequest as _swarm_v1_FetchTimelineRequest } from './swarm/v1/FetchTimelineRequest.js';
 import type { FetchTimelineResponseInput as _swarm_v1_FetchTimelineResponseInput, FetchTimelineResponse as _swarm_v1_FetchTimelineResponse } from './swarm/v1/FetchTimelineResponse.js';
 import type { FileTargetInput as _swarm_v1_FileTargetInput, FileTarget as _swarm_v1_FileTarget } from './swarm/v1/FileTarget.js';
+import type { FindHostPathsRequestInput as _swarm_v1_FindHostPathsRequestInput, FindHostPathsRequest as _swarm_v1_FindHostPathsRequest } from './swarm/v1/FindHostPathsRequest.js';
+import type { FindHostPathsResponseInput as _swarm_v1_FindHostPathsResponseInput, FindHostPathsResponse as _swarm_v1_FindHostPathsResponse } from './swarm/v1/FindHostPathsResponse.js';
+import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
 import type { GetOutageRequestInput as _swarm_v1_GetOutageRequestInput, GetOutageRequest as _swarm_v1_GetOutageRequest } from './swarm/v1/GetOutageRequest.js';
 import type { GetOutageResponseInput as _swarm_v1_GetOutageResponseInput, GetOutageResponse as _swarm_v1_GetOutageResponse } from './swarm/v1/GetOutageResponse.js';
@@ -75,6 +78,7 @@ import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService 
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from './swarm/v1/Grant.js';
 import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants } from './swarm/v1/Grants.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
+import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { IncidentInput as _swarm_v1_IncidentInput, Incident as _swarm_v1_Incident } from './swarm/v1/Incident.js';
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from './swarm/v1/IpamConfig.js';
 import type { IpamOptionsInput as _swarm_v1_IpamOptionsInput, IpamOptions as _swarm_v1_IpamOptions } from './swarm/v1/IpamOptions.js';
@@ -282,6 +286,9 @@ export interface ProtoGrpcType {
       FetchTimelineRequest: MessageTypeDefinition<_swarm_v1_FetchTimelineRequestInput, _swarm_v1_FetchTimelineRequest>
       FetchTimelineResponse: MessageTypeDefinition<_swarm_v1_FetchTimelineResponseInput, _swarm_v1_FetchTimelineResponse>
       FileTarget: MessageTypeDefinition<_swarm_v1_FileTargetInput, _swarm_v1_FileTarget>
+      FindHostPathsRequest: MessageTypeDefinition<_swarm_v1_FindHostPathsRequestInput, _swarm_v1_FindHostPathsRequest>
+      FindHostPathsResponse: MessageTypeDefinition<_swarm_v1_FindHostPathsResponseInput, _swarm_v1_FindHostPathsResponse>
+      FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
       GetOutageRequest: MessageTypeDefinition<_swarm_v1_GetOutageRequestInput, _swarm_v1_GetOutageRequest>
       GetOutageResponse: MessageTypeDefinition<_swarm_v1_GetOutageResponseInput, _swarm_v1_GetOutageResponse>
@@ -290,6 +297,7 @@ export interface ProtoGrpcType {
       Grant: MessageTypeDefinition<_swarm_v1_GrantInput, _swarm_v1_Grant>
       Grants: MessageTypeDefinition<_swarm_v1_GrantsInput, _swarm_v1_Grants>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
+      HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       Incident: MessageTypeDefinition<_swarm_v1_IncidentInput, _swarm_v1_Incident>
       IpamConfig: MessageTypeDefinition<_swarm_v1_IpamConfigInput, _swarm_v1_IpamConfig>
       IpamOptions: MessageTypeDefinition<_swarm_v1_IpamOptionsInput, _swarm_v1_IpamOptions>

@@ -95,6 +95,7 @@ const table: Record<string, Record<string, Row>> = {
     RemoveNetwork: removes(USERS),
     VerifyNetworks: reads(USERS),
     FindListeners: reads(USERS),
+    FindHostPaths: reads(USERS),
     ListRoutes: reads(USERS),
     SetMaintenance: acts(USERS),
     AddDnsZone: acts(USERS),

@@ -4,6 +4,7 @@
  * ends with a result or an error. When the connection ends, the node stops the work, so no work outlives the leader
  * that wanted it.
  */
+import type { HostPathCalls } from '../../host-paths/calls.js';
 import type { LogCalls } from '../../logs/calls.js';
 import type { RouteCalls } from '../../route/calls.js';
 import type { AnonymousCalls } from './anonymous.js';
@@ -24,6 +25,7 @@ export type NodeCalls = DiskCalls &
   TransferCalls &
   BackupCalls &
   ArchiveCalls &
+  HostPathCalls &
   LogCalls &
   RouteCalls;
 

@@ -3,6 +3,7 @@ import { must } from '../../../lib/assert.js';
 import { sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { CallNode, CallOptions } from '../../../manager/volumes/node-calls.js';
+import { UNKNOWN } from '../../../model/host-paths/calls.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
 import type { Cluster } from '../cluster.js';
@@ -45,6 +46,7 @@ export class NodeCalls {
       ...backupCalls(vault),
       ...logCalls,
       'image-clean': () => ({}),
+      'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
       ...routeCalls,
     };
   }

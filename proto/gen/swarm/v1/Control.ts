@@ -31,6 +31,8 @@ import type { EndSilenceRequestInput as _swarm_v1_EndSilenceRequestInput, EndSil
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from '../../swarm/v1/ExplainTaskResponse.js';
 import type { FindComposeProjectsRequestInput as _swarm_v1_FindComposeProjectsRequestInput, FindComposeProjectsRequest as _swarm_v1_FindComposeProjectsRequest } from '../../swarm/v1/FindComposeProjectsRequest.js';
 import type { FindComposeProjectsResponseInput as _swarm_v1_FindComposeProjectsResponseInput, FindComposeProjectsResponse as _swarm_v1_FindComposeProjectsResponse } from '../../swarm/v1/FindComposeProjectsResponse.js';
+import type { FindHostPathsRequestInput as _swarm_v1_FindHostPathsRequestInput, FindHostPathsRequest as _swarm_v1_FindHostPathsRequest } from '../../swarm/v1/FindHostPathsRequest.js';
+import type { FindHostPathsResponseInput as _swarm_v1_FindHostPathsResponseInput, FindHostPathsResponse as _swarm_v1_FindHostPathsResponse } from '../../swarm/v1/FindHostPathsResponse.js';
 import type { FindImageVolumesRequestInput as _swarm_v1_FindImageVolumesRequestInput, FindImageVolumesRequest as _swarm_v1_FindImageVolumesRequest } from '../../swarm/v1/FindImageVolumesRequest.js';
 import type { FindImageVolumesResponseInput as _swarm_v1_FindImageVolumesResponseInput, FindImageVolumesResponse as _swarm_v1_FindImageVolumesResponse } from '../../swarm/v1/FindImageVolumesResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
@@ -302,6 +304,15 @@ export interface ControlClient extends grpc.Client {
   findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
   findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
   findComposeProjects(argument: _swarm_v1_FindComposeProjectsRequestInput, callback: grpc.requestCallback<_swarm_v1_FindComposeProjectsResponse>): grpc.ClientUnaryCall;
+  
+  FindHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  FindHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  FindHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  FindHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  findHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  findHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  findHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
+  findHostPaths(argument: _swarm_v1_FindHostPathsRequestInput, callback: grpc.requestCallback<_swarm_v1_FindHostPathsResponse>): grpc.ClientUnaryCall;
   
   FindImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
   FindImageVolumes(argument: _swarm_v1_FindImageVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindImageVolumesResponse>): grpc.ClientUnaryCall;
@@ -1056,6 +1067,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   FindComposeProjects: grpc.handleUnaryCall<_swarm_v1_FindComposeProjectsRequest, _swarm_v1_FindComposeProjectsResponseInput>;
   
+  FindHostPaths: grpc.handleUnaryCall<_swarm_v1_FindHostPathsRequest, _swarm_v1_FindHostPathsResponseInput>;
+  
   FindImageVolumes: grpc.handleUnaryCall<_swarm_v1_FindImageVolumesRequest, _swarm_v1_FindImageVolumesResponseInput>;
   
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
@@ -1244,6 +1257,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   EndSilence: MethodDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_EndSilenceRequest, _swarm_v1_Silence>
   ExplainTask: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ExplainTaskResponseInput, _swarm_v1_GetRequest, _swarm_v1_ExplainTaskResponse>
   FindComposeProjects: MethodDefinition<_swarm_v1_FindComposeProjectsRequestInput, _swarm_v1_FindComposeProjectsResponseInput, _swarm_v1_FindComposeProjectsRequest, _swarm_v1_FindComposeProjectsResponse>
+  FindHostPaths: MethodDefinition<_swarm_v1_FindHostPathsRequestInput, _swarm_v1_FindHostPathsResponseInput, _swarm_v1_FindHostPathsRequest, _swarm_v1_FindHostPathsResponse>
   FindImageVolumes: MethodDefinition<_swarm_v1_FindImageVolumesRequestInput, _swarm_v1_FindImageVolumesResponseInput, _swarm_v1_FindImageVolumesRequest, _swarm_v1_FindImageVolumesResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
   FollowRun: MethodDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_TaskInput, _swarm_v1_FollowRunRequest, _swarm_v1_Task>

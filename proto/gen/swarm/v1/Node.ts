@@ -10,6 +10,7 @@ import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, Networ
 import type { AttachedContainerInput as _swarm_v1_AttachedContainerInput, AttachedContainer as _swarm_v1_AttachedContainer } from '../../swarm/v1/AttachedContainer.js';
 import type { NodeImageInput as _swarm_v1_NodeImageInput, NodeImage as _swarm_v1_NodeImage } from '../../swarm/v1/NodeImage.js';
 import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from '../../swarm/v1/Reboot.js';
+import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from '../../swarm/v1/HostPath.js';
 
 export interface NodeInput {
   'id'?: (string);
@@ -26,6 +27,7 @@ export interface NodeInput {
   'spec_version'?: (_swarm_v1_VersionInput | null);
   'images'?: (_swarm_v1_NodeImageInput)[];
   'reboot'?: (_swarm_v1_RebootInput | null);
+  'host_paths'?: (_swarm_v1_HostPathInput)[];
 }
 
 export interface Node {
@@ -43,4 +45,5 @@ export interface Node {
   'spec_version': (_swarm_v1_Version | null);
   'images': (_swarm_v1_NodeImage)[];
   'reboot': (_swarm_v1_Reboot | null);
+  'host_paths': (_swarm_v1_HostPath)[];
 }

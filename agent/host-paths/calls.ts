@@ -1,0 +1,41 @@
+/** Tells managers what this node's host has at the sources of bind mounts. */
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { EngineClient } from '../../engine/client.js';
+import type { Clock } from '../../lib/clock.js';
+import { UNKNOWN, type HostPathCalls } from '../../model/host-paths/calls.js';
+import type { CallHandlers } from '../server/calls.js';
+import { Looker } from './look.js';
+import { containerOf, isOnSharedMount, mountsIn, type MountEntry } from './mount-table.js';
+
+type Engine = Pick<EngineClient, 'find'>;
+
+export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof HostPathCalls> {
+  const looker = new Looker(clock);
+  let seesHost = false;
+  return {
+    'host-paths': async ({ paths }) => {
+      seesHost ||= await hasFilesOf(engine);
+      if (!seesHost) return { found: paths.map(() => UNKNOWN) };
+      const sights = await looker.look(paths);
+      const mounts = await ownMounts(); // afterwards, since an automounter mounts on the first access
+      return {
+        found: paths.map((path) => {
+          const sight = sights.get(path);
+          return sight ? { content: sight.content, shared: isOnSharedMount(sight.real, mounts) } : UNKNOWN;
+        }),
+      };
+    },
+  };
+}
+
+const ownMounts = async (): Promise<MountEntry[]> => mountsIn(await readFile('/proc/self/mountinfo', 'utf8'));
+
+/** Whether a path means the same here as for the engine. It does not if that runs elsewhere, or has started swarmd. */
+async function hasFilesOf(engine: Engine): Promise<boolean> {
+  const root = (await engine.find<{ DockerRootDir?: string }>('/info'))?.DockerRootDir;
+  if (!root || !existsSync(join(root, 'containers'))) return false;
+  const container = containerOf(await ownMounts());
+  return container === undefined || !(await engine.find(`/containers/${container}/json`));
+}

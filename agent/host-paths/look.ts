@@ -1,0 +1,76 @@
+/**
+ * Looks at paths of this host. A call to a dead network mount never returns, and four of them would take all threads
+ * that Node.js has for files. So each path gets a process.
+ */
+import { spawn } from 'node:child_process';
+import type { Clock } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { trySystemCall } from '../../lib/system-errors.js';
+import { resolvesWithin } from '../../lib/within.js';
+import type { HostPath } from '../../proto/types.js';
+
+export interface Sight {
+  content: HostPath['content'];
+  /** The path without symbolic links, or its nearest parent that exists. */
+  real: string;
+}
+
+/** Writes "INDEX CONTENT REAL_PATH" and a zero byte for each argument. Git's placeholders are no content. */
+const SCRIPT = String.raw`
+look() {
+  at=$2
+  while [ ! -e "$at/" ] && [ ! -e "$at" ]; do at=${'$'}{at%/*}; done
+  if [ "$at" != "$2" ]; then
+    if [ -x "$at/" ] || [ ! -d "$at/" ]; then content=missing; else content=unknown; fi
+  elif [ -d "$at" ]; then
+    content=files
+    first=$(find "$at/" ! -type d ! -name .gitkeep ! -name .keep ! -name .gitignore -print -quit) &&
+      [ -z "$first" ] && content=empty
+  elif [ ! -f "$at" ]; then content=special
+  elif [ -s "$at" ]; then content=file
+  else content=empty
+  fi
+  printf '%s %s %s\0' "$1" "$content" "$(readlink -f "${'$'}{at:-/}")"
+}
+index=0
+for path; do
+  look "$index" "$path" &
+  index=$((index + 1))
+done
+wait`;
+
+const RECORD = /(\d+) (\w+) ([^\0]*)\0/g;
+
+export class Looker {
+  readonly #clock: Clock;
+  /** Paths whose process even a kill has not ended yet. Another one would hang too. */
+  readonly #stuck = new Set<string>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Leaves out the paths for which there is no result in time. `paths`: absolute. */
+  async look(paths: readonly string[]): Promise<Map<string, Sight>> {
+    const asked = paths.filter((path) => !this.#stuck.has(path));
+    const child = spawn('sh', ['-c', SCRIPT, 'sh', ...asked], { stdio: ['ignore', 'pipe', 'ignore'], detached: true });
+    let output = '';
+    child.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
+    const closed = new Promise((resolve, reject) => child.on('close', resolve).on('error', reject));
+    const isDone = await resolvesWithin(this.#clock, limits.host_path_look_ms, closed);
+    const sights = new Map<string, Sight>();
+    for (const [, index, content, real = ''] of output.matchAll(RECORD))
+      sights.set(asked[Number(index)] ?? '', { content: content as Sight['content'], real });
+    if (isDone || child.pid === undefined) return sights;
+
+    const late = asked.filter((path) => !sights.has(path));
+    for (const path of late) this.#stuck.add(path);
+    child.on('close', () => late.forEach((path) => this.#stuck.delete(path)));
+    const group = -child.pid;
+    trySystemCall(
+      () => process.kill(group, 'SIGKILL'),
+      () => false, // it has just ended
+    );
+    return sights;
+  }
+}

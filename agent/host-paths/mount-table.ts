@@ -1,0 +1,40 @@
+/** Reads /proc/self/mountinfo (proc_pid_mountinfo(5)). Pure. */
+import { isWithin } from '../../model/warnings/host-folders.js';
+
+export interface MountEntry {
+  /** The mounted folder, within its file system. */
+  root: string;
+  point: string;
+  type: string;
+}
+
+/** File systems that several hosts mount at once. The last row has those that virtual machines get from their host. */
+const SHARED_TYPES = new Set([
+  ...['nfs', 'nfs4', 'cifs', 'smb3', 'ceph', 'afs', 'lustre', 'beegfs', 'gpfs', 'gfs2', 'ocfs2', 'pvfs2', 'wekafs'],
+  ...['glusterfs', 'ceph-fuse', 'juicefs', 'seaweedfs', 'mfs', 'moosefs', 'lizardfs'].map((name) => `fuse.${name}`),
+  ...['sshfs', 'rclone', 's3fs', 'gcsfuse'].map((name) => `fuse.${name}`),
+  ...['9p', 'virtiofs', 'vboxsf'],
+]);
+
+export function mountsIn(mountinfo: string): MountEntry[] {
+  return mountinfo.split('\n').flatMap((line) => {
+    const [, , , root, point, ...rest] = line.split(' ');
+    const type = rest[rest.indexOf('-') + 1];
+    return root && point && type ? [{ root: unescaped(root), point: unescaped(point), type }] : [];
+  });
+}
+
+const unescaped = (field: string): string =>
+  field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
+
+/** `path` has no symbolic links. Of two mounts at one point, the later hides the earlier. */
+export function isOnSharedMount(path: string, mounts: readonly MountEntry[]): boolean {
+  const above = mounts.filter(({ point }) => isWithin(path, point));
+  return SHARED_TYPES.has(above.toSorted((a, b) => a.point.length - b.point.length).at(-1)?.type ?? '');
+}
+
+/** Returns the id of the container with these mounts. An engine mounts /etc/hostname from the container's folder. */
+export function containerOf(mounts: readonly MountEntry[]): string | undefined {
+  const hostname = mounts.find(({ point }) => point === '/etc/hostname');
+  return /\/([0-9a-f]{64})\/hostname$/.exec(hostname?.root ?? '')?.[1];
+}

@@ -1,0 +1,10 @@
+import type { HostPath } from '../../proto/types.js';
+
+export type PathFinding = Pick<HostPath, 'content' | 'shared'>;
+
+export const UNKNOWN: PathFinding = { content: 'unknown', shared: false };
+
+export interface HostPathCalls {
+  /** Returns a finding for each of the absolute paths, in their order. A file system that hangs gives `unknown`. */
+  'host-paths': { request: { paths: string[] }; result: { found: PathFinding[] } };
+}

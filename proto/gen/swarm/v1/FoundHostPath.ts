@@ -1,0 +1,12 @@
+// Original file: proto/host-path.proto
+
+
+export interface FoundHostPathInput {
+  'path'?: (string);
+  'node_ids'?: (string)[];
+}
+
+export interface FoundHostPath {
+  'path': (string);
+  'node_ids': (string)[];
+}
