@@ -41,6 +41,19 @@ test('only services that mount the volume get its policy, also if it is external
   assert.deepEqual(policies([stack('')]), []);
 });
 
+test('x-shared reaches all services of the volume, and is refused beside empty or in the wrong place', () => {
+  const text = stack('x-shared: true', JOB);
+  const expected = [makeVolumePolicy({ source: 'st_data', shared_by_tasks: true })];
+  for (const key of ['db', 'report']) assert.deepEqual(policies([text], key), expected);
+  assert.deepEqual(policies([renderConfig(load(text).project)]), expected);
+  assert.deepEqual(policies([text, 'volumes: {data: {x-shared: false}}']), []);
+  assert.match(refused(stack('x-shared: true, x-on-loss: empty')), /a shared volume cannot have on-loss "empty"/);
+  assert.match(refused(stack('x-share: true')), /misspelled: write "x-shared"/);
+  const mount = ' web: {image: b, volumes: [{type: volume, source: data, target: /d, x-shared: true}]}\n';
+  assert.match(refused(stack('', mount)), /x-shared is in the wrong place/);
+  assert.deepEqual(policies([`x-shared: {a: b}\n${stack('', '', 'x-shared: true')}`]), []);
+});
+
 test('commands run in the one service that keeps running, or in the one that is named', () => {
   const runner = (text: string, key: string) => policies([text], key)[0]?.backup?.service;
   assert.equal(runner(stack(`x-backup: {${DUMP}}`, JOB), 'db'), '');

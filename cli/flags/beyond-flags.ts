@@ -9,10 +9,10 @@ import { parseCanary } from './canary.js';
 import { bool, grouped, list, text, type Flag } from './define.js';
 import { parseDevice, parseDeviceRule, parseGpus } from './device.js';
 import { container, type Draft } from './draft.js';
-import { setOnLoss } from './on-loss.js';
 import { parsePairs } from './pairs.js';
 import { parseSecurityOption } from './security.js';
 import { parseBytes, parseWord } from './units.js';
+import { setOnLoss, setShared } from './volume-policies.js';
 
 /** Returns "" or one of `modes`. Throws INVALID_FIELD. */
 function parseMode(flag: string, value: string, modes: readonly string[]): string {
@@ -121,6 +121,13 @@ const flags: readonly Flag<Draft>[] = [
       const privileges = makePrivileges();
       for (const value of given(values)) parseSecurityOption(flag, value, privileges, draft.readFile);
       container(draft).privileges = given(values).length > 0 ? privileges : null;
+    },
+  ),
+  list(
+    '--shared-volume <volume[=false]>',
+    'Keep all tasks on the node with this volume, where they use one copy of it together',
+    (draft, values, flag) => {
+      for (const value of values) setShared(draft.spec, flag, value);
     },
   ),
   text('--shm-size <bytes>', 'Size of /dev/shm', (draft, value, flag) => {

@@ -3,14 +3,15 @@ import { formatDuration, formatSize } from '../../lib/units.js';
 import { retentionText } from '../../model/volume/policy.js';
 import type { BackupPolicy, VolumePolicy } from '../../proto/types.js';
 
-/** Returns the lines of `service inspect --pretty` about `x-on-loss` and `x-backup`. */
+/** Returns the lines of `service inspect --pretty` about `x-shared`, `x-on-loss` and `x-backup`. */
 export function policyLines(policies: readonly VolumePolicy[]): string[] {
   if (policies.length === 0) return [];
   const linesOf = (policy: VolumePolicy): string[] => [`${policy.source}:`, ...settingLines(policy)];
   return ['Volumes:', ...policies.flatMap(linesOf).map((line) => ` ${line}`)];
 }
 
-export const settingLines = ({ on_loss, backup }: VolumePolicy): string[] => [
+export const settingLines = ({ shared_by_tasks, on_loss, backup }: VolumePolicy): string[] => [
+  ...(shared_by_tasks ? [' Shared:	by all tasks, on one node'] : []),
   ...(on_loss === 'inherit' ? [] : [` On Loss:	${on_loss}`]),
   ...(backup ? backupLines(backup) : []),
 ];

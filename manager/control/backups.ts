@@ -24,7 +24,7 @@ import { addressOf, clusterIdOf, isNew } from '../backups/repository.js';
 import { searchBackup } from '../backups/search.js';
 import { resolveNode } from '../resolve.js';
 import type { Store, StoreView } from '../store/types.js';
-import { resolveVolume, shownNode } from '../volumes/find.js';
+import { formerRecordOf, resolveVolume, shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { checkFree, updated, withOperation } from '../volumes/operation.js';
 
@@ -107,6 +107,7 @@ export class BackupApi {
     const waiting = all.filter(
       (each) => each.clusterId.startsWith(cluster) && (volumeId === '' || each.volumeId === volumeId),
     );
+    if (volume && request.target + request.cluster_id === '') waiting.push(...ofFormerCopies(view, volume, own));
     if (waiting.length === 0 && volumeId !== '')
       findRepository(target.spec.name, all, { clusterId: cluster || clusterIdOf(view), volumeId });
     const repositories: BackupRepository[] = [];
@@ -183,9 +184,24 @@ const recordOf = (view: StoreView, ref: string): Volume =>
 const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
   !test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id);
 
+/** Returns the repositories of the copies that replicas had, and that have become other copies of this volume. */
+function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository): Repository[] {
+  return [...view.volumes.byName(name)].flatMap((other) => {
+    const repository = { ...own, volumeId: other.id };
+    return other.id === id || other.node_id !== '' || isNew(other.backup_status, repository) ? [] : [repository];
+  });
+}
+
+/** The last backup of a copy that a user has chosen is that of its former record, until the volume has a later one. */
+function withUsualOrigin(view: StoreView, volume: Volume, wish: BackupChoice): BackupChoice {
+  const former = formerRecordOf(view, volume);
+  const mayMeanOwn = wish.snapshot + wish.at !== '' && volume.backup_status.last_good_at !== '';
+  return former && wish.volume_id + wish.cluster_id === '' && !mayMeanOwn ? { ...wish, volume_id: former.id } : wish;
+}
+
 /** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
 function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: RestoreVolumeRequest): BackupChoice {
-  const wish = backup ?? makeBackupChoice();
+  const wish = withUsualOrigin(view, volume, backup ?? makeBackupChoice());
   if ([wish.snapshot, wish.at, before_revision].filter(Boolean).length > 1)
     throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
   if (before_revision > 0)

@@ -1,21 +1,17 @@
-import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { rfc3339, type Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
-import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
-import { graceOf } from '../../model/service/defaults.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 import {
   copyOn,
-  decided,
-  isFollowed,
-  isReturned,
+  emptied,
+  isOfReplica,
   stale,
   withCopy,
   withoutTrueCopy,
   withTrueCopy,
-  type Fate,
 } from '../../model/volume/copies.js';
 import { isSameCopy } from '../../model/volume/marks.js';
 import type { RemoveVolumeCopyRequest } from '../../proto/gen/swarm/v1/RemoveVolumeCopyRequest.js';
@@ -23,12 +19,12 @@ import type { UseVolumeRequest } from '../../proto/gen/swarm/v1/UseVolumeRequest
 import type { VolumeOnNode } from '../../proto/gen/swarm/v1/VolumeOnNode.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
-import { isLost } from '../orchestrator/task.js';
 import { resolveNode } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { whyVolumeClosed } from '../tunnels/containers.js';
 import { isAsAsked, isWrittenLate, namesOn, withAnswer, type Answer } from '../volumes/answer.js';
 import { surveyNode } from '../volumes/ask-node.js';
+import { checkChoice, keepsCopy, recordsAfter, recordToChooseIn } from '../volumes/choice.js';
 import { refOf, resolveVolume, shownNode, tasksOn } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { checkIdle, ended, sharingOperation, updated } from '../volumes/operation.js';
@@ -74,8 +70,8 @@ export class VolumeApi {
   }
 
   async use({ ref, node }: UseVolumeRequest, signal: AbortSignal): Promise<Volume> {
-    const known = this.get(ref);
     const nodeId = node === '' ? '' : resolveNode(this.#store.view, node).id;
+    const known = recordToChooseIn(this.#store.view, ref, nodeId);
     checkChoice(this.#store.view, known, nodeId);
     const needsLook = nodeId !== '' && !keepsCopy(known, nodeId);
     const mark = needsLook ? await this.#accept(known, nodeId, signal) : known.mark;
@@ -83,11 +79,7 @@ export class VolumeApi {
       const volume = this.#stored(known.id);
       checkChoice(view, volume, nodeId);
       if (volume.generation !== known.generation) throw swarmError('VOLUME_CHANGED', { name: known.name });
-      const now = this.#clock.now();
-      // Two records must not claim the same data.
-      const former = rivalOf(view, volume, nodeId);
-      const next = chosen(view, volume, { nodeId, ...(needsLook && { mark }) }, now);
-      return [updated(next), ...(former ? [updated(withoutTrueCopy(former, rfc3339(now)))] : [])];
+      return recordsAfter(view, volume, { nodeId, ...(needsLook && { mark }) }, this.#clock.now()).map(updated);
     });
     return this.#stored(known.id);
   }
@@ -181,6 +173,7 @@ export class VolumeApi {
     if (!owner) return [];
     const { volume, copy } = owner;
     if (copy) return [updated({ ...volume, copies: volume.copies.filter((each) => each !== copy) })];
+    if (isOfReplica(volume)) return [updated(emptied(volume))];
     return [updated(withoutTrueCopy(volume, rfc3339(this.#clock.now())))];
   }
 
@@ -200,49 +193,6 @@ export class VolumeApi {
     if (!volume) throw swarmError('NOT_FOUND', { kind: 'volume', ref: id });
     return volume;
   }
-}
-
-/** Returns another record whose true copy is the one that the node has under this name. */
-const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | undefined =>
-  [...view.volumes.byName(volume.name)].find(
-    ({ id, node_id }) => id !== volume.id && nodeId !== '' && node_id === nodeId,
-  );
-
-/** Whether the choice of this node only confirms the true copy. */
-const keepsCopy = ({ node_id, missing }: Volume, nodeId: string): boolean =>
-  nodeId !== '' && nodeId === node_id && missing === 'present';
-
-function checkChoice(view: StoreView, volume: Volume, nodeId: string): void {
-  const { name, spread_services, in_use, shared, operation } = volume;
-  // A backup only reads the true copy, and one begins by itself after the restore that has caused a split.
-  if (operation?.kind !== 'backup' || !keepsCopy(volume, nodeId)) checkIdle(volume);
-  if (shared || (in_use && !isFollowed(volume))) throw swarmError('VOLUME_UNBOUND', { name });
-  const rival = rivalOf(view, volume, nodeId);
-  const isOfReplica = rival && !isFollowed(rival) && spread_services.length > 0;
-  if (rival?.in_use && !isOfReplica)
-    throw swarmError('VOLUME_TAKEN', { name, node: shownNode(view, nodeId), id: rival.id });
-  if (rival) checkIdle(rival);
-}
-
-/** Returns the record after a user has chosen the copy of a node, or with "" an empty volume. */
-function chosen(view: StoreView, volume: Volume, choice: { nodeId: string; mark?: string }, now: Millis): Volume {
-  const { nodeId, mark = volume.mark } = choice;
-  /** The user gives up what a task writes while it is stopped, but not what one writes that nobody can stop. */
-  const givenUp = (node_id: string): Fate => {
-    const tasks = tasksOn(view, { ...volume, node_id }).filter((task) => !isLost(task, view));
-    const stop = tasks.length > 0 ? graceOf(tasks.map(({ spec }) => spec)) + limits.volume_stop_ms : 0;
-    return stale(rfc3339(now + stop));
-  };
-  const returned = copyOn(volume, nodeId);
-  // A host that has joined again has left nothing on the node that it was.
-  const isLeft = view.nodes.get(volume.node_id) !== undefined && !(returned && isReturned(volume, returned));
-  const succession = { ...choice, leaves: givenUp(volume.node_id), now: rfc3339(now) };
-  const next: Volume =
-    nodeId === volume.node_id
-      ? { ...volume, mark, missing: 'present' }
-      : { ...withTrueCopy({ ...volume, has_data: volume.has_data && isLeft }, succession), has_data: nodeId !== '' };
-  const copies = next.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
-  return decided({ ...next, copies });
 }
 
 /** Returns the record that must know of new data in the node's volume. */

@@ -5,12 +5,12 @@ import { localVolumes } from '../../model/service/local-volumes.js';
 import { isTerminal } from '../../model/task/state.js';
 import { taskName } from '../../model/task/name.js';
 import { bindingsOf } from '../../model/volume/binding.js';
-import { lastingName, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
+import { lastingName, volumeNamesOf, writesTo, type Mounter } from '../../model/volume/names.js';
 import { firstTaskOf } from '../../model/volume/policy.js';
 import type { Mount, Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { shownNode } from '../volumes/find.js';
-import { isRelocating, writesTo } from '../volumes/needs.js';
+import { isRelocating } from '../volumes/needs.js';
 import { awaitsCertainty } from '../volumes/waits.js';
 import type { Origin } from './origin.js';
 

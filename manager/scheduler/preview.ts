@@ -8,6 +8,7 @@ import { STACK_LABEL } from '../../model/labels.js';
 import { isWanted } from '../../model/task/state.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
+import { placeOfData } from '../../model/volume/sharing.js';
 import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, sameMessage } from '../../proto/objects.js';
@@ -179,13 +180,13 @@ function report(
 }
 
 /**
- * Returns the restarted tasks whose successor gets another node. The slot connects the two. Tasks without a slot stay
- * on their node.
+ * Returns the restarted tasks whose successor gets another node than that with their data. The slot connects the
+ * two. Tasks without a slot stay on their node.
  */
 function movedOf({ restarted, coming }: Succession, decisions: ReadonlyMap<string, Decision>): Task[] {
   if (restarted.length === 0) return [];
   const nodes = new Map(coming.map((task) => [task.slot, decisions.get(task.id)?.node?.id]));
-  return restarted.filter(({ slot, node_id }) => slot > 0 && (nodes.get(slot) ?? node_id) !== node_id);
+  return restarted.filter((task) => task.slot > 0 && (nodes.get(task.slot) ?? placeOfData(task)) !== placeOfData(task));
 }
 
 function reasonOf([first]: readonly Task[], decisions: ReadonlyMap<string, Decision>): string {

@@ -4,7 +4,15 @@ import { limits } from '../../lib/limits.js';
 import { isTerminal } from '../../model/task/state.js';
 import { onLossOf } from '../../model/volume/binding.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
-import { copyOn, isFollowed, split, withCopy, withoutTrueCopy } from '../../model/volume/copies.js';
+import {
+  copyOn,
+  emptied,
+  isFollowed,
+  isOfReplica,
+  split,
+  withCopy,
+  withoutTrueCopy,
+} from '../../model/volume/copies.js';
 import { isSameCopy } from '../../model/volume/marks.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
@@ -77,7 +85,7 @@ function withOwnFinding(view: StoreView, volume: Volume, finding: VolumeFinding 
   const isProven = mark !== '' && finding?.mark === mark;
   if (finding && !finding.shared && (isProven || (missing === 'present' && isSameCopy(finding, mark)))) {
     // The node may have started a task of which the managers have never heard.
-    const hasData = has_data || (isProven && !finding.empty);
+    const hasData = has_data || ((isProven || isOfReplica(volume)) && !finding.empty);
     return { ...volume, shared: false, missing: 'present', has_data: hasData, mark: mark || (finding.mark ?? '') };
   }
   const isGone = !finding || finding.empty;
@@ -85,9 +93,8 @@ function withOwnFinding(view: StoreView, volume: Volume, finding: VolumeFinding 
   // A task may be about to create and mark the volume. After a recovery, those that the store knows may be long gone.
   if (volume.survey !== 'after_recovery' && tasksOn(view, volume).length > 0) return volume;
   if (!isGone) return { ...volume, shared: finding.shared, missing: 'present', mark: finding.mark ?? '' };
-  // The tracker would make the record of a replica again, for as long as its task is in the history.
-  const stays = volume.backup_status.last_good_at !== '' || (volume.in_use && !isFollowed(volume));
-  return stays ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
+  if (isOfReplica(volume)) return emptied(volume);
+  return volume.backup_status.last_good_at !== '' ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
 }
 
 /**

@@ -35,6 +35,12 @@ export function resolveVolume(view: StoreView, ref: string): Volume {
 export const refOf = (view: StoreView, volume: Volume): string =>
   volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view));
 
+/** Returns the record of the same name under which the data has its last backup, as after a user has chosen a copy. */
+export function formerRecordOf(view: StoreView, { id, name, backup_status: { restored } }: Volume): Volume | undefined {
+  const origin = restored ? view.volumes.get(restored.volume_id) : undefined;
+  return origin?.name === name && origin.id !== id ? origin : undefined;
+}
+
 /** Returns an id for a new record: the wish, or that with a number. */
 export function freeId(wish: string, isTaken: (id: string) => boolean): string {
   let id = wish;

@@ -5,8 +5,9 @@ import { VOLUMES_LEVEL } from '../../model/features/table.js';
 import { portsOf } from '../../model/network/needs.js';
 import { isJob } from '../../model/service/mode.js';
 import { isTerminal, isWanted } from '../../model/task/state.js';
-import { bindingsOf } from '../../model/volume/binding.js';
+import { bindingsOf, sharesName } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
+import { placeOfData } from '../../model/volume/sharing.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { Demands } from '../scheduler/demands.js';
@@ -67,10 +68,10 @@ function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
   for (const volume of volumes.values()) {
     const needed = formerSiblingsOf(view, volume);
     for (const service of boundServices(view, volume)) {
-      const follower = followerOf(view, service, volume);
-      if (!follower) continue;
-      followers.set(`${service.id} ${follower.task.slot}`, follower);
-      needed.push(...bindingsOf(follower.task, service.spec, view).flatMap((binding) => binding.volume ?? []));
+      for (const follower of followersOf(view, service, volume)) {
+        followers.set(`${service.id} ${follower.task.slot}`, follower);
+        needed.push(...bindingsOf(follower.task, service.spec, view).flatMap((binding) => binding.volume ?? []));
+      }
     }
     for (const each of needed) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
   }
@@ -85,7 +86,7 @@ function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume
   );
 }
 
-function followerOf(view: StoreView, { id, spec }: Service, volume: Volume): Follower | undefined {
+function followersOf(view: StoreView, { id, spec }: Service, volume: Volume): Follower[] {
   const own = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
   const slot = isJob(spec) ? 1 : (own.at(-1)?.slot ?? 1);
   const task: Task = {
@@ -93,8 +94,12 @@ function followerOf(view: StoreView, { id, spec }: Service, volume: Volume): Fol
     spec: spec.task_template,
     desired_state: 'running',
   };
-  if (!volumeNamesOf(task).includes(volume.name)) return undefined;
-  return { task, isActive: own.some((each) => isWanted(each) && !isTerminal(each.status.state)) };
+  if (!volumeNamesOf(task).includes(volume.name)) return [];
+  const active = own.filter((each) => isWanted(each) && !isTerminal(each.status.state));
+  // A replica that has never found room beside the others must not keep them from moving.
+  const placed = active.filter((each) => placeOfData(each) !== '');
+  if (placed.length === 0 || !sharesName(spec, volume.name, task)) return [{ task, isActive: active.length > 0 }];
+  return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
 }
 
 function checkSource(view: StoreView, volume: Volume): void {
@@ -112,7 +117,7 @@ function whyUnmovable(view: StoreView, volume: Volume): string {
     return 'it is not certain where its data is. "swarm status" says why, and what to do';
   if (!has_data) return survey === 'done' ? 'no task has used it yet, so it has no data' : SURVEY_DUE;
   if (in_use && services.length === 0)
-    return 'its service has several tasks, each of which uses the copy of its own node. "swarm volume cp" copies one';
+    return 'its service has several tasks, each of which uses the copy of its own node. With x-shared, they use one copy, and move with it. "swarm volume cp" copies one';
   const node = view.nodes.get(node_id);
   const name = shownNode(view, node_id);
   if (node?.status.state !== 'ready')

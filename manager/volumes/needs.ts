@@ -3,7 +3,7 @@ import { isJob } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
 import { bindingsOf, onLossOf, sharesName, type Binding } from '../../model/volume/binding.js';
 import { copyOn, isReplacedOn } from '../../model/volume/copies.js';
-import { lastingName, type Mounter } from '../../model/volume/names.js';
+import { lastingName, writesTo, type Mounter } from '../../model/volume/names.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
 import { fitsPlacement } from '../../model/service/placement.js';
@@ -77,12 +77,6 @@ export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, vi
   if (tasksOn(view, volume).some(isWanted)) return false;
   return home.spec.availability === 'drain' || !fitsPlacement(home, service);
 }
-
-/** Whether the task mounts the volume for writing. */
-export const writesTo = (task: Mounter, name: string): boolean =>
-  task.spec.container_spec.mounts.some(
-    ({ type, source, read_only }) => type === 'volume' && !read_only && lastingName(source, task) === name,
-  );
 
 /** A backup need not end a console that only reads. */
 export const staysDuringHold = (task: Task, volume: Volume): boolean =>

@@ -14,7 +14,7 @@ import {
   withCopiesOf,
   withoutTrueCopy,
 } from '../../model/volume/copies.js';
-import { lastingName, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
+import { lastingName, volumeNamesOf, writesTo, type Mounter } from '../../model/volume/names.js';
 import { recordToShare } from '../../model/volume/sharing.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeVolume, sameMessage } from '../../proto/objects.js';
@@ -23,7 +23,6 @@ import { hasCrashed } from '../orchestrator/restart.js';
 import { fitsPlacement } from '../../model/service/placement.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { freeId, hasStarted, hasUsed, shownNode, tasksOn } from './find.js';
-import { writesTo } from './needs.js';
 
 /** A service that mounts the volume. */
 interface User {

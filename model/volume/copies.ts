@@ -14,6 +14,9 @@ export const isSplit = ({ copies }: Volume): boolean => copies.some(({ state }) 
 export const isFollowed = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;
 
+/** Whether it is the copy of one node, which tasks without a binding use. */
+export const isOfReplica = (volume: Volume): boolean => volume.in_use && !isFollowed(volume);
+
 /** Whether the service goes to the true copy, or will when it has one task again. */
 export const isUsedBy = ({ services, spread_services }: Volume, service: string): boolean =>
   services.includes(service) || spread_services.includes(service);
@@ -96,6 +99,12 @@ export const withFilledCopy = (volume: Volume, succession: Succession): Volume =
 /** Returns the volume after its data was given up. The next task starts with an empty one. */
 export const withoutTrueCopy = (volume: Volume, now: string): Volume =>
   withTrueCopy({ ...volume, has_data: false }, { nodeId: '', leaves: stale(now), now });
+
+/**
+ * Returns the record of a replica's copy after that was removed. It stays on its node: otherwise the tracker would make
+ * a new one, with data, for as long as a task of that node is in the history.
+ */
+export const emptied = (volume: Volume): Volume => ({ ...volume, has_data: false, mark: '', missing: 'present' });
 
 /** Ends a survey that waits for nodes, so that it cannot overrule a user. What they have is split when they answer. */
 export const decided = (volume: Volume): Volume =>

@@ -95,7 +95,7 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
   },
   bypassed: ({ name, node_id, spread_services: services }, say) => ({
     text: `volume ${name} has its data on node ${say.node(node_id)}, but all tasks of ${someOf(services)} use other copies`,
-    advice: `With one replica, the task returns to that data. To go on with another copy, use ${say.use()}`,
+    advice: `With one replica, or with x-shared, the tasks return to that data. To go on with another copy, use ${say.use()}`,
   }),
   split: (volume, say) => {
     const copies = volume.copies.filter(({ state }) => state === 'split');

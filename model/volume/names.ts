@@ -27,6 +27,12 @@ export function volumeNamesOf(task: Mounter): string[] {
   return [...new Set(localVolumes(task.spec).flatMap((source) => lastingName(source, task) ?? []))];
 }
 
+/** Whether the task mounts the volume for writing. */
+export const writesTo = (task: Mounter, name: string): boolean =>
+  task.spec.container_spec.mounts.some(
+    ({ type, source, read_only }) => type === 'volume' && !read_only && lastingName(source, task) === name,
+  );
+
 /** Whether each slot of a replicated service has another name for the source, as with "data-{{.Task.Slot}}". */
 export function isNamedBySlot(source: string, task: Mounter): boolean {
   const [one, other] = [1, 2].map((slot) => lastingName(source, { ...task, slot }));

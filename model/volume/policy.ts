@@ -9,6 +9,10 @@ export function namedVolumes({ container_spec: { mounts } }: TaskSpec): string[]
   return [...new Set(mounts.flatMap(({ type, source }) => (type === 'volume' && source !== '' ? [source] : [])))];
 }
 
+/** Whether the policy asks for anything. Otherwise the cluster's setting applies. */
+export const isChosen = ({ on_loss, backup, shared_by_tasks }: VolumePolicy): boolean =>
+  on_loss !== 'inherit' || backup !== null || shared_by_tasks;
+
 /** Drops the policies of volumes that the tasks do not mount. */
 export function mountedOnly(policies: readonly VolumePolicy[], task: TaskSpec): VolumePolicy[] {
   const sources = namedVolumes(task);

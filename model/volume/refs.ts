@@ -42,7 +42,8 @@ export const copyRef = ({ nodeId, name }: KnownCopy, names: Names): string => `$
  * of a database too, and further replicas have their own. The user means the database's.
  */
 export function meantOf(named: readonly Volume[]): readonly Volume[] {
-  return named.some(isFollowed) ? named.filter(isFollowed) : named;
+  if (named.some(isFollowed)) return named.filter(isFollowed);
+  return named.some(({ has_data }) => has_data) ? named.filter(({ has_data }) => has_data) : named;
 }
 
 /** Returns how a command names the volume. `all`: the records of the cluster, or those of its name. */

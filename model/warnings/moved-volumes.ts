@@ -3,6 +3,7 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { forecastOrNone, type Forecast, type ForecastAccess } from '../service/forecast.js';
 import { localVolumes, volumeName } from '../service/local-volumes.js';
+import { placeOfData } from '../volume/sharing.js';
 import type { Proposal } from './proposal.js';
 import { needsOf, nodesFor, type VolumeFacts } from './volume-facts.js';
 
@@ -15,16 +16,16 @@ export async function movedVolumeWarnings(
   const moved = new Set(previews.flatMap(({ moved_task_ids }) => moved_task_ids));
   return restarted.flatMap((task) => {
     const next = proposal.services.find(({ spec }) => spec.name === task.service_name);
-    // a task that waits for a node has left nothing behind
-    if (!moved.has(task.id) || !next || task.node_id === '') return [];
+    const place = placeOfData(task);
+    if (!moved.has(task.id) || !next || place === '') return [];
     const still = new Set(localVolumes(next.spec.task_template));
-    const node = nodes.get(task.node_id);
+    const node = nodes.get(place);
     const kept = (facts ? needsOf(next.spec, facts) : []).filter(({ onLoss }) => onLoss !== 'empty');
     const volumes = localVolumes(task.spec)
       .filter((volume) => still.has(volume) && !kept.some(({ source }) => source === volume))
       .map((volume) => volumeName(volume, task, node));
     if (volumes.length === 0) return [];
-    const from = node ? nodeName(node) : task.node_id;
+    const from = node ? nodeName(node) : place;
     const left = volumes.length === 1 ? `volume ${volumes[0]} stays` : `volumes ${volumes.join(', ')} stay`;
     return [`${task.service_name}.${task.slot} moves away from ${from}, but its local ${left} there`];
   });

@@ -1,4 +1,5 @@
 /** What the rules for warnings judge, and what they may ask the cluster. */
+import { collect } from '../../lib/listing.js';
 import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import type { Forecast } from '../service/forecast.js';
@@ -27,3 +28,13 @@ export type RuleMethod =
   | 'listNetworks'
   | 'listRoutes';
 export type RuleAccess = ClusterAccess<RuleMethod>;
+
+/** Returns the specifications of all services, as they will be after the changes. */
+export async function specsAfter(
+  { services, removed = [] }: Proposal,
+  { cluster, call }: RuleAccess,
+): Promise<ServiceSpec[]> {
+  const stored = await collect((await cluster.listServices({ filters: {} }, call)).services);
+  const specs = [...stored.map(({ service }) => service.spec), ...services.map(({ spec }) => spec)];
+  return [...new Map(specs.map((spec) => [spec.name, spec])).values()].filter(({ name }) => !removed.includes(name));
+}

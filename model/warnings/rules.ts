@@ -23,7 +23,9 @@ import {
   takenRouteWarnings,
   updateGapWarnings,
 } from './routes.js';
-import { droppedOptionWarnings, policyWarnings, scaledVolumeWarnings } from './volume-settings.js';
+import { sharedVolumeWarnings } from './shared-volumes.js';
+import { unsharedVolumeWarnings } from './unshared-volumes.js';
+import { droppedOptionWarnings, policyWarnings } from './volume-settings.js';
 import { volumeWarnings } from './volumes.js';
 
 type Texts = string[] | Promise<string[]>;
@@ -49,7 +51,8 @@ const RULES = {
   hosts: sharedHostWarnings,
   taken: takenRouteWarnings,
   ingress: ingressRoomWarnings,
-  scaling: eachUpdate(scaledVolumeWarnings),
+  unshared: unsharedVolumeWarnings,
+  shared: sharedVolumeWarnings,
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,
   folders: bindMountWarnings,

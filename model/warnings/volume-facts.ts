@@ -9,7 +9,7 @@ import { localVolumes } from '../service/local-volumes.js';
 import { isBound, onLossOf, tracksVolumes } from '../volume/binding.js';
 import { isUsedBy } from '../volume/copies.js';
 import { lastingName } from '../volume/names.js';
-import { firstTaskOf } from '../volume/policy.js';
+import { firstTaskOf, isChosen } from '../volume/policy.js';
 
 export interface VolumeFacts {
   cluster: Cluster;
@@ -55,8 +55,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
       // The policy of a record that only this service uses is about to be replaced.
       const joint = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
       const policy = spec.volumes.find((each) => each.source === source) ?? joint ?? makeVolumePolicy({});
-      const isChosen = policy.on_loss !== 'inherit' || policy.backup !== null || policy.shared_by_tasks;
-      return [{ source, name, record, onLoss: onLossOf({ policy }, cluster), isChosen }];
+      return [{ source, name, record, onLoss: onLossOf({ policy }, cluster), isChosen: isChosen(policy) }];
     });
   });
 }

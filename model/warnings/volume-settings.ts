@@ -2,12 +2,19 @@
 import type { Mount, ServiceSpec, VolumePolicy } from '../../proto/types.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
-import { isSoleUser } from '../volume/binding.js';
+import { isBound } from '../volume/binding.js';
 import { methodOf } from '../volume/methods/table.js';
 import { firstTaskOf, whyUntracked } from '../volume/policy.js';
 
 export function policyWarnings(spec: ServiceSpec): string[] {
-  return spec.volumes.flatMap((policy) => [...onLossWarnings(spec, policy), ...methodWarnings(spec, policy)]);
+  return spec.volumes.flatMap((policy) =>
+    [sharedWarnings, onLossWarnings, methodWarnings].flatMap((rule) => rule(spec, policy)),
+  );
+}
+
+function sharedWarnings(spec: ServiceSpec, { source, shared_by_tasks }: VolumePolicy): string[] {
+  const why = shared_by_tasks ? (whyUntracked(spec, source) ?? whyUnbound(spec, source)) : undefined;
+  return why === undefined ? [] : [`${spec.name}: x-shared changes nothing for the volume ${source}: ${why}`];
 }
 
 function onLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): string[] {
@@ -20,8 +27,8 @@ function onLossWarnings(spec: ServiceSpec, { source, on_loss }: VolumePolicy): s
 }
 
 function whyUnbound(spec: ServiceSpec, source: string): string | undefined {
-  if (isSoleUser(spec, source, firstTaskOf(spec))) return undefined;
-  if (spec.mode.global) return 'each task of a global service uses the copy of its own node';
+  if (isBound(spec, source, firstTaskOf(spec))) return undefined;
+  if (spec.mode.global ?? spec.mode.global_job) return 'each task of a global service uses the copy of its own node';
   return `each replica uses the copy of the node on which it starts. ${bySlot(source)}`;
 }
 
@@ -31,19 +38,6 @@ const bySlot = (source: string): string =>
 function methodWarnings(spec: ServiceSpec, { source, backup }: VolumePolicy): string[] {
   if (!backup || (backup.service !== '' && backup.service !== spec.name)) return []; // that service gets the warnings
   return methodOf(backup).warnings?.(spec, source, backup) ?? [];
-}
-
-/** Warns once, when a service that was the only user of its volumes gets more replicas. */
-export function scaledVolumeWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
-  if (before.mode.replicated?.replicas !== 1) return [];
-  const had = localVolumes(before.task_template).filter((source) => isSoleUser(before, source, firstTaskOf(before)));
-  return localVolumes(spec.task_template)
-    .filter((source) => had.includes(source) && !isSoleUser(spec, source, firstTaskOf(spec)))
-    .filter((source) => whyUntracked(spec, source) === undefined)
-    .map(
-      (source) =>
-        `${spec.name}: replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split`,
-    );
 }
 
 /** A mount without options takes any volume of its name, since somebody may have created that by hand. */

@@ -68,7 +68,7 @@ test('an upgraded cluster names the services that would start empty, and the one
 
 test('a choice has no effect on tasks that use the copy of their node, or a driver', async () => {
   const wait = choosing('wait');
-  assert.match(await warnings(db({ ...wait, ...replicas(2) })), /changes nothing .* "data-\{\{\.Task\.Slot\}\}"$/);
+  assert.match(await warnings(db({ ...wait, ...replicas(2) })), /changes nothing .* "data-\{\{\.Task\.Slot\}\}"$/m);
   assert.match(await warnings(db({ ...wait, mode: { global: {} } })), /changes nothing .* global service/);
   const mount = { volume_options: { driver_config: { name: 'rexray' } } };
   assert.match(await warnings(db({ ...wait, mount })), /changes nothing .* it has a driver/);
@@ -77,10 +77,12 @@ test('a choice has no effect on tasks that use the copy of their node, or a driv
 });
 
 test('start-first does not apply to a task that writes to a volume for which it would wait', async () => {
+  const shared: Wish = { volumes: [{ source: 'data', shared_by_tasks: true }] };
   const first: Wish = { update_config: { order: 'start_first' } };
   assert.match(await warnings(db(first)), /^db: updates stop the old task first/);
-  for (const other of [choosing('empty'), replicas(2), { mount: { read_only: true } }])
+  for (const other of [choosing('empty'), { ...replicas(2), on: 'h1' }, { mount: { read_only: true } }])
     assert.equal(await warnings(db({ ...first, ...other })), '');
+  assert.equal(await warnings(db({ ...first, ...shared }), { before: db(shared) }), '');
 });
 
 test('constraints that give a service other data under the same name are named once', async () => {
@@ -91,13 +93,14 @@ test('constraints that give a service other data under the same name are named o
   assert.equal(await warnings(db({ name: 'copy' }), { record: {} }), '');
 });
 
-test('only the step from one replica to several gets a warning about empty volumes', async () => {
+test('the step from one replica to several says what becomes of the first copy', async () => {
   assert.match(await warnings(db(replicas(3)), { before: db() }), /^db: replicas on other nodes get an empty volume/);
   assert.match(
     await warnings(db(replicas(3)), { before: db() }),
-    /returns to the first copy, and the others are split$/,
+    /returns to the first copy, and the others are split\. .*x-shared[^\n]*$/,
   );
-  for (const count of [0, 2]) assert.equal(await warnings(db(replicas(3)), { before: db(replicas(count)) }), '');
+  for (const count of [0, 2])
+    assert.doesNotMatch(await warnings(db(replicas(3)), { before: db(replicas(count)) }), /first copy/);
 });
 
 test('a service that returns to one replica needs its first copy, also where its constraints forbid that', async () => {

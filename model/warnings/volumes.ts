@@ -5,6 +5,7 @@ import { EXEC_LABEL, isExecOff } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
+import { isSharedBy } from '../volume/binding.js';
 import { runsCommands } from '../volume/methods/table.js';
 import { movedVolumeWarnings, strandedWarnings } from './moved-volumes.js';
 import type { Proposal, RuleAccess } from './proposal.js';
@@ -48,7 +49,10 @@ function startFirstWarnings(spec: ServiceSpec, facts: VolumeFacts): string[] {
   if (spec.update_config?.order !== 'start_first') return [];
   const { mounts } = spec.task_template.container_spec;
   const written = needsOf(spec, facts).find(
-    ({ source, onLoss }) => onLoss !== 'empty' && mounts.some((mount) => mount.source === source && !mount.read_only),
+    ({ source, onLoss }) =>
+      onLoss !== 'empty' &&
+      !isSharedBy(spec, source) &&
+      mounts.some((mount) => mount.source === source && !mount.read_only),
   );
   if (!written) return [];
   return [
@@ -76,7 +80,7 @@ function separateDataWarnings(
   const isApart = (ids: readonly string[]): boolean => ids.length > 0 && !own.some(({ id }) => ids.includes(id));
   const had = before ? localVolumes(before.task_template) : [];
   return needsOf(spec, facts).flatMap(({ source, name, record }) => {
-    if (record || had.includes(source) || own.length === 0) return [];
+    if (record || had.includes(source) || isSharedBy(spec, source) || own.length === 0) return [];
     const used = facts.volumes.filter((one) => one.name === name && one.in_use && !one.shared);
     const stored = used.flatMap(({ services, node_id }) => {
       const home = facts.nodes.find(({ id }) => id === node_id);

@@ -1,8 +1,8 @@
-/** Checks `x-on-loss` and `x-backup` against the rest of their volume, and against the services that mount it. */
+/** Checks the keys of a volume's policy against the rest of the volume, and against the services that mount it. */
 import { suggestion } from '../../lib/suggestion.js';
 import { methodOf } from '../../model/volume/methods/table.js';
 import { lastingName } from '../../model/volume/names.js';
-import { firstTaskOf, UNTRACKED } from '../../model/volume/policy.js';
+import { firstTaskOf, SHARED_NEVER_EMPTY, UNTRACKED } from '../../model/volume/policy.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { hasCommands, runnersOf, volumeKeysOf } from '../convert/volume-policies.js';
 import type { ProblemCode } from '../problems.js';
@@ -19,15 +19,19 @@ interface Report {
 
 export function checkVolumePolicies(project: Project, report: Report): void {
   for (const [key, volume] of Object.entries(project.volumes)) {
-    const { 'x-on-loss': onLoss, 'x-backup': backup } = volume;
-    if (!onLoss && !backup) continue;
+    const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared } = volume;
+    if (!onLoss && !backup && !isShared) continue;
     const [lossPath, backupPath] = [`volumes.${key}.x-on-loss`, `volumes.${key}.x-backup`];
     if (onLoss === 'restore' && !backup && !report.isRefused(backupPath))
       report.problem('MISSING', lossPath, '"restore" needs backups: add "x-backup" to the volume');
+    if (onLoss === 'empty' && isShared) report.problem('VALUE', lossPath, SHARED_NEVER_EMPTY);
     const why = whyUntracked(volume);
     if (backup && why !== undefined) report.problem('VALUE', backupPath, `the volume cannot be backed up: ${why}`);
     if (!Object.values(project.services).some((service) => volumeKeysOf(service).includes(key)))
-      report.warn(backup ? backupPath : lossPath, 'it has no effect, since no service mounts the volume');
+      report.warn(
+        backup ? backupPath : onLoss ? lossPath : `volumes.${key}.x-shared`,
+        'it has no effect, since no service mounts the volume',
+      );
     else if (backup) checkRunner(project, key, backup, report);
   }
 }

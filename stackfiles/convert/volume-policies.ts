@@ -1,4 +1,4 @@
-/** Gives each service the `x-on-loss` and `x-backup` of the volumes that it mounts. */
+/** Gives each service the `x-on-loss`, `x-backup` and `x-shared` of the volumes that it mounts. */
 import { methodOf } from '../../model/volume/methods/table.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
@@ -12,14 +12,15 @@ import { servicesThatRunOnce } from './runs-once.js';
 export function convertVolumePolicies(key: string, project: Project, stack: string): VolumePolicyInput[] {
   const policies = new Map<string, VolumePolicyInput>();
   for (const volumeKey of volumeKeysOf(project.services[key] ?? {}).sort()) {
-    const { 'x-on-loss': on_loss, 'x-backup': backup } = project.volumes[volumeKey] ?? {};
-    if (!on_loss && !backup) continue;
+    const { 'x-on-loss': on_loss, 'x-backup': backup, 'x-shared': isShared = false } = project.volumes[volumeKey] ?? {};
+    if (!on_loss && !backup && !isShared) continue;
     const source = volumeName(volumeKey, project, stack);
     const runner = backup && hasCommands(backup) ? (backup.service ?? runnersOf(volumeKey, project)[0] ?? key) : key;
     policies.set(source, {
       source,
       on_loss: on_loss ?? 'inherit',
       backup: backup ? convertBackup(backup, runner === key ? '' : `${stack}_${runner}`) : null,
+      shared_by_tasks: isShared,
     });
   }
   return [...policies.values()];

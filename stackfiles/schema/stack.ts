@@ -11,6 +11,7 @@ import {
   entry,
   extensible,
   field,
+  flag,
   ignored,
   invalid,
   isEmptyScalar,
@@ -44,13 +45,17 @@ const volumeKeys = extensible({
   'x-backup': field(backup, 'Backs up the volume to a target, encrypted, and only what is new.'),
   'x-on-loss': field(
     onLoss,
-    'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data. Default: `wait` with `x-backup`, and otherwise the setting of the cluster.',
+    'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data. Default: `wait` with `x-backup` or `x-shared`, and otherwise the setting of the cluster.',
+  ),
+  'x-shared': field(
+    flag,
+    'Keeps all tasks that mount the volume on the node with its data, where they use one copy together. Otherwise replicas on different nodes each have their own.',
   ),
   'x-cluster-spec': unsupported('cluster volumes are not available'),
 });
 type VolumeKeys = NonNullable<ReturnType<typeof volumeKeys>>;
 export type VolumeConfig = Omit<VolumeKeys, 'external'> &
-  Pick<VolumeKeys, 'x-backup' | 'x-on-loss'> & { external?: true };
+  Pick<VolumeKeys, 'x-backup' | 'x-on-loss' | 'x-shared'> & { external?: true };
 
 const volume: Reader<VolumeConfig> = accepting(either(volumeKeys.form, empty), (node, context) => {
   if (isEmptyScalar(node)) return {};

@@ -1,11 +1,11 @@
 /**
- * Finds `x-on-loss` and `x-backup` where they are misplaced or misspelled. Any other key that starts with "x-" is
- * ignored, but here the user would rely on backups that are never made. Files may use these names for their own
+ * Finds `x-on-loss`, `x-backup` and `x-shared` where they are misplaced or misspelled. Any other key that starts with
+ * "x-" is ignored, but here the user would rely on backups that are never made. Files may use these names for their own
  * purposes too, so only values that look like ours count.
  */
 import { nearest } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
-import { entry, type ReadContext, warnAt } from './read.js';
+import { entry, isYes, type ReadContext, warnAt } from './read.js';
 import { ON_LOSS } from './volume-policy.js';
 
 const WHERE = 'write it in the definition of the volume, under the top-level key "volumes"';
@@ -15,12 +15,14 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   const volumes = childrenOf(entry(root, 'volumes'));
   const services = childrenOf(entry(root, 'services'));
   const mounts = services.flatMap((service) => childrenOf(entry(service, 'volumes')));
-  const wrongPlaces = [
-    ...services.flatMap((service) => [service, entry(service, 'deploy')]),
+  const inServices = services.flatMap((service) => [service, entry(service, 'deploy')]);
+  const atVolumes = [
     ...mounts.flatMap((mount) => [mount, entry(mount, 'volume')]),
     ...volumes.flatMap((volume) => [entry(volume, 'x-backup'), entry(volume, 'driver_opts')]),
   ];
-  for (const { keyAt, value } of wrongPlaces.flatMap(policiesIn))
+  // A service may have its own `x-shared: true`, which says nothing about a volume.
+  const ofServices = inServices.flatMap(policiesIn).filter(({ meant }) => meant !== 'x-shared');
+  for (const { keyAt, value } of [...ofServices, ...atVolumes.flatMap(policiesIn)])
     problems.add('UNKNOWN_KEY', keyAt, `${value.path} is in the wrong place: ${WHERE}`);
   const placed = volumes.flatMap(policiesIn);
   for (const { key, keyAt, value, meant } of placed)
@@ -47,5 +49,7 @@ function policiesIn(node: StackNode | undefined): (MapEntry & { meant: string })
 /** Returns the key that takes such a value. */
 function keyFor(value: StackNode): string | undefined {
   if (entry(value, 'to') ?? entry(value, 'method')) return 'x-backup';
-  return value.kind === 'scalar' && ON_LOSS.some((word) => word === value.value) ? 'x-on-loss' : undefined;
+  if (value.kind !== 'scalar') return undefined;
+  if (isYes(String(value.value))) return 'x-shared';
+  return ON_LOSS.some((word) => word === value.value) ? 'x-on-loss' : undefined;
 }

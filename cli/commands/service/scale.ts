@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { scaled } from '../../../model/service/scaling.js';
-import { scaledVolumeWarnings } from '../../../model/warnings/volume-settings.js';
+import { scaledVolumeWarnings } from '../../../model/warnings/unshared-volumes.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';

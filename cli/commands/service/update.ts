@@ -16,7 +16,7 @@ import { addFlags, applyFlags, bool, isGiven, text, withoutDefaults, type Flag }
 import { container, startDraft, type Draft } from '../../flags/draft.js';
 import { addLeftOut } from '../../flags/left-out.js';
 import { setConcurrency, setReplicas } from '../../flags/mode.js';
-import { settleVolumePolicies } from '../../flags/on-loss.js';
+import { settleVolumePolicies } from '../../flags/volume-policies.js';
 import { updateLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { parseWords } from '../../flags/words.js';

@@ -123,6 +123,18 @@ test('service update --on-loss: for all local volumes or one, until it is reset 
   assert.match((await swarm('service create --on-loss wait web')).err, /a service with a named local volume/);
 });
 
+test('service update --shared-volume: it is kept beside --on-loss, and can be taken back', async () => {
+  const update = async (flags: string): Promise<string | undefined> => {
+    const { code, err } = await swarm(`service update -d ${flags} db`);
+    assert.equal(code, 0, err);
+    return /^ {2}Shared:\t(.*)$/m.exec((await swarm('service inspect --pretty db')).out)?.[1];
+  };
+  assert.equal(await update('--shared-volume data --on-loss wait'), 'by all tasks, on one node');
+  assert.equal(await update('--on-loss data='), 'by all tasks, on one node');
+  assert.equal(await update('--shared-volume data=false'), undefined);
+  assert.match((await swarm('service update --shared-volume dta db')).err, /a volume that the service mounts: data/);
+});
+
 test('service scale: warns that further replicas get empty volumes', async () => {
   assert.match((await swarm('service scale -d db=2')).err, /^Warning: db: replicas on other nodes get an empty volume/);
 });

@@ -1,5 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { someOf } from '../../../lib/some-of.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
@@ -35,18 +36,26 @@ Examples:
     .action(app.action<Options>(([ref = '', node], options) => use(app, ref, node, options)));
 };
 
+const spreadNote = (services: readonly string[]): string =>
+  `Replicas of ${someOf(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;
+
+async function agreesToEmpty(app: App, ref: string): Promise<boolean> {
+  const { name } = await getVolume(app, ref);
+  return confirm(app, `The services of ${name} will start without their data. Continue?`);
+}
+
 async function use(app: App, ref: string, node: string | undefined, { empty, force }: Options): Promise<ExitCode> {
   if ((node !== undefined) === (empty === true))
     throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty' });
   const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
-  const { name } = await getVolume(app, ref);
-  if (empty && !force && !(await confirm(app, `The services of ${name} will start without their data. Continue?`))) {
+  if (empty && !force && !(await agreesToEmpty(app, ref))) {
     app.io.err('Nothing has changed. In a script, add --force.\n');
     return exitCodes.failed;
   }
   const volume = makeVolume(
     await unary(app.control, 'UseVolume', { ref, node: nodeId }, { shownBy: 'swarm volume ls' }),
   );
+  const { name, spread_services: spread } = volume;
   const names = await nodeNames(app, true);
   const stale = copiesOf(volume).flatMap((copy) => (copy.state === 'stale' ? [copyRef(copy, names)] : []));
   const remove = `swarm volume rm --stale ${shellQuote(ref)}`;
@@ -56,6 +65,7 @@ async function use(app: App, ref: string, node: string | undefined, { empty, for
         ? `The next task gets an empty volume ${name}, on a node that has no copy of it.`
         : `The true copy of ${name} is on ${names.get(nodeId) ?? nodeId}.`,
       ...(stale.length > 0 ? [`Stale: ${stale.join(', ')}. Their data stays until "${remove}".`] : []),
+      ...(spread.length > 0 ? [spreadNote(spread)] : []),
     ]),
   );
   return exitCodes.done;
