@@ -1,10 +1,11 @@
 /** The rows and columns of `swarm volume ls`. Pure. */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import type { Millis } from '../../lib/clock.js';
+import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { nodeName } from '../../model/node/name.js';
 import { volumesOn } from '../../model/service/local-volumes.js';
 import { taskName } from '../../model/task/name.js';
+import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { bytesSize, naturalOrder } from '../../lib/human.js';
 import type { Column } from './list.js';
@@ -22,6 +23,8 @@ export interface Listing {
   nodes: ReadonlyMap<string, Node>;
   /** By the ids of the nodes. */
   answers: ReadonlyMap<string, NodeVolumes>;
+  /** Those of tasks, also of ended ones. */
+  anonymous: readonly AnonymousVolume[];
   records: readonly Volume[];
   /** The tasks that should run. */
   tasks: readonly Task[];
@@ -36,29 +39,39 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   services: string[];
   bytes: number | undefined;
   copy: KnownCopy | undefined;
+  anonymous: AnonymousVolume | undefined;
   /** Why no engine has listed it. "": one has. */
   absence: string;
 }
 
 /** Returns the volumes that the nodes have, and those that only the records show. */
-export function volumeRows({ nodes, answers, records, tasks, services }: Listing): VolumeRow[] {
+export function volumeRows({ nodes, answers, anonymous: unnamed, records, tasks, services }: Listing): VolumeRow[] {
   const keyOf = (nodeId: string, name: string): string => `${nodeId} ${name}`;
   const uses = tasks.flatMap((task) => volumesOn(nodes.get(task.node_id), task).map((name) => ({ task, name })));
   const users = groupBy(uses, ({ task, name }) => keyOf(task.node_id, name));
   const copies = records.filter(({ shared }) => !shared).flatMap(copiesOf);
   const known = new Map(copies.map((copy) => [keyOf(copy.nodeId, copy.name), copy]));
+  const described = new Map(unnamed.map((one) => [keyOf(one.node_id, one.name), one]));
   const rowOf = (nodeId: string, volume: Pick<VolumeRow, 'Name' | 'Driver' | 'Labels'>, absence: string): VolumeRow => {
     const [node, copy] = [nodes.get(nodeId), known.get(keyOf(nodeId, volume.Name))];
     const own = (users.get(keyOf(nodeId, volume.Name)) ?? []).map(({ task }) => task);
     const bound = copy?.state === 'true' ? copy.volume.services.filter((name) => services.has(name)) : [];
+    const anonymous = described.get(keyOf(nodeId, volume.Name));
     return {
       ...volume,
       nodeId,
       node: node ? nodeName(node) : nodeId,
-      tasks: own.map(taskName).sort(naturalOrder),
-      services: [...new Set([...bound, ...own.map(({ service_name }) => service_name)])].sort(naturalOrder),
+      tasks: anonymous?.kept_until === '' ? [anonymous.slot] : own.map(taskName).sort(naturalOrder),
+      services: [
+        ...new Set([
+          ...bound,
+          ...(anonymous ? [anonymous.service] : []),
+          ...own.map(({ service_name }) => service_name),
+        ]),
+      ].sort(naturalOrder),
       bytes: answers.get(nodeId)?.bytes.get(volume.Name),
       copy,
+      anonymous,
       absence,
     };
   };
@@ -80,22 +93,35 @@ export const volumeColumns = (now: Millis): Column<VolumeRow>[] => [
   { key: 'Driver', header: 'DRIVER', value: ({ Driver }) => Driver },
   { key: 'Tasks', header: 'TASKS', value: ({ tasks }) => tasks.join(', ') },
   { key: 'Size', header: 'SIZE', value: ({ bytes }) => (bytes === undefined ? '' : bytesSize(bytes)) },
-  { key: 'State', header: 'STATE', value: ({ copy }) => copy?.state ?? '', cell: stateCell },
+  { key: 'State', header: 'STATE', value: stateOf, cell: (row) => stateCell(row, now) },
   { key: 'Services', header: 'SERVICES', value: ({ services }) => services.join(', ') },
   { key: 'LastBackup', header: 'LAST BACKUP', value: (row) => lastBackup(recordOf(row), now) },
   { key: 'Operation', header: 'OPERATION', value: (row) => recordOf(row)?.operation?.kind ?? '', extra: true },
+  { key: 'Target', header: 'TARGET', value: ({ anonymous }) => anonymous?.target ?? '', extra: true },
 ];
 
 /** Operations and backups concern the true copy. */
 const recordOf = ({ copy }: VolumeRow): Volume | undefined => (copy?.state === 'true' ? copy.volume : undefined);
 
-function stateCell(row: VolumeRow): string {
+function stateOf({ copy, anonymous }: VolumeRow): string {
+  if (copy || !anonymous) return copy?.state ?? '';
+  return anonymous.kept_until !== '' && anonymous.is_written ? 'kept' : 'anonymous';
+}
+
+/** The time passes if the task's container is still there, which then holds the volume. */
+function anonymousRemarks({ target, kept_until, is_written }: AnonymousVolume, now: Millis): string[] {
+  const isKept = is_written && parseTime(kept_until) > now;
+  return [target, ...(isKept ? [`until ${kept_until.slice(0, 16).replace('T', ' ')} UTC`] : [])];
+}
+
+function stateCell(row: VolumeRow, now: Millis): string {
   const { operation, missing = 'present' } = recordOf(row) ?? {};
   const remarks = [
     row.absence || (missing === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
+    ...(row.anonymous && !row.copy ? anonymousRemarks(row.anonymous, now) : []),
   ].filter((remark) => remark !== '');
-  return `${row.copy?.state ?? ''}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`;
+  return `${stateOf(row)}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`;
 }
 
 function lastBackup(volume: Volume | undefined, now: Millis): string {

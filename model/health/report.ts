@@ -8,6 +8,7 @@ import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/table.js';
 import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
+import { anonymousVolumeNotes } from './anonymous-volumes.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
 import { loneTrouble } from './lone-trouble.js';
 import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
@@ -43,7 +44,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
     trials: services.flatMap((service) => trialOf(service, facts) ?? []),
     silences,
     is_own_copy: outage !== undefined,
-    notes: outage === undefined ? [...recentOutage(facts), ...notesOf(facts)] : [],
+    notes: outage === undefined ? [...recentOutage(facts), ...anonymousVolumeNotes(facts), ...notesOf(facts)] : [],
   };
 }
 

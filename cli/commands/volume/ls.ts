@@ -11,6 +11,8 @@ import { collect } from '../../flags/define.js';
 import { renderList } from '../../render/list.js';
 import { asLines, exact } from '../../render/visible.js';
 import { volumeColumns, volumeRows, type Listing, type NodeVolumes } from '../../render/volume-list.js';
+import { isAnonymousName } from '../../../model/volume/anonymous.js';
+import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
 import { doubtLines, doubtView } from '../../../model/volume/doubts.js';
 import { backupLines } from '../../render/volume-records.js';
 import { findNode } from '../node/self.js';
@@ -24,13 +26,10 @@ interface Options {
   format?: string;
 }
 
-/** The names that engines give to volumes without a name. */
-const UNNAMED = /^[0-9a-f]{64}$/;
-
 export const addVolumeLs: AddCommand = (command, app) => {
   command
     .option('--node <node>', 'Only on this node. May be given several times', collect)
-    .option('-a, --all', 'Also show anonymous volumes')
+    .option('-a, --all', 'Also show the anonymous volumes that no task has written to')
     .option('--format <format>', 'Format output: "table", "json", or a Go template')
     .addHelpText(
       'after',
@@ -41,6 +40,10 @@ States of a local volume that services use:
   split   It may have data that the true copy lacks. "swarm volume use" decides
   copied  "swarm volume cp" has put it there, and no task has run since
 
+States of an anonymous volume, with its path in the container:
+  anonymous  A running task has it. The next task gets a new one
+  kept       Its task has ended. "swarm volume cp" copies it into a named volume until the time shown
+
 A size is missing if the node cannot measure it within a few seconds.`,
     )
     .action(app.action<Options>((_, options) => list(app, options)));
@@ -49,10 +52,11 @@ A size is missing if the node cannot measure it within a few seconds.`,
 async function list(app: App, { node: refs = [], all, format = '' }: Options): Promise<ExitCode> {
   const isTable = format === '' || format === 'table';
   const stored = await readStored(app);
-  const { answers, code } = await askNodes(app, refs, isTable || /json|Size|\{\{\s*\.\s*\}\}/.test(format));
+  const { code, ...answered } = await askNodes(app, refs, isTable || /json|Size|\{\{\s*\.\s*\}\}/.test(format));
   const chosen = new Set((await Promise.all(refs.map((ref) => findNode(app, ref)))).map(({ id }) => id));
-  const rows = volumeRows({ ...stored, answers }).filter(
-    ({ nodeId, Name }) => (chosen.size === 0 || chosen.has(nodeId)) && (all || !UNNAMED.test(Name)),
+  const rows = volumeRows({ ...stored, ...answered }).filter(
+    ({ nodeId, Name, anonymous }) =>
+      (chosen.size === 0 || chosen.has(nodeId)) && (all || !isAnonymousName(Name) || anonymous?.is_written),
   );
   const columns = volumeColumns(app.io.clock.now());
   app.io.out(exact(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
@@ -64,7 +68,7 @@ async function list(app: App, { node: refs = [], all, format = '' }: Options): P
   return code;
 }
 
-async function readStored(app: App): Promise<Omit<Listing, 'answers'>> {
+async function readStored(app: App): Promise<Omit<Listing, 'answers' | 'anonymous'>> {
   const [tasks, { nodes }, { services }, records] = await Promise.all([
     listTasks(app, { filters: { 'desired-state': { values: ['running'] } } }),
     unary(app.control, 'ListNodes', {}),
@@ -83,13 +87,18 @@ async function readStored(app: App): Promise<Omit<Listing, 'answers'>> {
 async function askNodes(app: App, refs: readonly string[], withSizes: boolean) {
   const engine = new NodeEngine(app);
   const nodes = await findNodes(app, refs);
-  const sizes = new Map(await Promise.all((withSizes ? nodes : []).map(({ nodeId }) => measure(app, nodeId))));
+  const ids = nodes.map(({ nodeId }) => nodeId);
+  const [measured, anonymous] = await Promise.all([
+    Promise.all((withSizes ? ids : []).map((id) => measure(app, id))),
+    anonymousVolumes(app, ids),
+  ]);
+  const sizes = new Map(measured);
   const answers = new Map<string, NodeVolumes>();
   const code = await onEach(app, nodes, async (node) => {
     const { Volumes: volumes } = await engine.get<{ Volumes: EngineVolume[] | null }>(node, '/volumes');
     answers.set(node.nodeId, { volumes: volumes ?? [], bytes: sizes.get(node.nodeId) ?? new Map() });
   });
-  return { answers, code };
+  return { answers, anonymous, code };
 }
 
 /** The list is useful without the sizes, which an old or slow node does not tell. */
@@ -99,6 +108,16 @@ async function measure({ control }: App, nodeId: string): Promise<[string, NodeV
     return [nodeId, new Map(Object.entries(bytes))];
   } catch (error) {
     if (error instanceof SwarmError) return [nodeId, new Map()];
+    throw error;
+  }
+}
+
+/** An older manager does not know them. */
+async function anonymousVolumes({ control }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
+  try {
+    return (await unary(control, 'ListAnonymousVolumes', { node_ids })).volumes;
+  } catch (error) {
+    if (error instanceof SwarmError) return [];
     throw error;
   }
 }
