@@ -3,6 +3,7 @@ import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
+import { START_PERIOD_ADVICE } from '../model/task/never-healthy.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
@@ -317,7 +318,8 @@ for (const health of ['starting', 'healthy'] as const) {
 
     const { statuses } = await begin();
     await clock.advance(5_000);
-    assert.deepEqual([statuses.last('t1')?.state, statuses.last('t1')?.err], ['failed', UNHEALTHY]);
+    const err = health === 'healthy' ? UNHEALTHY : `${UNHEALTHY}. It was never healthy. ${START_PERIOD_ADVICE}`;
+    assert.deepEqual([statuses.last('t1')?.state, statuses.last('t1')?.err], ['failed', err]);
   });
 }
 

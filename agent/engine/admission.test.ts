@@ -16,7 +16,6 @@ const gates: [ContainerSpecInput, string, RegExp][] = [
     /^SwarmError: mount bind-create-src/,
   ],
   [{ annotations: { a: 'b' } }, '1.43', /^SwarmError: an annotation needs/],
-  [{ healthcheck: { start_interval: 1e9 } }, '1.44', /^SwarmError: health start interval/],
   [
     { mounts: [{ bind_options: { read_only_non_recursive: true } }] },
     '1.44',

@@ -33,7 +33,6 @@ const GATES: readonly Gate[] = [
     someMount((mount) => mount.bind_options?.create_mountpoint && !hasOlderForm(mount)),
   ],
   ['an annotation', '1.43', (spec) => Object.keys(spec.annotations).length > 0],
-  ['health start interval', '1.44', (spec) => (spec.healthcheck?.start_interval ?? 0) > 0],
   ['mount bind-recursive=writable', '1.44', someMount((mount) => mount.bind_options?.read_only_non_recursive)],
   ['mount bind-recursive=readonly', '1.44', someMount((mount) => mount.bind_options?.read_only_force_recursive)],
   ['mount volume-subpath', '1.45', someMount((mount) => (mount.volume_options?.subpath ?? '') !== '')],

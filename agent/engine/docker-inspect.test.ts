@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ImageInfo } from 'dockerode';
 import test from 'node:test';
-import { readComplaint, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
+import { readCheck, readComplaint, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
 
 test('ports of a container: one bound at every address is listed once, one at single addresses once for each', () => {
   const ports = readPorts({
@@ -69,4 +69,12 @@ test('docker inspect: a failed health check is reported with its exit code and l
   );
   assert.ok(failed(1, 'x'.repeat(4096)).length < 300);
   assert.equal(readComplaint(null), '');
+});
+
+test('docker inspect: the command of a health check is the one that the engine runs', () => {
+  const Healthcheck = { Test: ['CMD-SHELL', 'test -f /up'], StartPeriod: 9e9 };
+  const times = { timeout: 30e9, startPeriod: 9e9, startInterval: 0 };
+  assert.deepEqual(readCheck({ Healthcheck }), { command: ['/bin/sh', '-c', 'test -f /up'], ...times });
+  assert.deepEqual(readCheck({ Healthcheck, Shell: ['bash', '-ec'] }).command, ['bash', '-ec', 'test -f /up']);
+  assert.deepEqual(readCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }).command, ['ping', 'db']);
 });

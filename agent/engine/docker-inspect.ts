@@ -1,11 +1,12 @@
 /** Converts the engine's answers to the types of engine.ts. All functions are pure. */
 import { imagesFolder, type EngineStorage } from '../../engine/images/folder.js';
-import type { ContainerInfo, ContainerInspectInfo, ImageInfo, NetworkInspectInfo } from 'dockerode';
+import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, NetworkInspectInfo } from 'dockerode';
 import { isOfTask } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import type {
   Container,
+  ContainerCheck,
   ContainerPort,
   Distribution,
   EngineEvent,
@@ -115,11 +116,30 @@ export function readContainer(answer: ContainerInspectInfo, emptySince: Millis):
     error: state.Error,
     health: state.Running ? readHealth(state.Health?.Status) : 'none',
     ...(state.Running && state.Health?.Status === 'unhealthy' && { complaint: readComplaint(state.Health.Log) }),
+    ...(state.Running && state.Health?.Status === 'starting' && { check: readCheck(config) }),
     ports: readPorts(answer.NetworkSettings.Ports),
     addresses: state.Running ? readAddresses(answer.NetworkSettings.Networks) : [],
     ...(nameservers.length > 0 && { nameservers }),
     ...(answer.LogPath && { logPath: answer.LogPath }),
     tty: config.Tty,
+  };
+}
+
+/** The part of a container's configuration that describes its health check, with what it has from its image. */
+interface CheckAnswer {
+  Shell?: string[] | null;
+  Healthcheck?: HealthConfig | undefined;
+}
+
+/** The defaults are the engine's (Docker reference: "Dockerfile", HEALTHCHECK and SHELL). */
+export function readCheck({ Shell, Healthcheck = {} }: CheckAnswer): ContainerCheck {
+  const { Test: [form, ...words] = [], Timeout, StartPeriod = 0, StartInterval = 0 } = Healthcheck;
+  const shell = Shell?.length ? Shell : ['/bin/sh', '-c'];
+  return {
+    command: form === 'CMD-SHELL' ? [...shell, ...words] : words,
+    timeout: Timeout || 30e9,
+    startPeriod: StartPeriod,
+    startInterval: StartInterval,
   };
 }
 

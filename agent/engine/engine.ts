@@ -7,7 +7,7 @@
  * the engine's own message). Calls about one container may also fail with CONTAINER_NOT_FOUND.
  */
 import type { ContainerCreateOptions } from 'dockerode';
-import type { Cancel, Millis } from '../../lib/clock.js';
+import type { Cancel, Millis, Nanos } from '../../lib/clock.js';
 import type { ContainerTotals } from '../../engine/stats.js';
 import type { EngineLogLine, LogQuery } from '../../engine/streams/logs.js';
 import type { EngineUnit } from './unit.js';
@@ -63,6 +63,15 @@ export interface Distribution {
 
 export type ContainerHealth = 'none' | 'starting' | 'healthy' | 'unhealthy';
 
+/** A health check as the engine has stored it, with the settings of the image. */
+export interface ContainerCheck {
+  command: string[];
+  timeout: Nanos;
+  startPeriod: Nanos;
+  /** 0 also if the engine does not know the setting, as before version 25. */
+  startInterval: Nanos;
+}
+
 export interface ContainerPort {
   protocol: 'tcp' | 'udp' | 'sctp';
   targetPort: number;
@@ -93,6 +102,8 @@ export interface Container {
   health: ContainerHealth;
   /** For an unhealthy container: how its last check failed. */
   complaint?: string;
+  /** For a container whose health is `starting`. */
+  check?: ContainerCheck;
   ports: ContainerPort[];
   /** IPv4 addresses in its networks. Only for a running container. */
   addresses: string[];

@@ -33,6 +33,7 @@ const plain = {
   hasFiles: false,
   isWithdrawn: false,
   isUnready: false,
+  wasHealthy: true,
   readiness: READY,
   err: '',
   reason: undefined,

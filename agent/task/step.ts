@@ -7,6 +7,7 @@
  * about to).
  */
 import { assertNever } from '../../lib/assert.js';
+import { START_PERIOD_ADVICE } from '../../model/task/never-healthy.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
@@ -32,6 +33,8 @@ export interface TaskView {
   isWithdrawn: boolean;
   /** It was reported as running, but not ready. */
   isUnready: boolean;
+  /** Its health check has passed at least once. */
+  wasHealthy: boolean;
   /** What its readiness check says at present. */
   readiness: Verdict;
   /** The error in its last status. For a withdrawn task, this is the reason. */
@@ -186,8 +189,11 @@ function nextOfRunning({ readiness: { isReady, why }, isUnready, note, err }: Ta
   return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
 }
 
-function faultOf({ state, pid, reason, lostAddress }: TaskView, container: Container): string | undefined {
-  if (container.health === 'unhealthy') return container.complaint ? `${UNHEALTHY}: ${container.complaint}` : UNHEALTHY;
+function faultOf({ state, pid, reason, lostAddress, wasHealthy }: TaskView, container: Container): string | undefined {
+  if (container.health === 'unhealthy') {
+    const fault = container.complaint ? `${UNHEALTHY}: ${container.complaint}` : UNHEALTHY;
+    return wasHealthy ? fault : `${fault}. It was never healthy. ${START_PERIOD_ADVICE}`;
+  }
   // What the agent prepared for the first start, and what managers know about the container, is not valid after another
   // start.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;

@@ -17,6 +17,7 @@ import { needsFiles } from '../dependencies/task-files.js';
 import type { EngineEvent } from '../engine/engine.js';
 import { taskReason } from '../../model/reasons.js';
 import { Checker, type CheckerDeps } from '../ready/checker.js';
+import { FirstHealth } from '../ready/first-health.js';
 import { containerStatus } from './container-status.js';
 import {
   hasRemovablePolicy,
@@ -67,6 +68,7 @@ export class TaskRunner {
   readonly #effects: Effects;
   readonly #hindrance: Hindrance;
   readonly #checker: Checker;
+  readonly #health: FirstHealth;
   readonly #ended: Promise<void>;
   #task: Task;
   #assignment: Assignment;
@@ -84,13 +86,14 @@ export class TaskRunner {
     this.#effects = new Effects(deps, this.#forEffects(), this.#wakeup);
     this.#hindrance = new Hindrance(task.id, deps);
     this.#checker = new Checker(deps, () => this.#wakeup.wake());
+    this.#health = new FirstHealth(deps, status, () => this.#wakeup.wake());
     this.#task = task;
     this.#assignment = isConfirmed ? 'confirmed' : 'unconfirmed';
     this.#status = status;
     this.#watch = watchOf(containerId);
     this.#past = { cause: '', note: '', hasFiles: needsFiles(task.spec.container_spec), obstacle: '' };
     this.#isAwaited = isAwaited;
-    this.#ended = this.#run().then(() => this.#checker.end());
+    this.#ended = this.#run().then(() => this.#endChecks());
   }
 
   get task(): Task {
@@ -224,12 +227,18 @@ export class TaskRunner {
       }
     }
   }
-  /** Readiness is checked from the container's start until the task is about to end. */
+  /** The checks run from the container's start until the task is about to end. */
   #tendChecks(): void {
     const container = lastSeen(this.#watch);
     const { state, withdrawn } = this.#status;
-    if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#checker.end();
-    else if (container?.state === 'running') this.#checker.begin(this.#task, this.#status, container);
+    if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#endChecks();
+    else if (container?.state === 'running') {
+      this.#health.note(this.#task, container);
+      this.#checker.begin(this.#task, this.#status, container);
+    }
+  }
+  async #endChecks(): Promise<void> {
+    await Promise.all([this.#checker.end(), this.#health.end()]);
   }
   #next(): Step {
     const { clock, obstacle, preparer } = this.#deps;
@@ -243,10 +252,11 @@ export class TaskRunner {
       ...this.#past,
       state: this.#status.state,
       desired: this.#task.desired_state,
-      container: this.#watch.observed,
+      container: container ? this.#health.judged(container) : this.#watch.observed,
       awaitsManager: this.#assignment === 'unconfirmed' && (needsFiles(spec) || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
+      wasHealthy: this.#health.hasPassed,
       readiness: this.#checker.verdict,
       err: this.#status.err,
       reason: taskReason(this.#status),
@@ -309,7 +319,7 @@ export class TaskRunner {
       not_ready,
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
-      start_overrun: this.#status.start_overrun,
+      start_overrun: this.#health.overrun,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };
     this.#send();

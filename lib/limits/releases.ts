@@ -30,6 +30,12 @@ export const releases = {
   ready_reason_ms: 10_000,
   /** How much of a failed check's answer or output is shown. */
   ready_said_bytes_max: 200,
+  /**
+   * The extra time of a task whose predecessor was never healthy. A task that hangs at its start is replaced only after
+   * it, so it ends where the default start period of a readiness check does.
+   */
+  extra_start_ms_min: 30_000,
+  extra_start_ms_max: 300_000,
   /** How long a canary may take to start, as in Nomad. Then it counts as failed. */
   canary_start_ms: 600_000,
 } as const;

@@ -16,6 +16,7 @@ import { wantsNoTasks } from '../../model/service/stopped.js';
 import { isPutOff } from '../../model/service/update-state.js';
 import { runsUnready } from '../../model/task/readiness.js';
 import { isWanted } from '../../model/task/state.js';
+import { extraStartTime } from './extra-start-time.js';
 import type { Canary, CanaryStatus, Service, Task, TaskSpec } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { abortForAnswers, allowsPromotion, judgeAnswers, type Judged } from './canary-answers.js';
@@ -163,9 +164,10 @@ const hasFaltered = (slots: readonly Slot[]): boolean =>
 
 function tendCanary(plan: Plan, service: Service, slot: Slot): void {
   if (slot.tasks.some(isWanted)) return tendSlot(plan, service, slot, true);
-  if (slot.tasks.length === 0)
-    plan.create(newTask(plan, service, slot.place, { desired_state: 'running' }), plan.waits);
-  else if (!isGivenUp(plan, service, slot)) fillSlot(plan, service, slot);
+  if (slot.tasks.length === 0) {
+    const extra_start_time = extraStartTime(plan, [], service);
+    plan.create(newTask(plan, service, slot.place, { desired_state: 'running', extra_start_time }), plan.waits);
+  } else if (!isGivenUp(plan, service, slot)) fillSlot(plan, service, slot);
 }
 
 /** Whether the slot's canary has ended, and its restart policy allows no other. */

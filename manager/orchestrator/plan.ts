@@ -102,6 +102,7 @@ export class Plan implements Context {
   readonly #changed = new Set<string>();
   #hasOpenNode: boolean | undefined;
   #trial: Millis | undefined;
+  #lastStarted: { task: Task | undefined } | undefined;
   #outage: { waits: Waits | undefined } | undefined;
 
   constructor({ view, now, newId, answers }: Context, template?: TaskSpec) {
@@ -125,6 +126,10 @@ export class Plan implements Context {
   /** How long a task of the service's present version must run before old tasks stop for it. Calls `look` only once. */
   trial(look: () => Millis): Millis {
     return (this.#trial ??= look());
+  }
+  /** The service's task that has begun to run last. Calls `look` only once. */
+  lastStarted(look: () => Task | undefined): Task | undefined {
+    return (this.#lastStarted ??= { task: look() }).task;
   }
   /** What restarts wait for, since a dependency is down. Calls `look` only once. */
   outage(look: () => Waits | undefined): Waits | undefined {

@@ -17,6 +17,7 @@ import { isUpdatePaused } from '../../model/service/update-state.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady, runsUnready } from '../../model/task/readiness.js';
 import { dataNodeOf } from './data-node.js';
+import { extraStartTime } from './extra-start-time.js';
 import type { Plan, Slot } from './plan.js';
 import { versionFor } from './slot-version.js';
 import { crashesUpTo, restartAt, shouldRestart } from './restart.js';
@@ -144,6 +145,7 @@ function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: C
     desired_state: after === undefined && isStartFirst(service, old, plan.view) ? 'running' : 'ready',
     start_after: after === undefined ? '' : rfc3339(after),
     crashes: crashesUpTo(failed, service),
+    extra_start_time: extraStartTime(plan, slot.tasks, service),
     ran_well: true, // otherwise it would not move
     data_node_id: cause.kind === 'drained' ? dataNodeOf(slot.tasks, service, plan.view) : '',
     replaces: old.id,

@@ -8,6 +8,7 @@ import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
+import { extraStartTime } from './extra-start-time.js';
 import { makeWay } from './make-way.js';
 import { isExcused, outageOf } from './outage.js';
 import { versionFor } from './slot-version.js';
@@ -92,6 +93,7 @@ function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAft
       desired_state: startAfter !== undefined || old ? 'ready' : 'running',
       start_after: startAfter === undefined ? '' : rfc3339(startAfter),
       ...pastOf(plan, tasks, service),
+      extra_start_time: extraStartTime(plan, tasks, service),
       data_node_id: dataNodeOf(tasks, service, view),
       follows: old && !startsBesideOld(tasks, service, view) ? old.id : '',
     }),

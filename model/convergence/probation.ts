@@ -6,6 +6,7 @@ import { nanosToMillis, parseTime, type Clock, type Millis } from '../../lib/clo
 import { formatDuration } from '../../lib/units.js';
 import type { Service, Task } from '../../proto/types.js';
 import { DEFAULT_MONITOR_NANOS } from '../service/defaults.js';
+import { wasNeverHealthy } from '../task/never-healthy.js';
 import { isAfter, isWanted } from '../task/state.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
 import { slotOf, type Observed } from './observed.js';
@@ -13,6 +14,8 @@ import { slotOf, type Observed } from './observed.js';
 /** Failures in one slot after which nobody waits for the next attempt. Those that come late take long to count. */
 const FAILURES = { any: 5, late: 3 };
 const LATE_MS = 10_000;
+/** Nobody waits for another try after one with this much extra time. That is usually the third. */
+const AMPLE_EXTRA_NANOS = 120e9;
 /** A task must outlive those that failed in its slot by this time. */
 const MARGIN_MS = 5_000;
 
@@ -22,6 +25,8 @@ export class Probation {
   readonly #runsSince = new Map<string, Millis>();
   /** Tasks that ran and then failed, by id. Managers keep only the last few. */
   readonly #failed = new Map<string, Task>();
+  /** Tasks that were not healthy even after ample time, by id. */
+  readonly #neverHealthy = new Map<string, Task>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -31,7 +36,9 @@ export class Probation {
   note(seen: Observed, tasks: Iterable<Task>): void {
     for (const task of tasks) {
       const { id, status } = task;
-      if (task.running_since === '' || isAfter(seen.first.get(id) ?? 'new', 'starting')) continue;
+      if (isAfter(seen.first.get(id) ?? 'new', 'starting')) continue;
+      if (wasNeverHealthy(task) && task.extra_start_time >= AMPLE_EXTRA_NANOS) this.#neverHealthy.set(id, task);
+      if (task.running_since === '') continue;
       if (status.state === 'failed' && !this.#failed.has(id)) this.#failed.set(id, task);
       if (status.state === 'running' && !this.#runsSince.has(id)) this.#runsSince.set(id, this.#clock.monotonic());
     }
@@ -41,6 +48,12 @@ export class Probation {
   loopOf(service: Service, tasks: readonly Task[]): string | undefined {
     const { max_attempts = 0, window = 0 } = service.spec.task_template.restart_policy ?? {};
     if (max_attempts > 0 && !window) return undefined; // the user has said how often to try
+    const hasRunSince = (failed: Task): boolean =>
+      tasks.some((task) => slotOf(task) === slotOf(failed) && task.running_since > failed.updated_at);
+    for (const task of this.#neverHealthy.values()) {
+      if (task.service_id === service.id && hasPresentContainer(task, service) && !hasRunSince(task))
+        return `a task does not become healthy, even with more time: ${task.status.err}`;
+    }
     const isUp = (task: Task): boolean =>
       task.status.state === 'complete' || (isWanted(task) && ['starting', 'running'].includes(task.status.state));
     const up = new Set(tasks.filter((task) => isUp(task) && hasPresentContainer(task, service)).map(slotOf));

@@ -8,6 +8,7 @@ import { nodeName } from '../node/name.js';
 import { taskReason } from '../reasons.js';
 import { isJob } from '../service/mode.js';
 import { taskName } from '../task/name.js';
+import { wasNeverHealthy } from '../task/never-healthy.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
@@ -185,9 +186,11 @@ function whyHurt({ state, task }: Slot, { view }: Facts): string {
 }
 
 /** Says why a task has ended. Its error may quote what it has printed, unless it never had a container. */
-export function failureOf({ status }: Task): string {
+export function failureOf(task: Task): string {
+  const { status } = task;
   const reason = taskReason(status);
   if (reason === 'out_of_memory') return 'out of memory';
+  if (wasNeverHealthy(task)) return 'its health check does not pass in time (start_period)';
   if (reason === 'unhealthy') return 'its health check fails';
   if (reason === 'never_ready') return 'it does not become ready';
   if (reason === 'start_failed') return 'its container does not start';

@@ -1,0 +1,101 @@
+/**
+ * Follows a starting container until its health check passes for the first time. Until then, the engine's verdict is
+ * not the last word: the task may have extra time, and an engine before 25 knows no start interval.
+ *
+ * Owns: the health that counts. Never: reports or stops anything. The task's runner does, by task/step.ts.
+ */
+import { millisToNanos, nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
+import { inTime } from '../../lib/within.js';
+import { makeReadyCheck } from '../../proto/blank.js';
+import type { Task, TaskStatus } from '../../proto/types.js';
+import type { Container, ContainerCheck } from '../engine/engine.js';
+import { pause } from '../pause.js';
+import type { CheckerDeps } from './checker.js';
+
+type Phase =
+  | { is: 'starting' }
+  /** Its engine has called it unhealthy, and goes on checking. `since`: monotonic. */
+  | { is: 'overrunning'; since: Millis }
+  | { is: 'overdue' }
+  | { is: 'passed'; overrun: Nanos };
+
+export class FirstHealth {
+  readonly #deps: CheckerDeps;
+  readonly #onChange: () => void;
+  readonly #stop = new AbortController();
+  #phase: Phase;
+  #probing: Promise<void> | undefined;
+  #cancelTimer = (): void => undefined;
+
+  /** `status`: the task's last one. After a restart of the daemon, a starting task gets its times anew. */
+  constructor(deps: CheckerDeps, status: TaskStatus, onChange: () => void) {
+    this.#deps = deps;
+    this.#onChange = onChange;
+    const hasPassed = status.state === 'running' || status.start_overrun > 0;
+    this.#phase = hasPassed ? { is: 'passed', overrun: status.start_overrun } : { is: 'starting' };
+  }
+
+  get hasPassed(): boolean {
+    return this.#phase.is === 'passed';
+  }
+  /** How much of its extra time the task has needed. */
+  get overrun(): Nanos {
+    return this.#phase.is === 'passed' ? this.#phase.overrun : 0;
+  }
+  /** Returns the container with the health that counts. */
+  judged(container: Container): Container {
+    const { is } = this.#phase;
+    if (is === 'passed' && container.health === 'starting') return { ...container, health: 'healthy' };
+    if (is === 'overrunning' && container.health === 'unhealthy') return { ...container, health: 'starting' };
+    return container;
+  }
+
+  /** Must be called with each inspection of the running container. */
+  note({ spec, extra_start_time: extra }: Task, { id, health, check }: Container): void {
+    if (this.#stop.signal.aborted) return;
+    if (health === 'healthy') this.#pass();
+    if (this.#phase.is !== 'starting') return;
+    if (health === 'unhealthy') return this.#overrun(nanosToMillis(extra));
+    const interval = spec.container_spec.healthcheck?.start_interval ?? 0;
+    if (interval > 0 && check?.startInterval === 0) this.#probing ??= this.#probe(id, check, nanosToMillis(interval));
+  }
+  /** Ends all waits and checks for good. Resolves when no check is under way. */
+  async end(): Promise<void> {
+    this.#stop.abort();
+    this.#cancelTimer();
+    await this.#probing;
+  }
+
+  #pass(): void {
+    const phase = this.#phase;
+    if (phase.is === 'passed') return;
+    const overrun = phase.is === 'overrunning' ? Math.ceil(this.#deps.clock.monotonic() - phase.since) : 0;
+    this.#phase = { is: 'passed', overrun: millisToNanos(overrun) };
+    this.#cancelTimer();
+  }
+  #overrun(extra: Millis): void {
+    const { clock } = this.#deps;
+    this.#phase = extra > 0 ? { is: 'overrunning', since: clock.monotonic() } : { is: 'overdue' };
+    if (extra <= 0) return;
+    this.#cancelTimer = clock.after(extra, () => {
+      this.#phase = { is: 'overdue' };
+      this.#onChange();
+    });
+  }
+  /** Runs the check during the start period, in which only a success counts. */
+  async #probe(containerId: string, { command, timeout, startPeriod }: ContainerCheck, every: Millis): Promise<void> {
+    const { probes, clock } = this.#deps;
+    const { signal } = this.#stop;
+    const end = clock.monotonic() + nanosToMillis(startPeriod);
+    const probe = probes({ check: makeReadyCheck({ command, timeout }), containerId, addresses: [] });
+    const limit = { ms: nanosToMillis(timeout), late: () => new Error('the check is late'), signal };
+    const isWanted = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
+    while (isWanted() && clock.monotonic() < end) {
+      await pause(clock, every, signal);
+      if (isWanted() && (await inTime(clock, limit, probe)) === 'passed' && isWanted()) {
+        this.#pass();
+        this.#onChange();
+      }
+    }
+  }
+}

@@ -1,0 +1,8 @@
+import type { Task } from '../../proto/types.js';
+import { taskReason } from '../reasons.js';
+
+/** Whether the task has failed by its health check before it ran. It may only have needed more time. */
+export const wasNeverHealthy = ({ status, running_since }: Task): boolean =>
+  running_since === '' && status.state === 'failed' && taskReason(status) === 'unhealthy';
+
+export const START_PERIOD_ADVICE = 'If it needs longer to start, set start_period (--health-start-period)';
