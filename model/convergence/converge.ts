@@ -26,11 +26,11 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
   if (service.stopped) return assessStop(seen, service);
   if (isJob(service.spec)) return assessJob(seen, service);
   const all = [...(seen.tasks.get(serviceId)?.values() ?? [])];
-  const reachable = all.filter((task) => !isLost(seen, task));
+  const reachable = all.filter((task) => isDone(task) || !isLost(seen, task));
   if (isOnTrial(service)) return assessCanaries(service, reachable, seen.synced);
   const awaited = awaitedVolumes(all);
-  const slots = wantedSlots(service, reachable);
   const bySlot = latestBySlot(service, reachable, seen.nodes);
+  const slots = wantedSlots(service, reachable, bySlot);
   const running = slots.filter((slot) => bySlot.get(slot)?.running).length;
   const counted = new Set([...bySlot.values()].map(({ best }) => best.id));
   const surplus = reachable.some(
@@ -80,13 +80,14 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
 }
 
 /**
- * Returns the slots 1 to n of a replicated service. For a global service, returns the nodes with a wanted task: only
- * the orchestrator knows which nodes fit, and it creates all their tasks at once.
+ * Returns the slots 1 to n of a replicated service. For a global service, returns the nodes whose task is wanted or done:
+ * only the orchestrator knows which nodes fit, and it creates all their tasks at once.
  */
-function wantedSlots(service: Service, tasks: readonly Task[]): string[] {
+function wantedSlots(service: Service, tasks: readonly Task[], bySlot: ReadonlyMap<string, Slot>): string[] {
   const replicas = service.spec.mode.replicated?.replicas;
   if (replicas === undefined) {
-    return [...new Set(tasks.filter((task) => isWanted(task)).map(slotOf))].sort();
+    const done = [...bySlot.values()].map(({ best }) => best).filter(isDone);
+    return [...new Set([...tasks.filter(isWanted), ...done].map(slotOf))].sort();
   }
   // After scaling down, the orchestrator may keep slots with gaps, so the used slots come first.
   const used = new Set(tasks.filter((task) => task.slot > 0 && isWanted(task)).map((task) => task.slot));
@@ -94,6 +95,10 @@ function wantedSlots(service: Service, tasks: readonly Task[]): string[] {
   const lowest = [...used].sort((a, b) => a - b).slice(0, replicas);
   return lowest.map(String);
 }
+
+/** Whether the task has done its work and is not replaced, whatever has become of its node. */
+const isDone = ({ status, spec }: Task): boolean =>
+  status.state === 'complete' && !status.unheard && (spec.restart_policy?.condition ?? 'any') !== 'any';
 
 interface Slot {
   best: Task;

@@ -102,8 +102,8 @@ function slotWith(tasks: readonly Task[], facts: Facts): Slot | undefined {
   if (task.slot === 0 && (!node || node.status.state === 'down' || node.spec.availability === 'drain'))
     return slot('idle', task);
   if (taskReason(task.status) === 'awaits_volume') return slot('awaits_data', task);
-  if (isOnLostNode(task, facts)) return slot('lost', task);
   if (isDone(task)) return slot('idle', task);
+  if (isOnLostNode(task, facts)) return slot('lost', task);
   if (hasEndedByItself(task)) return slot('failed', task);
   if (!isWanted(task)) return slot(task.slot === 0 ? 'idle' : 'starting', task);
   if (task.status.state === 'running') return slot(task.status.unheard ? 'starting' : 'not_ready', task);

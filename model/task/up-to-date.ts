@@ -2,8 +2,9 @@
  * Decides whether a task runs what its service asks for. The orchestrator replaces the tasks that do not, and a verdict
  * waits for those that do. If the two disagreed, a deploy would wait for ever.
  */
+import { makeRestartPolicy } from '../../proto/blank.js';
 import { sameMessage } from '../../proto/objects.js';
-import type { Node, PortConfig, Service, Task } from '../../proto/types.js';
+import type { Node, PortConfig, Service, Task, TaskSpec } from '../../proto/types.js';
 import { isInMesh, isMeshPort, portsOf, usesMesh } from '../network/needs.js';
 import { formerPort } from '../route/ports.js';
 import { isJob, isOfCurrentRun } from '../service/job-runs.js';
@@ -53,9 +54,21 @@ function differenceOf(task: Task, service: Service): Difference {
 function compareSpecs(task: Task, { spec }: Service): Difference {
   if (!sameMessage(task.ports.filter(isHostPort), portsOf(spec).filter(isHostPort))) return 'container';
   // New registry credentials do not restart a task, since it already has its image.
-  const [made, wanted] = [meaningOf(task.spec), meaningOf(spec.task_template)];
+  const wanted = meaningOf(spec.task_template);
+  const made = withPolicyOf(wanted, meaningOf(task.spec));
   if (sameMessage(made, wanted)) return 'none';
   return sameMessage({ ...made, placement: null }, { ...wanted, placement: null }) ? 'placement' : 'container';
+}
+
+/**
+ * A task without a restart policy stays if its service only asks that exit code 0 be the end, as `restart: "no"` does.
+ * It may never exit. If it does, its successor has the policy.
+ */
+function withPolicyOf({ restart_policy: policy }: TaskSpec, made: TaskSpec): TaskSpec {
+  if (made.restart_policy !== null || policy === null) return made;
+  return sameMessage(policy, makeRestartPolicy({ condition: 'on_failure' }))
+    ? { ...made, restart_policy: policy }
+    : made;
 }
 
 const isHostPort = (port: PortConfig): boolean => !isMeshPort(port);
