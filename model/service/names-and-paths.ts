@@ -5,6 +5,7 @@
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Mount } from '../../proto/types.js';
+import { firstTemplateAt } from '../template/template.js';
 
 const HOSTNAME_BYTES_MAX = 64; // sethostname(2) on Linux
 
@@ -15,7 +16,7 @@ interface Reading {
 
 /** Throws INVALID_FIELD. */
 export function checkHostname(hostname: string, { hasTemplates }: Reading): void {
-  if (hasTemplates && hostname.includes('{{')) return;
+  if (hasTemplates && firstTemplateAt(hostname) >= 0) return;
   if (Buffer.byteLength(hostname) <= HOSTNAME_BYTES_MAX) return;
   const expected = `${HOSTNAME_BYTES_MAX} characters or fewer`;
   throw swarmError('INVALID_FIELD', { field: 'hostname', value: hostname, expected });
@@ -23,7 +24,7 @@ export function checkHostname(hostname: string, { hasTemplates }: Reading): void
 
 /** Throws INVALID_SPEC, with the texts of swarmkit (agent/exec) and the engine. */
 export function checkMountPaths(mounts: readonly Mount[], { hasTemplates }: Reading): void {
-  const isAbsolute = (path: string): boolean => path.startsWith('/') || (hasTemplates && path.startsWith('{{'));
+  const isAbsolute = (path: string): boolean => path.startsWith('/') || (hasTemplates && firstTemplateAt(path) === 0);
   const targets = new Set<string>();
   for (const { type, source, target } of mounts) {
     if (target === '') throw problem('invalid mount target, must be an absolute path: none is given');

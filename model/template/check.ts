@@ -10,6 +10,13 @@ export interface Shape {
   readonly [field: string]: Shape | undefined;
 }
 
+/** The fields of `TemplateContext`. */
+export const SHAPE: Shape = {
+  Service: { ID: {}, Name: {}, Labels: undefined },
+  Node: { ID: {}, Hostname: {}, Platform: { Architecture: {}, OS: {} } },
+  Task: { ID: {}, Name: {}, Slot: {} },
+};
+
 /** Throws TemplateFault. */
 export function checkFields(nodes: readonly Node[], root: Shape, dot: Shape | undefined): void {
   const ofPipeline = ({ commands }: Pipeline): void => {

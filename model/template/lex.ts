@@ -23,11 +23,18 @@ const COMMENT = /^\s*\/\*[^]*?\*\/(?=(?:[ \t\r\n]-)?\}\})/;
 const TOKEN =
   /(\s+)|(:=|[|(),=])|\.([A-Za-z_][A-Za-z0-9_]*)?|\$([A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*)|([+-]?\d+(?:\.\d+)?)|("(?:[^"\\\n]|\\.)*")|`([^`]*)`/y;
 
-export function lex(source: string): Piece[] {
+/** `only`: the positions at which an action may begin, in order. Other braces are then text. */
+export function lex(source: string, only?: readonly number[]): Piece[] {
   const pieces: Piece[] = [];
   let at = 0;
   let trimNext = false;
   let count = 0;
+  let passed = 0;
+  const nextOpen = (): number => {
+    if (!only) return source.indexOf(OPEN, at);
+    while ((only[passed] ?? Infinity) < at) passed++;
+    return only[passed] ?? -1;
+  };
   const text = (until: number, trimEnd: boolean): void => {
     let part = source.slice(at, until);
     if (trimNext) part = part.trimStart();
@@ -35,7 +42,7 @@ export function lex(source: string): Piece[] {
     if (part !== '') pieces.push({ kind: 'text', text: part });
   };
   for (;;) {
-    const open = source.indexOf(OPEN, at);
+    const open = nextOpen();
     if (open < 0) {
       text(source.length, false);
       return pieces;

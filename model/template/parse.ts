@@ -33,9 +33,9 @@ const BRANCHES: readonly string[] = ['if', 'with', 'range'] satisfies Branch[];
 const isBranch = (word: string): word is Branch => BRANCHES.includes(word);
 const isSign = (token: Placed | undefined, text: string): boolean => token?.kind === 'sign' && token.text === text;
 
-/** Throws TemplateFault. `functions`: names of the functions that may be called. */
-export function parse(source: string, functions: ReadonlySet<string>): readonly Node[] {
-  const parser = new Parser(lex(source), functions);
+/** Throws TemplateFault. `functions`: names of the functions that may be called. `only`: see `lex`. */
+export function parse(source: string, functions: ReadonlySet<string>, only?: readonly number[]): readonly Node[] {
+  const parser = new Parser(lex(source, only), functions);
   return parser.parse();
 }
 

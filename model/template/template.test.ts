@@ -9,6 +9,7 @@ import {
   expandContainerSpec,
   expandPayload,
   expandTemplate,
+  hasForeignTemplate,
   type TemplateContext,
   type TemplateKind,
 } from './template.js';
@@ -194,18 +195,54 @@ test('template: the error for a specification names the invalid template', () =>
   checkContainerTemplates(containerSpec);
   const [mount] = containerSpec.mounts;
   assert.ok(mount);
-  const wrong = { ...containerSpec, mounts: [{ ...mount, source: '{{.Nope}}' }] };
+  const wrong = { ...containerSpec, mounts: [{ ...mount, source: '{{.Task.Nope}}' }] };
   assert.throws(() => checkContainerTemplates(wrong), /^SwarmError: expanding mount source failed/);
 });
 
-test('template: braces that are meant for another program are refused, with the variable and the way to write them', () => {
-  const withRule = (rule: string) => ({ ...containerSpec, mounts: [], env: ['A=b', `RULE=${rule}`] });
-  assert.throws(() => checkContainerTemplates(withRule('{{ normalize .Name }}')), {
-    message:
-      'expanding env RULE failed: template:1:4: function "normalize" not defined. For the text "{{" itself, write {{"{{"}}',
+const withRule = (rule: string) => ({ ...containerSpec, mounts: [], env: ['A=b', `RULE=${rule}`] });
+
+/** A value with the templates of another program, and its result if that differs. */
+const foreign: [string, string?][] = [
+  ['{{ year }}'],
+  ['{{ created_year }}/{{ correspondent }}/{{ title | slugify }}'],
+  ['{% if task.id %}{{ task.id }} {{- node.name -}} {% endif %}'],
+  ['Host(`{{ normalize .Name }}.example.com`)'],
+  ['{{.Name}} {{ .Values.Service.Name }} {{ index .Labels "a.Task.Slot" }}'],
+  ['{{ $labels.instance }} is down'],
+  ['{{range .Alerts}}{{.}}{{else}}none{{end}}'],
+  ['{{{ raw }}} {{#each items}}{{/each}} {{}} {{ "open'],
+  ['{{ year }}/{{.Task.Slot}}/{{ month }}', '{{ year }}/3/{{ month }}'],
+  ['{{{.Task.Slot}}} {{ {{- .Node.ID }}', '{3} {{n1'],
+  ['{{if .Ok}}{{.Task.Slot}}{{else}}-{{end}}', '{{if .Ok}}3{{else}}-{{end}}'],
+  ['{{if eq .Task.Slot "3"}}{{if .Ok}}{{ a }}{{end}}{{else}}{{ b }}{{end}}', '{{if .Ok}}{{ a }}{{end}}'],
+  ['{{with .Service}}{{.Name}}-{{ year }}{{end}} {{.Name}}', 'web-{{ year }} {{.Name}}'],
+  ['{{$n := .Task.Slot}}{{$n}} {{$value}}', '3 {{$value}}'],
+  ['{{"{{"}} a }} {{ b }}', '{{ a }} {{ b }}'],
+];
+for (const [value, expected = value] of foreign) {
+  test(`template: that of another program stays text: ${value}`, () => {
+    const spec = withRule(value);
+    checkContainerTemplates(spec);
+    assert.equal(expandContainerSpec(spec, context).env.at(-1), `RULE=${expected}`);
+    assert.ok(hasForeignTemplate(spec));
   });
-  const kept = expandContainerSpec(withRule('{{"{{"}} normalize .Name }}'), context);
-  assert.equal(kept.env.at(-1), 'RULE={{ normalize .Name }}');
+}
+
+test('template: a value that is valid as a whole is expanded as a whole, also by older nodes', () => {
+  for (const [text, expected] of expansions.filter(([one]) => !/env|secret/.test(one))) {
+    assert.equal(expandTemplate(text, context), expected);
+    assert.ok(!hasForeignTemplate(withRule(text)), text);
+  }
+  assert.equal(expandTemplate('{{"{{"}} normalize .Name }}', context), '{{ normalize .Name }}');
+});
+
+test('template: a slip in one of ours is refused, with the variable and the way to write braces', () => {
+  assert.throws(() => checkContainerTemplates(withRule('{{ year }}-{{.Task.Slott}}')), {
+    message: `expanding env RULE failed: template:1:14: can't evaluate field Slott. For the text "{{" itself, write {{"{{"}}`,
+  });
+  const slips = ['{{.task.slot}}', '{{.Taks.Slot}}', '{{Task.Slot}}', '{{.Task.Slot}', '{{ lower .Node.ID }}'];
+  for (const slip of [...slips, '{{if .Task.Slot}}x', '{{with .Node}}{{.Name}}{{end}}{{.Task.X}}'])
+    assert.throws(() => checkContainerTemplates(withRule(slip)), /expanding env RULE failed/, slip);
 });
 
 test('template: one that reads a long text or a large map many times ends at the limit', () => {

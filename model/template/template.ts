@@ -5,11 +5,12 @@
  * effects, and can only read its context.
  */
 import { swarmError } from '../../lib/errors.js';
-import { checkFields, type Shape } from './check.js';
+import { checkFields, SHAPE } from './check.js';
 import { evaluate } from './evaluate.js';
 import { TemplateFault } from './fault.js';
 import { BUILTINS, type TemplateFunction } from './functions.js';
-import { parse } from './parse.js';
+import { ownActions } from './own-actions.js';
+import { parse, type Node } from './parse.js';
 import type { ContainerSpec, Mount } from '../../proto/types.js';
 
 /** The values that a task's templates may use. The names are Docker's: `{{.Node.Hostname}}`. */
@@ -39,13 +40,11 @@ const NAMES: Record<TemplateKind, ReadonlySet<string>> = {
   spec: new Set(Object.keys(BUILTINS)),
   payload: new Set([...Object.keys(BUILTINS), ...PAYLOAD_FUNCTIONS]),
 };
-const SHAPE: Shape & Record<keyof TemplateContext, Shape> = {
-  Service: { ID: {}, Name: {}, Labels: undefined },
-  Node: { ID: {}, Hostname: {}, Platform: { Architecture: {}, OS: {} } },
-  Task: { ID: {}, Name: {}, Slot: {} },
-};
 
-/** Explains how to keep braces: many programs have templates of their own, which are not for us. */
+/** In a specification, the templates of other programs are text. A secret or config has asked to be a template. */
+const parseValue = (text: string): readonly Node[] => parse(text, NAMES.spec, ownActions(text, NAMES.spec));
+
+/** Explains how to keep braces: another program's template may look like one of ours. */
 const BRACES = '. For the text "{{" itself, write {{"{{"}}';
 
 /**
@@ -59,7 +58,7 @@ export function checkTemplate(text: string, kind: TemplateKind, what = 'template
 /** Throws INVALID_TEMPLATE. */
 export function expandTemplate(text: string, context: TemplateContext, what = 'template'): string {
   if (!text.includes('{{')) return text;
-  return explained(text, what, () => evaluate(parse(text, NAMES.spec), { ...context }, BUILTINS));
+  return explained(text, what, () => evaluate(parseValue(text), { ...context }, BUILTINS));
 }
 
 /**
@@ -80,16 +79,21 @@ export function checkContainerTemplates(spec: ContainerSpec): void {
 }
 /** Does the same for one value, such as that of a variable. */
 export function checkContainerTemplate(text: string, what: string): void {
-  explained(text, what, () => checkFields(parse(text, NAMES.spec), SHAPE, SHAPE), BRACES);
+  if (text.includes('{{')) explained(text, what, () => checkFields(parseValue(text), SHAPE, SHAPE), BRACES);
+}
+/** Returns the position of the first template of ours in a value of a specification, or -1. */
+export function firstTemplateAt(text: string): number {
+  const at = text.indexOf('{{');
+  const own = at < 0 ? undefined : ownActions(text, NAMES.spec);
+  return own ? (own[0] ?? -1) : at;
+}
+/** Whether a value in the specification has braces that stay text. */
+export function hasForeignTemplate(spec: ContainerSpec): boolean {
+  return someValue(spec, (text) => ownActions(text, NAMES.spec) !== undefined);
 }
 /** Whether a template in the specification may have another result on another node. */
 export function differsByNode(spec: ContainerSpec): boolean {
-  let differs = false;
-  mapTemplates(spec, (text) => {
-    differs ||= text.includes('{{') && text.includes('Node');
-    return text;
-  });
-  return differs;
+  return someValue(spec, (text) => text.includes('Node'));
 }
 /**
  * Returns the specification with all templates expanded. They may be in the hostname, in the values of env, and in
@@ -97,6 +101,17 @@ export function differsByNode(spec: ContainerSpec): boolean {
  */
 export function expandContainerSpec(spec: ContainerSpec, context: TemplateContext): ContainerSpec {
   return mapTemplates(spec, (text, what) => expandTemplate(text, context, what));
+}
+
+/** Whether a value with braces passes the test. The scheduler asks for each task, and most have no braces at all. */
+function someValue(spec: ContainerSpec, test: (text: string) => boolean): boolean {
+  if (spec.mounts.length === 0 && ![spec.hostname, ...spec.env].some((text) => text.includes('{{'))) return false;
+  let isFound = false;
+  mapTemplates(spec, (text) => {
+    isFound ||= text.includes('{{') && test(text);
+    return text;
+  });
+  return isFound;
 }
 
 function mapTemplates(spec: ContainerSpec, map: (text: string, what: string) => string): ContainerSpec {

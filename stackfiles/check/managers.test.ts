@@ -46,16 +46,15 @@ test('a task in the network of its node cannot join another network', () => {
   onlyPrinted(text);
 });
 
-test('templates that are meant for the program itself are refused with their place', () => {
+test('slips in our templates are refused with their place, and those of other programs are not', () => {
   const text = web(
     'hostname: "{{.Nod.ID}}", environment: {A: "{{.Node.ID}}", FORMAT: "{{ title }}/x"}, env_file: x.env',
   );
-  const load = () => loadFiles({ 'a.yml': text, 'x.env': 'B={{ b }}' }, { toDeploy: true, name: 'st' });
+  const load = () => loadFiles({ 'a.yml': text, 'x.env': 'B={{ b .Task.ID }}' }, { toDeploy: true, name: 'st' });
   const remedy = 'For the text "{{" itself, write {{"{{"}}';
   assert.deepEqual(refusal(load).split('\n'), [
     `a.yml:2:18: services.web.hostname: expanding hostname failed: template:1:3: can't evaluate field Nod. ${remedy}`,
     `a.yml:2:43: services.web.environment.B: expanding env B failed: template:1:4: function "b" not defined. ${remedy}`,
-    `a.yml:2:76: services.web.environment.FORMAT: expanding env FORMAT failed: template:1:4: function "title" not defined. ${remedy}`,
   ]);
 });
 

@@ -59,7 +59,7 @@ test("container: each refusal gives the reason, in Docker's wording if there is 
     [{ env: ['=x'] }, 'invalid environment variable: =x'],
     [{ env: ['KEY=a\0b'] }, 'the environment variable KEY contains a null character'],
     [{ env: [''] }, 'invalid environment variable: '],
-    [{ env: ['A={{.Nope}}'] }, 'template:'],
+    [{ env: ['A={{.Task.Nope}}'] }, 'template:'],
     [{ hostname: '{{.Task.Slot' }, 'template:'],
     [mount({ source: '{{.Service.Nope}}' }), 'template:'],
     [{ hostname: 'a'.repeat(65) }, '64 characters or fewer'],

@@ -38,3 +38,12 @@ test('features filter: older nodes run routed tasks, unless their check takes it
     [false, true],
   );
 });
+
+test('features filter: older nodes get no task with the template of another program, which they would reject', () => {
+  const demand = (value: string) => filter(makeTask({ spec: { container_spec: { env: [`A=${value}`] } } }), networks);
+  assert.equal(demand('{{.Task.Slot}}'), undefined);
+  assert.deepEqual(
+    [11, 12].map((level) => demand('{{ year }}')?.fits(nodeAt(level))),
+    [false, true],
+  );
+});

@@ -1,6 +1,7 @@
 import type { Features } from '../../../model/features/features.js';
-import { ROUTES_LEVEL } from '../../../model/features/table.js';
+import { FOREIGN_TEMPLATES, ROUTES_LEVEL } from '../../../model/features/table.js';
 import { tcpTargets } from '../../../model/route/ports.js';
+import { hasForeignTemplate } from '../../../model/template/template.js';
 import type { Task } from '../../../proto/types.js';
 import { nodeLevel } from '../../features/levels.js';
 import { nodes, type Filter } from './filter.js';
@@ -14,7 +15,11 @@ const checksRoutedPort = ({ spec: { ready }, ports, route_ports }: Task): boolea
 export const featureLevel =
   (features: Features): Filter =>
   (task) => {
-    const used = [...features.above(0, 'Task', task), ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : [])];
+    const used = [
+      ...features.above(0, 'Task', task),
+      ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : []),
+      ...(hasForeignTemplate(task.spec.container_spec) ? [FOREIGN_TEMPLATES] : []),
+    ];
     used.sort((a, b) => b.level - a.level);
     const needed = used[0]?.level;
     if (needed === undefined) return undefined;

@@ -6,6 +6,7 @@ import {
   checkTemplate,
   expandPayload,
   expandTemplate,
+  firstTemplateAt,
   type TemplateContext,
 } from '../../../model/template/template.js';
 import { BUILTINS } from '../../../model/template/functions.js';
@@ -78,6 +79,8 @@ export const template: Target = {
     const result = attempt(() => expandPayload(text, context, PAYLOAD, 'config'));
     assert.ok((result ?? '').length <= limits.template_output_max);
     if (!text.includes('{{')) assert.equal(result, text);
+    const value = attempt(() => expandTemplate(text, context));
+    if (firstTemplateAt(text) < 0 && value !== undefined) assert.equal(value, text);
     assert.equal(expandTemplate(`a {{- ${JSON.stringify(text)} -}} b`, context), `a${text}b`);
   },
 };

@@ -1,0 +1,76 @@
+/**
+ * Tells our templates from those of other programs. Many take settings such as "{{ year }}" or "{{.Name}}", which must
+ * reach them as written. One value may have both kinds.
+ */
+import { nearest } from '../../lib/suggestion.js';
+import { checkFields, SHAPE } from './check.js';
+import { TemplateFault } from './fault.js';
+import { parse } from './parse.js';
+
+/** From "{{" up to "}}" or the next "{{". Every part matches without going back, so the time is linear. */
+const ACTION = /\{\{(?!\{)((?:[^"`{}]+|"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|\{(?!\{)|\}(?!\}))*)/g;
+const QUOTED = /"(?:[^"\\\n]|\\.)*"?|`[^`]*`?/g;
+/** The documented way to write braces. */
+const ESCAPE = /^-?\s*["`](?:\{\{|\}\})/;
+const KEYWORD = /^-?\s*(if|with|range|else|end)\b/;
+const VARIABLE = /\$\w+/g;
+const DECLARED = /\$\w+(?=\s*(?:,\s*\$\w+\s*)?:=)/g;
+/** A chain of names with the sign before it, such as "$.Task.Slot". */
+const CHAIN = /[\w$.)]+/g;
+
+/**
+ * Returns undefined if the whole text is a valid template of ours. Otherwise returns the positions of the actions that
+ * name a value of the task, even misspelled, and of those that belong to them: their `else` and `end`, and the uses of
+ * their variables.
+ */
+export function ownActions(text: string, functions: ReadonlySet<string>): readonly number[] | undefined {
+  const actions = Array.from(text.matchAll(ACTION), ({ index: at, 1: inside = '' }) => {
+    return { at, inside, code: inside.replace(QUOTED, '""') };
+  });
+  const allDeclared = new Set(actions.flatMap(({ code }) => code.match(DECLARED) ?? []));
+  const isComplete = actions.every(({ code }) => (code.match(VARIABLE) ?? []).every((name) => allDeclared.has(name)));
+  if (isComplete && isValid(text, functions)) return undefined;
+
+  const own: number[] = [];
+  const declared = new Set<string>();
+  /** The blocks that are open. Our `with` and `range` give the dot a meaning of their own. */
+  const open: { isOwn: boolean; hasOwnDot: boolean }[] = [];
+  for (const { at, inside, code } of actions) {
+    const keyword = KEYWORD.exec(code)?.[1];
+    const block = open.at(-1);
+    const chains = code.match(CHAIN) ?? [];
+    const isOwn =
+      keyword === 'else' || keyword === 'end'
+        ? block?.isOwn === true
+        : ESCAPE.test(inside) ||
+          chains.some((chain) => namesContext(chain) || (block?.hasOwnDot === true && chain.startsWith('.'))) ||
+          (code.match(VARIABLE) ?? []).some((name) => declared.has(name));
+    if (keyword === 'end') open.pop();
+    else if (keyword !== undefined && keyword !== 'else')
+      open.push({ isOwn, hasOwnDot: (isOwn && keyword !== 'if') || block?.hasOwnDot === true });
+    if (!isOwn) continue;
+    own.push(at);
+    for (const name of code.match(DECLARED) ?? []) declared.add(name);
+  }
+  return own;
+}
+
+function isValid(text: string, functions: ReadonlySet<string>): boolean {
+  try {
+    checkFields(parse(text, functions), SHAPE, SHAPE);
+    return true;
+  } catch (error) {
+    if (error instanceof TemplateFault) return false;
+    throw error;
+  }
+}
+
+/** Whether the chain begins with ".Service", ".Node" or ".Task", or is a slip such as "Task.Slot" or ".Taks.slot". */
+function namesContext(chain: string): boolean {
+  const [, dot, root = '', field = ''] = /^(\$?\.)?(\w+)(?:\.(\w+))?/.exec(chain) ?? [];
+  const isRoot = Object.hasOwn(SHAPE, root);
+  if (dot === undefined) return isRoot && Object.hasOwn(SHAPE[root] ?? {}, field);
+  if (isRoot) return true;
+  const fields = nearest(root, Object.keys(SHAPE)).flatMap((meant) => Object.keys(SHAPE[meant] ?? {}));
+  return fields.some((name) => name.toLowerCase() === field.toLowerCase());
+}
