@@ -1,3 +1,4 @@
+import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { NOTHING_MEASURED } from '../../model/health/problem.js';
@@ -12,6 +13,7 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     barrier: () => Promise.resolve(),
     leaderAddr: () => undefined,
     measured: NOTHING_MEASURED,
+    callNode: (node: string) => Promise.reject(swarmError('NODE_CALL_BROKEN', { node, detail: 'it has no agent' })),
     group: { status: () => ({ leader: undefined }) },
   };
   return clusterApi({ ...usual, ...given } as unknown as Options);

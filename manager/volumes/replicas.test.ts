@@ -6,6 +6,7 @@ import { FEATURE_LEVEL } from '../../lib/version.js';
 import { checkAllFollow } from '../../model/volume/drain-moves.js';
 import type { RuleAccess } from '../../model/warnings/proposal.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
+import { plainEngines } from '../../model/warnings/testing/cluster.js';
 import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import { VolumeApi } from '../control/volumes.js';
 import { preview } from '../scheduler/preview.js';
@@ -36,6 +37,7 @@ function accessTo({ view, clock }: VolumeCluster): RuleAccess {
   const services = [...view.services.values()].map((service) => ({ ...counts, service }));
   return {
     cluster: {
+      ...plainEngines,
       ...{ findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
       getCluster: () => Promise.resolve(view.cluster()!),
       listVolumes: () => Promise.resolve({ volumes: [...view.volumes.values()] }),

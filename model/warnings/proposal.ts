@@ -12,7 +12,7 @@ export interface Proposal {
   removed?: readonly string[];
   /** New networks. */
   networks?: readonly NetworkSpec[];
-  /** The forecast for these changes, if the caller has it already. */
+  /** The forecast for these changes, if the caller has it already, as a plan does. Some rules are only for plans. */
   forecast?: Forecast;
 }
 
@@ -25,6 +25,9 @@ export type RuleMethod =
   | 'getCluster'
   | 'preview'
   | 'findListeners'
+  | 'findComposeProjects'
+  | 'findImageVolumes'
+  | 'listAnonymousVolumes'
   | 'listNetworks'
   | 'listRoutes';
 export type RuleAccess = ClusterAccess<RuleMethod>;

@@ -4,8 +4,10 @@
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { alertLabelWarnings } from '../health/labels.js';
+import { anonymousVolumeWarnings } from './anonymous-volumes.js';
 import { bindMountWarnings } from './bind-mounts.js';
 import { firstVersionWarnings } from './canary.js';
+import { composeWarnings } from './compose.js';
 import { dependencyWarnings } from './dependencies.js';
 import { encryptionWarnings } from './encryption.js';
 import { hostPortWarning } from './host-ports.js';
@@ -35,6 +37,7 @@ type ServiceRule = (spec: ServiceSpec, proposal: Proposal, access: RuleAccess) =
 
 /** The rules by their topics, in the order in which users read the warnings. */
 const RULES = {
+  compose: composeWarnings,
   settings: eachService([hostPortWarning, monitorWarning, placementWarnings, dependencyWarnings, policyWarnings]),
   alerts: eachService([alertLabelWarnings]),
   staying: eachUpdate(stayingWarnings),
@@ -55,6 +58,7 @@ const RULES = {
   shared: sharedVolumeWarnings,
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,
+  anonymous: anonymousVolumeWarnings,
   folders: bindMountWarnings,
 } satisfies Record<string, Rule>;
 

@@ -9,6 +9,7 @@ import { makeCluster, makeNode, makeServiceSpec, makeTask, makeVolume } from '..
 import type { ServiceSpec } from '../../proto/types.js';
 import { NO_EFFECT, type Forecast } from '../service/forecast.js';
 import { warningsAbout } from './rules.js';
+import { plainEngines } from './testing/cluster.js';
 
 const nodes = ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } }));
 const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
@@ -33,6 +34,7 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
   const data = { name: 'data', node_id: 'h1', services: ['db'], has_data: true, in_use: true };
   const volumes = record ? [makeVolume({ ...data, ...record })] : [];
   const cluster = {
+    ...plainEngines,
     ...{ listServices: unexpected, listTasks: unexpected, preview: unexpected, findListeners: unexpected },
     ...{ listNetworks: unexpected, listRoutes: unexpected },
     getCluster: () => Promise.resolve(stored),

@@ -41,6 +41,13 @@ export interface Setting {
   forecast?: Forecast;
 }
 
+/** The answers of nodes whose engines have neither projects of Compose nor anonymous volumes. */
+export const plainEngines = {
+  findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: [] }),
+  findImageVolumes: () => Promise.resolve({ images: [] }),
+  listAnonymousVolumes: () => Promise.resolve({ volumes: [] }),
+};
+
 export function accessTo({ before, volumes = [], nodes = [h1, h2] }: Setting): RuleAccess {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
@@ -49,6 +56,7 @@ export function accessTo({ before, volumes = [], nodes = [h1, h2] }: Setting): R
   return {
     cluster: {
       ...{ preview: unexpected, findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
+      ...plainEngines,
       getCluster: () => Promise.resolve(cluster),
       listVolumes: () => Promise.resolve({ volumes }),
       listNodes: () => Promise.resolve({ nodes }),

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { NO_EFFECT } from '../service/forecast.js';
+import { anonymousVolumeWarnings } from './anonymous-volumes.js';
+import { accessTo, h1, named, taskOf } from './testing/cluster.js';
+
+const { call } = accessTo({});
+
+const redis = (version: number, mounts: MountInput[] = [], labels = {}): ServiceSpec =>
+  makeServiceSpec({ name: 'db', labels, task_template: { container_spec: { image: `redis:${version}`, mounts } } });
+
+/** Every image declares /data. `bytes`: what the task of `before` has written there. */
+async function plan(spec: ServiceSpec, before: ServiceSpec | null = null, bytes = 0): Promise<string> {
+  const volume: AnonymousVolume = {
+    ...{ name: 'abc', node_id: 'h1', service: 'db', slot: 'db.1', target: '/data', kept_until: '' },
+    ...{ is_written: bytes > 0, written_bytes: bytes },
+  };
+  const cluster = {
+    listAnonymousVolumes: () => Promise.resolve({ volumes: [volume] }),
+    findImageVolumes: ({ images }: { images: string[] }) =>
+      Promise.resolve({ images: images.map((image) => ({ image, targets: ['/data/'] })) }),
+  };
+  const forecast = { ...NO_EFFECT, restarted: before ? [taskOf(before)] : [], nodes: new Map([[h1.id, h1]]) };
+  return (await anonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
+}
+
+test('a new service is told of each anonymous volume that is no cache', async () => {
+  assert.match(await plan(redis(7, [named('', '/own')])), /volume at \/data \(a VOLUME of its image\), \/own, so/);
+  assert.equal(await plan(redis(7, [named('shop_data')])), '');
+  assert.equal(await plan(redis(7, [], { 'swarm.cache-volumes': '/data' })), '');
+});
+
+test('an update is told only if a task has written to one', async () => {
+  assert.equal(await plan(redis(8), redis(7)), '');
+  assert.match(await plan(redis(8), redis(7), 2048), /start without the data \(2 ?KiB\) .* stays on h1 for 7 days/);
+});
+
+test('a named volume in its place does not get the data by itself', async () => {
+  assert.match(await plan(redis(7, [named('shop_data')]), redis(7), 1), /"swarm volume cp h1:abc h1:shop_data"$/);
+});
+
+test('a deploy that changes nothing asks no node', async () => {
+  const unexpected = (): never => assert.fail('asked');
+  const cluster = { listAnonymousVolumes: unexpected, findImageVolumes: unexpected };
+  const spec = redis(7, [named('')]);
+  const proposal = { services: [{ spec, before: spec }], forecast: NO_EFFECT };
+  assert.deepEqual(await anonymousVolumeWarnings(proposal, { cluster, call }), []);
+});
