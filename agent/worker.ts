@@ -28,6 +28,7 @@ import type { Probes } from './ready/checker.js';
 import type { AgentState } from './state.js';
 import { Gate } from './task/gate.js';
 import { Images } from './task/images.js';
+import { Pods } from './task/pod.js';
 import type { Preparer } from './task/prepare.js';
 import { removeEnded, type Keepers } from './task/removal.js';
 import { hasToWaitFor } from './task/succession.js';
@@ -68,6 +69,7 @@ export class Worker {
   readonly #options: WorkerOptions;
   readonly #images: Images;
   readonly #gate: Gate;
+  readonly #pods = new Pods(() => this.#runners());
   readonly #entries = new Map<string, Entry>();
   /** Runners of tasks that are no longer wanted, until their containers are removed. */
   readonly #leaving = new Map<string, TaskRunner>();
@@ -250,7 +252,7 @@ export class Worker {
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };
     logs?.note({ ...task, status });
-    entry.runner = new TaskRunner({ ...shared, logs, keptVolumes, backoff, onStatus: report }, start);
+    entry.runner = new TaskRunner({ ...shared, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report }, start);
   }
   #report(entry: Entry): void {
     const { task, status } = entry;

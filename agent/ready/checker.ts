@@ -56,10 +56,13 @@ export class Checker {
     return this.#readiness ?? READY;
   }
   /** Begins to check a running container, if its task has a check. Later calls do nothing. */
-  begin({ spec, ports, route_ports }: Task, status: TaskStatus, container: Container): void {
+  begin(
+    { spec, ports, route_ports }: Task,
+    status: TaskStatus,
+    container: Container,
+    addresses: readonly string[],
+  ): void {
     if (!spec.ready || this.#readiness) return;
-    const isOfHost = spec.networks.some(({ target }) => target === 'host');
-    const addresses = isOfHost ? ['127.0.0.1'] : container.addresses;
     this.#readiness = readinessOf(status, this.#deps.clock.monotonic());
     const check = completeCheck(spec.ready, usualPorts(ports, route_ports));
     const target = { check, containerId: container.id, addresses };

@@ -27,7 +27,9 @@ interface Wanted {
 export async function connectToPort({ engine, container, port, stream, head }: Wanted): Promise<void> {
   const found = await engine.find<Inspected>(`/containers/${container}/json`);
   if (!found?.State?.Running) throw swarmError('CONTAINER_NOT_FOUND', { id: container });
-  const socket = await firstOf(addressesOf(found), port);
+  const [, ownerId] = /^container:(.+)$/.exec(found.HostConfig?.NetworkMode ?? '') ?? [];
+  const owner = ownerId === undefined ? undefined : await engine.find<Inspected>(`/containers/${ownerId}/json`);
+  const socket = await firstOf(addressesOf(owner ?? found), port);
   if (stream.destroyed) return void socket.destroy(); // the client has disconnected meanwhile
   if (head.length > 0) stream.unshift(head);
   stream.write(

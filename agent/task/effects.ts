@@ -40,6 +40,8 @@ export interface Runner {
   isWanted(): boolean;
   /** Whether the runner goes on with a task that it knows only from the disk, and so without its secrets. */
   awaitsManager(): boolean;
+  /** The container whose network namespace the task joins. */
+  ownerContainerId(): string | undefined;
   learn(fact: Fact): void;
   onCreated(made: Made): void;
   /** The container holds its volumes, so this stays true. */
@@ -100,7 +102,7 @@ export class Effects {
   async #create(): Promise<void> {
     const { engine, gate, images, preparer, log } = this.#deps;
     const task = this.#runner.task();
-    const config = await preparer.config(task);
+    const config = await preparer.config(task, this.#runner.ownerContainerId());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#whileWanted(work);
     const made = await makeContainer({ engine, gate, images, spec: task.spec.container_spec, whileWanted }, config);
     if (!made) return;

@@ -6,7 +6,12 @@ import type { TaskFiles } from '../dependencies/folder.js';
 import { needsFiles, taskFiles } from '../dependencies/task-files.js';
 import { admit } from '../engine/admission.js';
 import { dockerSockets, type FileMount } from '../engine/config/mounts.js';
-import { DEFAULT_NETWORKING, laterEndpoints, type TaskNetworking } from '../engine/config/networking.js';
+import {
+  DEFAULT_NETWORKING,
+  laterEndpoints,
+  sharedNetworking,
+  type TaskNetworking,
+} from '../engine/config/networking.js';
 import { containerConfig } from '../engine/container-config.js';
 import type { Container, ContainerConfig, EngineInfo } from '../engine/engine.js';
 import { addressesOf } from '../network/task-networking.js';
@@ -57,14 +62,15 @@ export class Preparer {
    * SECRETS_UNAVAILABLE, NETWORK_UNUSABLE, VOLUME_DIFFERS, VOLUME_MISSING. Throws NETWORK_MISSING, NETWORK_NOT_READY,
    * VOLUME_AWAITED or VOLUME_UNFILLED if it cannot run yet.
    */
-  async config(task: Task): Promise<ContainerConfig> {
+  async config(task: Task, ownerContainerId?: string): Promise<ContainerConfig> {
     const { nodeId, allowed, info, networks, dockerApi } = this.#options;
     const { apiVersion, version: engineVersion, selinux, cpus } = info();
     admit(task.spec.container_spec, { allowed, apiVersion, engineVersion });
     const container_spec = this.#expanded(task);
     await this.#checkConfined(task); // the engine writes to an empty volume as soon as it creates the container
     const files = needsFiles(container_spec) ? await this.#write(task, container_spec) : [];
-    const networking = (await networks?.attach(task)) ?? DEFAULT_NETWORKING;
+    const shared = task.spec.network_owner === '' ? undefined : sharedNetworking(ownerContainerId);
+    const networking = shared ?? (await networks?.attach(task)) ?? DEFAULT_NETWORKING;
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
     const mounts = [];

@@ -14,7 +14,7 @@ import { assertForward, isAtLeast, isTerminal } from '../../model/task/state.js'
 import { sameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsFiles } from '../dependencies/task-files.js';
-import type { EngineEvent } from '../engine/engine.js';
+import type { Container, EngineEvent } from '../engine/engine.js';
 import { taskReason } from '../../model/reasons.js';
 import { Checker, type CheckerDeps } from '../ready/checker.js';
 import { FirstHealth } from '../ready/first-health.js';
@@ -32,6 +32,7 @@ import {
 } from './container-watch.js';
 import { Effects, type Effect, type EffectDeps, type Runner } from './effects.js';
 import { Hindrance } from './hindrance.js';
+import type { Namespace, Pods, PodTask } from './pod.js';
 import { nextRemoval, nextStep, type Step, type TaskView } from './step.js';
 import { Wakeup } from './wakeup.js';
 
@@ -42,6 +43,7 @@ export interface TaskDeps extends EffectDeps, CheckerDeps {
   obstacle: (task: Task) => string;
   /** Called when the container of an ended task no longer runs. */
   onFreed: () => void;
+  pods: Pods;
 }
 
 /** What is known about a task when its runner starts. */
@@ -62,7 +64,7 @@ type Report = Pick<TaskStatus, 'state' | 'message' | 'err'> &
 /** What managers have said about the task since the daemon's start. It only moves forward. */
 type Assignment = 'unconfirmed' | 'confirmed' | 'removed';
 
-export class TaskRunner {
+export class TaskRunner implements PodTask {
   readonly #deps: TaskDeps;
   readonly #wakeup: Wakeup;
   readonly #effects: Effects;
@@ -104,8 +106,23 @@ export class TaskRunner {
   }
   /** Whether the task is over, but its container runs or may run. */
   get lingers(): boolean {
-    const isOver = this.#assignment === 'removed' || isTerminal(this.#status.state) || this.#isShutDown;
-    return isOver && mayRun(this.#watch);
+    return this.#isOver && this.mayRun;
+  }
+  get mayRun(): boolean {
+    return mayRun(this.#watch);
+  }
+  get knownId(): string | undefined {
+    return this.#watch.id;
+  }
+  get container(): Container | undefined {
+    return lastSeen(this.#watch);
+  }
+  get namespace(): Namespace {
+    if (this.#isOver || this.#status.withdrawn) return 'ending';
+    return this.container?.state === 'running' ? 'open' : 'coming';
+  }
+  wake(): void {
+    this.#wakeup.wake();
   }
   /** Called when a manager sends the task (again), with another desired state or other changes. */
   update(task: Task): void {
@@ -168,6 +185,9 @@ export class TaskRunner {
     }
   }
 
+  get #isOver(): boolean {
+    return this.#assignment === 'removed' || isTerminal(this.#status.state) || this.#isShutDown;
+  }
   get #isEnding(): boolean {
     return this.#assignment === 'removed' || this.#isHalted;
   }
@@ -184,6 +204,7 @@ export class TaskRunner {
       watch: () => this.#watch,
       isWanted: () => !this.#isEnding && !this.#isShutDown,
       awaitsManager: () => this.#assignment === 'unconfirmed' && !this.#isHalted,
+      ownerContainerId: () => this.#deps.pods.ownerOf(this)?.knownId,
       learn: (fact) => this.#learn(fact),
       onCreated: ({ container, note, warning }) => {
         this.#learn({ is: 'created', container });
@@ -204,17 +225,19 @@ export class TaskRunner {
 
   async #run(): Promise<void> {
     await Promise.resolve(); // the owner first stores this runner
+    const { pods } = this.#deps;
     let lingered = false;
     while (!this.#isHalted) {
       this.#learn({ is: 'between-steps' });
       if (lingered && !this.lingers) this.#deps.onFreed();
       lingered = this.lingers;
+      pods.note(this);
       this.#tendChecks();
       const step =
         this.#assignment === 'removed' ? nextRemoval(this.#watch.observed, this.#past.hasFiles) : this.#next();
       if (step.do === 'done') return;
       if (this.#isAwaited && step.do !== 'inspect' && step.do !== 'report' && step.do !== 'withdraw') this.#send();
-      if (step.do === 'wait') {
+      if (step.do === 'wait' || (step.do === 'stop' && pods.hasRunningMembers(this))) {
         this.#deps.backoff.reset();
         this.#hindrance.passed();
         await this.#wakeup.next;
@@ -234,7 +257,8 @@ export class TaskRunner {
     if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#endChecks();
     else if (container?.state === 'running') {
       this.#health.note(this.#task, container);
-      this.#checker.begin(this.#task, this.#status, container);
+      const addresses = this.#deps.pods.addressesOf(this);
+      if (addresses) this.#checker.begin(this.#task, this.#status, container, addresses);
     }
   }
   async #endChecks(): Promise<void> {
@@ -248,7 +272,7 @@ export class TaskRunner {
     const container = lastSeen(this.#watch);
     const isDone = this.#task.job_iteration !== null && container?.exitCode === 0;
     this.#past.obstacle = container?.state === 'created' ? obstacle(this.#task) : '';
-    return nextStep({
+    const view: TaskView = {
       ...this.#past,
       state: this.#status.state,
       desired: this.#task.desired_state,
@@ -265,7 +289,8 @@ export class TaskRunner {
       mayReturn: returnsWithin(this.#watch, monotonic) > 0,
       endedWithEngine: container?.endedWithEngine === true && !isDone,
       restarts: hasRemovablePolicy(this.#watch),
-    });
+    };
+    return this.#deps.pods.stepOfMember(this, view) ?? nextStep(view);
   }
 
   /** Runs one effect. A refusal decides the next step. Errors that may pass are retried later. */

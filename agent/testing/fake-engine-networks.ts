@@ -81,7 +81,7 @@ export class FakeNetworks {
   /** Applies the networking options of its create request. */
   created(id: string, config: ContainerConfig): void {
     const mode = config.HostConfig?.NetworkMode;
-    if (mode === undefined) return;
+    if (mode === undefined || mode.startsWith('container:')) return;
     const endpoints = config.NetworkingConfig?.EndpointsConfig ?? { [mode]: {} };
     for (const [network, settings] of Object.entries(endpoints)) {
       const { IPv4Address, IPv6Address } = settings.IPAMConfig ?? {};

@@ -9,10 +9,11 @@ import { assignedTask, StatusLog, testPreparer } from './agent.js';
 import { FakeProbes } from './probes.js';
 import { Gate } from '../task/gate.js';
 import { Images } from '../task/images.js';
+import { Pods } from '../task/pod.js';
 import type { TaskNetworks } from '../task/prepare.js';
 import { TaskRunner } from '../task/task.js';
 
-const ALONE = { obstacle: () => '', onFreed: () => undefined };
+const ALONE = { obstacle: () => '', onFreed: () => undefined, pods: new Pods(() => []) };
 
 export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, networks?: TaskNetworks) {
   const clock = new SimClock();

@@ -20,6 +20,7 @@ import { NameServer } from '../../agent/network/dns/server.js';
 import { Networks } from '../../agent/network/networks.js';
 import { Gate } from '../../agent/task/gate.js';
 import { Images } from '../../agent/task/images.js';
+import { Pods } from '../../agent/task/pod.js';
 import { Preparer } from '../../agent/task/prepare.js';
 import { TaskRunner } from '../../agent/task/task.js';
 import { hostProbes } from '../../agent/ready/probes.js';
@@ -112,7 +113,10 @@ function run(input: TaskInput): Promise<void> {
     const start = { task, status: task.status, containerId: undefined, isConfirmed: true, isAwaited: false };
     runners.set(
       task.id,
-      new TaskRunner({ ...shared, backoff, onStatus, obstacle: () => '', onFreed: () => undefined }, start),
+      new TaskRunner(
+        { ...shared, backoff, onStatus, obstacle: () => '', onFreed: () => undefined, pods: new Pods(() => []) },
+        start,
+      ),
     );
   });
 }

@@ -5,7 +5,7 @@ import type { EngineEndpoint } from '../engine.js';
 
 /** The networking of a task's container, as the agent's networks define it. */
 export interface TaskNetworking {
-  /** The engine's NetworkMode: a network's name, "host", "none" or "bridge". "": the engine's default. */
+  /** The engine's NetworkMode: a network's name, "host", "none", "bridge" or "container:ID". "": the engine's default. */
   mode: string;
   /** Endpoints with the names of the engine's networks. The network of `mode` comes first. */
   endpoints: { network: string; endpoint: EngineEndpoint }[];
@@ -14,6 +14,12 @@ export interface TaskNetworking {
 }
 
 export const DEFAULT_NETWORKING: TaskNetworking = { mode: '', endpoints: [], nameservers: [] };
+
+/** Without the container, it has no network. The engine's default would let it out past its owner. */
+export const sharedNetworking = (containerId: string | undefined): TaskNetworking => ({
+  ...DEFAULT_NETWORKING,
+  mode: containerId === undefined ? 'none' : `container:${containerId}`,
+});
 
 export function networkMode({ mode }: TaskNetworking): Pick<Docker.HostConfig, 'NetworkMode'> {
   return mode === '' ? {} : { NetworkMode: mode };
