@@ -11,6 +11,7 @@ import type { Node, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { fitsPlacement } from '../../model/service/placement.js';
 import { awaitsBlockedUpdate } from '../orchestrator/update.js';
+import { peersOf } from '../pods/members.js';
 import { nodeName } from '../resolve.js';
 import { Demands } from '../scheduler/demands.js';
 import { fitsOn, nodeWithout } from '../scheduler/place.js';
@@ -36,13 +37,23 @@ export function nodeForTarget(view: StoreView, preferred = ''): Node {
   return node;
 }
 
-/** Returns the wanted tasks that need the true copy, with all the volumes that each of them needs. */
+/** Returns the wanted tasks that need the true copy, and the others of their pods, with all the volumes that each of them needs. */
 export function claimsOn(view: StoreView, { id, name }: Volume): { task: Task; volumes: Volume[] }[] {
   return [...view.tasks.byVolume(name)].filter(isWanted).flatMap((task) => {
-    const service = view.services.get(task.service_id);
-    const volumes = service ? bindingsOf(task, service.spec, view).flatMap(({ volume }) => volume ?? []) : [];
-    return volumes.some((volume) => volume.id === id) ? [{ task, volumes }] : [];
+    const volumes = boundVolumes(task, view);
+    if (!volumes.some((volume) => volume.id === id)) return [];
+    return [task, ...slotPeersOf(task, view)].map((each) => ({ task: each, volumes: boundVolumes(each, view) }));
   });
+}
+
+function boundVolumes(task: Task, view: StoreView): Volume[] {
+  const service = view.services.get(task.service_id);
+  return service ? bindingsOf(task, service.spec, view).flatMap(({ volume }) => volume ?? []) : [];
+}
+
+function slotPeersOf({ service_id, slot }: Task, view: StoreView): Task[] {
+  const service = view.services.get(service_id);
+  return (service ? peersOf(service, view) : []).flatMap(({ id }) => [...view.tasks.bySlot(id, slot)].filter(isWanted));
 }
 
 /** Returns the other volumes that must be on the same node, because tasks connect them with this one. */
@@ -92,7 +103,9 @@ export function whyUnfit(view: StoreView, volume: Volume, node: Node): string | 
     ({ id, node_id, operation }) => id !== volume.id && (node_id === node.id || operation?.node_id === node.id),
   );
   if (owner) return `${name} has separate data under this name, as ${owner.id}`;
-  const refusing = boundServices(view, volume).find((service) => !fitsPlacement(node, service));
+  const refusing = boundServices(view, volume)
+    .flatMap((service) => [service, ...peersOf(service, view)])
+    .find((service) => !fitsPlacement(node, service));
   return refusing && `the constraints or platforms of the service ${refusing.spec.name} exclude ${name}`;
 }
 

@@ -17,12 +17,14 @@ import { isAfter, isAtLeast, isWanted } from '../../model/task/state.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
 import { isRollingBack, isUpdating } from '../../model/service/update-state.js';
 import { hasAddresses } from '../../model/network/needs.js';
+import { joined } from '../pods/members.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isGlobal, isJob } from '../../model/service/job-runs.js';
 import { inheritedMigrations } from './migrations.js';
 import { outageOf } from './outage.js';
 import type { Moment, Plan, Waits } from './plan.js';
+import { admission } from './pods.js';
 import { sideOf, tasksOfSlot } from './reap.js';
 import { givenUpAt, slotState } from './slot.js';
 import { versionFor } from './slot-version.js';
@@ -64,10 +66,13 @@ export function admit(plan: Plan, service: Service): void {
       isDirty(task, versionFor(sideOf(task, tasksOfSlot(view, task)), service, view), view)
     )
       continue;
+    const pod = task.spec.network_owner === '' ? undefined : admission(task, service, view);
     const waits =
-      (isOutdated ? undefined : plan.waits) ?? (hasWaited ? plan.outage(() => outageOf(service, view)) : undefined);
+      (isOutdated ? undefined : plan.waits) ??
+      pod?.waits ??
+      (hasWaited ? plan.outage(() => outageOf(service, view)) : undefined);
     if (!waits) {
-      if (hasAddresses(task)) plan.report(task, 'pending');
+      if (hasAddresses(task)) plan.report(pod?.owner ? joined(task, pod.owner) : task, 'pending');
       else if (taskReason(task.status) !== 'awaits_addresses') plan.report(task, 'new');
       continue;
     }

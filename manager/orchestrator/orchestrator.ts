@@ -5,7 +5,8 @@
  *   `update_status` of a service, and its spec during a rollback; `schedule_status` of a job, and its `force_update`
  *   when a run is due; `zone_warning`.
  * - Watches: services; tasks that get their addresses, end, become unwanted, stop or begin to serve or, during an
- *   update, start; every task of a service that another one waits for; nodes whose availability, state, address, labels
+ *   update, start; every task of a service that another one waits for or shares a network with;
+ *   nodes whose availability, state, address, labels
  *   or description change; records of volumes.
  * - Writes: new tasks (`pending`, or `new` while they wait for addresses or for other services), `desired_state`,
  *   `update_status`; in the status of tasks that stay on a node that is down, the mark `unheard` and its reason;
@@ -98,6 +99,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     service: ({ action, object }) => {
       this.#markWaiting(object.spec.name);
       this.#markService(object);
+      const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
+      if (owner) this.mark(owner.id);
       if (action === 'remove') this.#global.delete(object.id);
     },
     task: (event) => {

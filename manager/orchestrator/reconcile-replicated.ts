@@ -3,6 +3,7 @@ import { taskReason } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { runsReady } from '../../model/task/readiness.js';
+import { isInPod } from '../pods/members.js';
 import type { Moment, Plan, Slot } from './plan.js';
 import { lastWithData } from './data-node.js';
 import { fillSlot, slotState, tendSlot } from './slot.js';
@@ -13,8 +14,11 @@ import { rankByData } from './volumes.js';
 export function reconcileReplicated(plan: Plan, service: Service, replicas: number): Slot[] {
   const working: NumberedSlot[] = [];
   const empty = new Map<number, NumberedSlot>();
+  // The services of a pod pair their tasks by number, so they all keep the lowest ones.
+  const highest = isInPod(service, plan.view) ? replicas : Infinity;
   for (const slot of slotsOf(plan, service)) {
-    if (slotState(slot.tasks, service, plan.now) === 'empty') empty.set(slot.place.slot, slot);
+    if (slot.place.slot > highest) vacate(plan, service, slot);
+    else if (slotState(slot.tasks, service, plan.now) === 'empty') empty.set(slot.place.slot, slot);
     else working.push(slot);
   }
   const kept = working.length > replicas ? scaleDown(plan, service, working, replicas) : working;

@@ -5,6 +5,7 @@
  * - dependencies.ts: whether new tasks may start
  * - slot-version.ts: which version a slot runs meanwhile
  * - relocate.ts: moves to other nodes
+ * - pods.ts: services that share a network namespace
  * - canary.ts: a new version beside the stable one
  * - update.ts: rolling updates
  * - stopped.ts: services that a user has stopped
@@ -21,6 +22,7 @@ import { isGlobal, isJob } from '../../model/service/job-runs.js';
 import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { Plan, type Context, type Waits } from './plan.js';
+import { podNamesOf } from './pods.js';
 import { reconcileGlobal } from './reconcile-global.js';
 import { endEarlierRuns, endTasksOfRemovedNodes, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
@@ -52,6 +54,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   plan.waits = waitsOf(plan, service);
   if (plan.waits)
     plan.heeded.push(...new Set([...service.spec.depends_on.map((one) => one.service), ...plan.waits.services]));
+  plan.heeded.push(...podNamesOf(service, view));
   if (isJob(service)) reconcileJob(plan, service);
   else reconcileService(plan, service);
   admit(plan, service);

@@ -23,7 +23,7 @@ import { versionFor } from './slot-version.js';
 import { crashesUpTo, restartAt, shouldRestart } from './restart.js';
 import { endedByItself, isDirty, isRefused, movesInTurn, newTask, takesTasks } from './task.js';
 import { readRules } from './update-rules.js';
-import { movesWithVolume, sharesCopy } from './volumes.js';
+import { excludesSuccessor, movesWithVolume } from './volumes.js';
 import { startsAt } from './wait.js';
 import { awaitedUntil } from './unready.js';
 
@@ -126,7 +126,7 @@ type Cause =
   | { kind: 'asked'; to: string };
 
 function causeOf(task: Task, service: Service, view: StoreView): Cause | undefined {
-  if (!movesInTurn(task, service)) return undefined;
+  if (!movesInTurn(task, service) || task.owner_task) return undefined; // a member moves with its owner
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') {
     const deadline = node.spec.drain_deadline;
@@ -185,7 +185,7 @@ function isOpen(nodeId: string, service: Service, view: StoreView): boolean {
  */
 export function isStartFirst(service: Service, old: Task, view: StoreView): boolean {
   const { spec } = service;
-  if (sharesCopy(old, service, view) || runsUnready(old)) return false;
+  if (excludesSuccessor(old, service, view) || runsUnready(old)) return false;
   if (spec.update_config) return spec.update_config.order === 'start_first';
   const hasHostPorts = spec.endpoint_spec?.ports.some((port) => port.publish_mode === 'host') ?? false;
   return !hasHostPorts && spec.task_template.container_spec.mounts.every((mount) => mount.type === 'tmpfs');

@@ -6,11 +6,13 @@ import { compareStates, isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { runsReady } from '../../model/task/readiness.js';
 import { isCompletion, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
+import { peerTasksOf } from '../pods/members.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
 import { extraStartTime } from './extra-start-time.js';
 import { makeWay } from './make-way.js';
 import { isExcused, outageOf } from './outage.js';
+import { whyOffPod } from './pods.js';
 import { versionFor } from './slot-version.js';
 import { pastOf, trialOf } from './record.js';
 import { continueMove } from './relocate.js';
@@ -32,7 +34,14 @@ import {
   serves,
 } from './task.js';
 import { rulesOf } from './update-rules.js';
-import { awaitsRecord, sharesCopy, startsBesideOld, whyOffVolume, whyWithVolume } from './volumes.js';
+import {
+  awaitsRecord,
+  excludesSuccessor,
+  sharesCopy,
+  startsBesideOld,
+  whyOffVolume,
+  whyWithVolume,
+} from './volumes.js';
 import { startsAt, waitsUntil } from './wait.js';
 
 /** In swarmkit's wording. */
@@ -114,6 +123,7 @@ export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boo
     (task) =>
       hasEnded(task) ||
       whyOffVolume(task, service, view) ||
+      whyOffPod(plan, task) ||
       isMisplaced(task, service, view, stranded.has(task)) ||
       (task.status.state === 'new' && isDirty(task, service, view)),
   );
@@ -137,18 +147,31 @@ type Stay = { why: TaskError } | { until: Millis | undefined };
  * stays, because that one does the work, or will.
  */
 function strandedOf(plan: Plan, service: Service, wanted: readonly Task[]): Map<Task, Stay> {
-  const { view, now } = plan;
+  const { view } = plan;
   const stranded = new Map<Task, Stay>();
   if (!wanted.every((task) => isLost(task, view))) return stranded;
   const hasPlace = (): boolean => plan.hasOpenNode(() => hasOpenNode(service, view));
   for (const task of wanted) {
-    const until = awaitsNodeUntil(task, service, view, now);
-    const why = whyWithVolume(task, service, view);
-    if (why) stranded.set(task, { why });
-    else if (until !== undefined || isStranded(task, service, view, hasPlace)) stranded.set(task, { until });
-    else if (awaitsRecord(task, service, view)) stranded.set(task, { until: undefined });
+    const stay = stayOf(plan, task, service, hasPlace) ?? stayOfPod(plan, task);
+    if (stay) stranded.set(task, stay);
   }
   return stranded;
+}
+
+function stayOf({ view, now }: Plan, task: Task, service: Service, hasPlace: () => boolean): Stay | undefined {
+  const why = whyWithVolume(task, service, view);
+  if (why) return { why };
+  const until = awaitsNodeUntil(task, service, view, now);
+  if (until !== undefined || isStranded(task, service, view, hasPlace)) return { until };
+  return awaitsRecord(task, service, view) ? { until: undefined } : undefined;
+}
+
+function stayOfPod(plan: Plan, task: Task): Stay | undefined {
+  const { view } = plan;
+  return peerTasksOf(task, view).flatMap((peer) => {
+    const service = view.services.get(peer.service_id);
+    return (service && stayOf(plan, peer, service, () => hasOpenNode(service, view))) ?? [];
+  })[0];
 }
 
 /** Stops the tasks in `gone`. Creates a successor if the slot needs one and the restart policy allows it. */
@@ -171,7 +194,11 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
   if (excused) plan.excuse(last);
   for (const task of gone) {
     const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
-    dismiss(plan, task, whyOffVolume(task, service, view) ?? (isUnfit ? NODE_UNFIT : undefined));
+    dismiss(
+      plan,
+      task,
+      whyOffVolume(task, service, view) ?? whyOffPod(plan, task) ?? (isUnfit ? NODE_UNFIT : undefined),
+    );
   }
   // With start-first, the old task waits for a successor that runs. One that has done its work has taken over too.
   if (hasFailed && isDone(last) && !last.canary && !isDirty(last, service, view)) {
@@ -196,7 +223,7 @@ function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean
   for (const task of idle) plan.desire(task, 'shutdown');
   if (!old) return idle.length > 0;
   const { isStartFirst } = rulesOf(service);
-  if (isStartFirst && successor.follows !== old.id && !sharesCopy(old, service, view))
+  if (isStartFirst && successor.follows !== old.id && !excludesSuccessor(old, service, view))
     return replaceStartFirst(plan, service, old, successor) || idle.length > 0;
   replaceStopFirst(plan, old, successor, isStartFirst ? STOPPED_FIRST : undefined);
   return true;

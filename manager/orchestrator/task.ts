@@ -149,7 +149,7 @@ export const isDirty = (task: Task, service: Service, view: StoreView): boolean 
 
 /**
  * Creates a task for a slot (replicated) or a node (global). It begins as `new` if it needs addresses from the
- * allocator, and otherwise as `pending`. (In a plan that waits for other services, it always begins as `new`: see
+ * allocator or a network to join, and otherwise as `pending`. (In a plan that waits for other services, it always begins as `new`: see
  * dependencies.ts.)
  */
 export function newTask(
@@ -179,5 +179,6 @@ export function newTask(
   // This must be the service's own object, not a copy, so that the log and the managers' memory hold it only once
   // (manager/store).
   const made: Task = { ...task, spec: service.spec.task_template };
-  return needsAddresses(made) ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
+  const isHeld = needsAddresses(made) || made.spec.network_owner !== '';
+  return isHeld ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
 }

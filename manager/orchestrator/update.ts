@@ -23,7 +23,7 @@ import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
 import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from './task.js';
 import { rulesOf, type UpdateRules } from './update-rules.js';
-import { sharesCopy } from './volumes.js';
+import { excludesSuccessor } from './volumes.js';
 import { waitsUntil } from './wait.js';
 import { awaitsReadiness, overdueOf } from './unready.js';
 
@@ -182,7 +182,8 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     if (free-- <= 0 || room-- <= 0 || plan.full) return;
     // A wanted task of the present spec has failed, which is why the slot gets another one.
     const stays = (task: Task): boolean =>
-      isDirty(task, service, view) && (serves(task, view) || (rules.isStartFirst && !sharesCopy(task, service, view)));
+      isDirty(task, service, view) &&
+      (serves(task, view) || (rules.isStartFirst && !excludesSuccessor(task, service, view)));
     for (const task of slot.tasks) if (isWanted(task) && !stays(task)) plan.desire(task, 'shutdown');
     fillSlot(plan, service, slot);
   }

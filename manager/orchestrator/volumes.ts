@@ -6,6 +6,7 @@ import { onLossOf, volumesUsedBy } from '../../model/volume/binding.js';
 import { isReplacedOn } from '../../model/volume/copies.js';
 import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
+import { isInPod, peerTasksOf } from '../pods/members.js';
 import type { StoreView } from '../store/types.js';
 import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from '../volumes/needs.js';
 import { awaitsVolume, leftCopy, stoppedForHold } from '../volumes/waits.js';
@@ -60,11 +61,15 @@ export function sharesCopy(old: Task, service: Service, view: StoreView): boolea
   );
 }
 
+/** Whether `old` must end before the next task of its slot starts, whatever order the service asks for. */
+export const excludesSuccessor = (old: Task, service: Service, view: StoreView): boolean =>
+  isInPod(service, view) || sharesCopy(old, service, view);
+
 /** Whether the next task of a slot runs beside the old one for a short time. `tasks`: those of the slot. */
 export function startsBesideOld(tasks: readonly Task[], service: Service, view: StoreView): boolean {
   if (!rulesOf(service).isStartFirst) return false;
   const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
-  return old.length > 0 && !old.some((task) => sharesCopy(task, service, view));
+  return old.length > 0 && !old.some((task) => excludesSuccessor(task, service, view));
 }
 
 /**
@@ -85,8 +90,10 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
   return records.some((volume) => (isOwn ? volume.has_data && isKept(volume) : hasData(volume))) ? slot : Infinity;
 }
 
-/** Whether a volume of the task is being moved, which takes the task along. */
+/** Whether a volume of the task, or of its pod, is being moved, which takes the task along. */
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
-  volumesUsedBy(task, view).some(({ operation }) => operation?.kind === 'move');
+  [task, ...peerTasksOf(task, view)]
+    .flatMap((each) => volumesUsedBy(each, view))
+    .some(({ operation }) => operation?.kind === 'move');
 
 const nextOf = (task: Task, { spec }: Service): Mounter => ({ ...task, spec: spec.task_template });

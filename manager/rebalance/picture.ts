@@ -5,6 +5,7 @@ import { isWanted, occupies } from '../../model/task/state.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isDirty } from '../orchestrator/task.js';
+import { isInPod } from '../pods/members.js';
 import { NodeInfo } from '../scheduler/node-info.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady } from '../../model/task/readiness.js';
@@ -43,6 +44,7 @@ export class Picture {
    * accept more tasks.
    */
   movable(service: Service): Map<string, Task[]> {
+    if (isInPod(service, this.#view)) return new Map(); // a move would interrupt the other services too
     const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isWanted(task) || !runsReady(task) || this.#leaving.has(task.id)) return false;
       if (!this.#isOpen(task.node_id) || isDirty(task, service, this.#view)) return false;

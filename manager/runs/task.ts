@@ -1,5 +1,6 @@
 /** Makes the task of a run from its service. Pure. */
 import { rfc3339 } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { companionTemplate } from '../../model/service/companion.js';
 import type { PrepareRunRequest } from '../../proto/gen/swarm/v1/PrepareRunRequest.js';
@@ -7,6 +8,8 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Mount, ServiceSpec, Task } from '../../proto/types.js';
 import type { Context } from '../orchestrator/plan.js';
 import { newTask } from '../orchestrator/task.js';
+import { joined, ownerTaskFor } from '../pods/members.js';
+import type { StoreView } from '../store/types.js';
 import { ANYWHERE, homeOf, isLasting, writersOf } from './data.js';
 import type { Origin } from './origin.js';
 
@@ -17,7 +20,7 @@ export interface NewRun {
   writers: string[];
 }
 
-/** Throws RUN_WITHOUT_DATA. */
+/** Throws RUN_WITHOUT_DATA and RUN_WITHOUT_NETWORK. */
 export function newRun(context: Context, origin: Origin, request: PrepareRunRequest): NewRun {
   const { service } = origin;
   const { view, now } = context;
@@ -32,16 +35,25 @@ export function newRun(context: Context, origin: Origin, request: PrepareRunRequ
   const guarded = request.volumes === 'volumes_auto' ? shared : [];
   const safely = (mount: Mount): Mount => (guarded.includes(mount) ? { ...mount, read_only: true } : mount);
   const exclusive = guarded.length === shared.length && written.length > shared.length;
+  const task = {
+    ...made,
+    service_id: made.id,
+    spec: { ...made.spec, container_spec: { ...made.spec.container_spec, mounts: mounts.map(safely) } },
+    run: { service_id: service.id, renewed_at: rfc3339(now), exclusive, end_reason: '' },
+  };
   return {
-    task: {
-      ...made,
-      service_id: made.id,
-      spec: { ...made.spec, container_spec: { ...made.spec.container_spec, mounts: mounts.map(safely) } },
-      run: { service_id: service.id, renewed_at: rfc3339(now), exclusive, end_reason: '' },
-    },
+    task: inPod(task, service.spec, view),
     read_only: guarded.map(({ target }) => target),
     writers: [...new Set(guarded.flatMap((mount) => writers.get(mount) ?? []))].sort(),
   };
+}
+
+/** The run of a member shares a network as its service does, so that it takes no other way out. */
+function inPod(task: Task, spec: ServiceSpec, view: StoreView): Task {
+  if (task.spec.network_owner === '') return task;
+  const owner = ownerTaskFor(task, spec, view);
+  if (!owner) throw swarmError('RUN_WITHOUT_NETWORK', { name: spec.name, owner: task.spec.network_owner });
+  return joined(task, owner);
 }
 
 /** Returns the specification of a service that would have the run as its task. It has no ports and no routes. */

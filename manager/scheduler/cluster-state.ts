@@ -4,8 +4,8 @@ import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { isWanted, occupies } from '../../model/task/state.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Task } from '../../proto/types.js';
+import { membersOf } from '../pods/members.js';
 import type { StoreEvent, StoreView } from '../store/types.js';
-import type { Networks } from './filters/filter.js';
 import { NodeInfo } from './node-info.js';
 import { Demands } from './demands.js';
 import { Tally } from './tally.js';
@@ -17,16 +17,25 @@ function isPlaceable(task: Task): boolean {
 
 /**
  * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes
- * and networks, and the same node if they have one. If there is no version, the key contains their demands.
+ * and networks, and the same node if they have one. If there is no version, the key contains their demands. The tasks
+ * of a pod differ by slot.
  */
-function groupKey(task: Task, networks: Networks): string {
+function groupKey(task: Task, view: StoreView): string {
+  const { networks } = view;
   const has = [...volumeNamesOf(task), ...task.networks.map(({ network_id }) => network_id)];
+  if (task.owner_task) has.push(task.owner_task.id);
+  else if (membersOf(task.service_name, view).length > 0) has.push(String(task.slot));
   const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${task.replaces && 'moves'} ${has.join()}`;
   return task.spec_version.index === 0 ? `${key} ${new Demands(task, networks).key} ${preferencesOf(task)}` : key;
 }
 
 const preferencesOf = ({ spec: { placement } }: Task): string =>
   (placement?.preferences ?? []).map(({ spread }) => spread?.spread_descriptor).join(' ');
+
+const concernsMembers = (event: StoreEvent): boolean =>
+  event.kind === 'task'
+    ? event.object.spec.network_owner !== ''
+    : ['service', 'volume', 'cluster'].includes(event.kind);
 
 /**
  * A task and its holder: a node while it takes up room there, or a group while it waits. Each known task keeps the same
@@ -103,6 +112,8 @@ export class ClusterState {
   readonly freed = new Set<string>();
   /** Nodes on which a pass has kept room for tasks that wait for a hold. */
   readonly keptNodes = new Set<string>();
+  /** Waiting groups whose tasks own pods. The services, tasks and volumes of their members decide where they fit. */
+  readonly owners = new Set<Group>();
   /** A node was added, removed or changed. Waiting tasks may fit now, or wait for another reason. */
   nodesChanged = false;
   readonly networks: StoreView['networks'];
@@ -173,6 +184,7 @@ export class ClusterState {
   }
   /** `view` is the stored state after the event, or a later one. */
   apply(event: StoreEvent, view: StoreView): void {
+    if (this.owners.size > 0 && concernsMembers(event)) for (const group of this.owners) this.setDue(group);
     if (event.kind === 'node') {
       if (event.action === 'remove') this.#removeNode(event.object.id);
       else this.#putNode(event.object, view);
@@ -259,7 +271,7 @@ export class ClusterState {
   #holderOf(task: Task): NodeInfo | Group | undefined {
     if (occupies(task)) return this.nodes.get(task.node_id);
     if (!isPlaceable(task)) return undefined;
-    const key = groupKey(task, this.networks);
+    const key = groupKey(task, this.view);
     let group = this.#groups.get(key);
     if (!group) {
       group = new Group(key, task);
@@ -292,6 +304,7 @@ export class ClusterState {
       const groups = this.#byVolume.get(name);
       if (groups?.delete(holder) && groups.size === 0) this.#byVolume.delete(name);
     }
+    this.owners.delete(holder);
     this.due.delete(holder);
     this.dueBound.delete(holder);
   }

@@ -8,6 +8,7 @@ import { images } from './filters/images.js';
 import { encryption, extensions, networking } from './filters/networks.js';
 import { maxReplicas, ports } from './filters/occupancy.js';
 import { optIns } from './filters/opt-ins.js';
+import { ownerNode } from './filters/owner-node.js';
 import { platforms } from './filters/platforms.js';
 import { plugins } from './filters/plugins.js';
 import { resources } from './filters/resources.js';
@@ -19,6 +20,7 @@ import type { NodeInfo } from './node-info.js';
  */
 const filters: readonly Filter[] = [
   available,
+  ownerNode,
   staying,
   resources,
   plugins,
@@ -46,9 +48,9 @@ export class Demands {
   readonly #ofNode: readonly Demand[];
   readonly #ofTasks: readonly Demand[];
 
-  /** `networks`: the stored ones. Not needed for tasks without networks. */
-  constructor(task: Task, networks: Networks = NO_NETWORKS) {
-    const made = filters.map((filter) => filter(task, networks));
+  /** `networks`: the stored ones. Not needed for tasks without networks. `ofPod`: what the task's members demand. */
+  constructor(task: Task, networks: Networks = NO_NETWORKS, ofPod?: Demand) {
+    const made = [...filters.map((filter) => filter(task, networks)), ofPod];
     const keys = made.map((demand) => (demand ? `+${demand.key}` : ''));
     this.key = keys.join('\t');
     this.nodeKey = keys.filter((_, at) => made[at]?.isOfNode).join('\t');

@@ -30,7 +30,7 @@ export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<D
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
     const service = view.services.get(id);
     if (!service || isGlobal(service)) return [];
-    const leaving = tasks.filter((task) => !movesWithVolume(task, view));
+    const leaving = tasks.filter((task) => !task.owner_task && !movesWithVolume(task, view));
     for (const [at, task] of leaving.entries()) successors.set(task, successorOf(task, service, view, now, at));
     const coming = leaving.flatMap((task) => successors.get(task) ?? []);
     return [{ service, succession: { restarted: leaving, stopped: [], leaving, coming, created: coming.length } }];
@@ -40,6 +40,8 @@ export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<D
   yield* draftVolumes(draft, changes);
   const decisions = yield* decisionsIn(state, now);
   const fateOf = (task: Task): Partial<DrainedTask> => {
+    const owner = view.tasks.get(task.owner_task?.id ?? '');
+    if (owner && task.slot > 0) return fateOf(owner);
     const next = successors.get(task);
     if (next) return placed(decisions.get(next.id));
     return { fate: task.slot > 0 && movesWithVolume(task, view) ? 'follows_volume' : 'stops' };

@@ -13,6 +13,7 @@ import { isOwnEnd, isTerminal, isWanted } from '../../model/task/state.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { lastWithData } from '../orchestrator/data-node.js';
 import { startsAt } from '../orchestrator/wait.js';
+import { podDemand } from '../pods/demand.js';
 import type { StoreView } from '../store/types.js';
 import { Demands } from './demands.js';
 import { nodeWithout } from './place.js';
@@ -25,7 +26,7 @@ const NO_ADDRESSES = 'it waits for its network addresses';
  * its state or of what it waits for. Iterates over all tasks of all nodes. `task`: as it is stored.
  */
 export function* explainTask(view: StoreView, task: Task, now: Millis): Steps<ExplainTaskResponse> {
-  const demands = new Demands(task, view.networks);
+  const demands = new Demands(task, view.networks, podDemand(task, view));
   const terms = new VolumeTerms(view, task);
   const verdicts = yield* mapInSteps(view.nodes.values(), (node) => verdictOn(node, task, view, demands, terms));
   verdicts.sort((a, b) => compare(a.hostname, b.hostname) || compare(a.node_id, b.node_id));

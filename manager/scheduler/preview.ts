@@ -16,7 +16,9 @@ import { isNewRun, isOneOffJob } from '../../model/service/mode.js';
 import { joinsStoppedStack } from '../../model/service/stopped.js';
 import type { Service, ServiceSpec, Task } from '../../proto/types.js';
 import { hasEnded } from '../orchestrator/task.js';
-import { sharesCopy, startsBesideOld } from '../orchestrator/volumes.js';
+import { mustFollowMembers } from '../orchestrator/pods.js';
+import { excludesSuccessor, startsBesideOld } from '../orchestrator/volumes.js';
+import { joined, ownerTaskFor } from '../pods/members.js';
 import { Draft } from '../store/draft.js';
 import type { StoreView } from '../store/types.js';
 import { trackVolume } from '../volumes/records.js';
@@ -71,10 +73,12 @@ export function* preview(
   });
   const all = [...wishes, ...removals];
   for (const { succession } of all) yield* eachInSteps(succession.leaving, ({ id }) => state.restore(id, undefined));
-  for (const { succession } of all) yield* eachInSteps(succession.coming, (task) => state.restore(task.id, task));
   for (const { service } of wishes) draft.services.put(service);
   for (const { service } of removals) draft.services.remove(service.id);
   yield* draftVolumes(draft, all);
+  const leaving = new Set(all.flatMap(({ succession }) => succession.leaving.map(({ id }) => id)));
+  for (const { service, succession } of all)
+    yield* eachInSteps(succession.coming, (task) => state.restore(task.id, besideOwner(task, service, draft, leaving)));
   const decisions = yield* decisionsIn(state, now);
   return {
     services: yield* mapInSteps(all, ({ service, succession }) => ({
@@ -82,6 +86,12 @@ export function* preview(
       stopped_first_tasks: inTheWay.get(service) ?? 0,
     })),
   };
+}
+
+/** Ties a member's task to an owner that stays. An owner that is placed anew looks for a node that suits its members. */
+function besideOwner(task: Task, { spec }: Service, view: StoreView, leaving: ReadonlySet<string>): Task {
+  const owner = ownerTaskFor(task, spec, view);
+  return owner && !leaving.has(owner.id) && !mustFollowMembers(owner, view) ? joined(task, owner) : task;
 }
 
 /** Places all tasks that wait. Returns the decisions by the ids of their tasks. */
@@ -133,7 +143,7 @@ const hasVolumes = (task: Task): boolean => volumeNamesOf(task).length > 0;
 function tasksInTheWay(state: ClusterState, { service, succession: { restarted, coming } }: Change): number {
   const [first] = coming;
   if (!first || service.spec.update_config?.order !== 'start_first') return 0;
-  const writers = restarted.filter((task) => sharesCopy(task, service, state.view));
+  const writers = restarted.filter((task) => excludesSuccessor(task, service, state.view));
   if (writers.length > 0) return writers.length;
   const demands = new Demands(first, state.networks);
   const hasPlace = (nodeId: string): boolean => {

@@ -4,6 +4,7 @@ import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { NO_ERROR, type TaskError } from '../../model/reasons.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Node, Task, TaskStatus } from '../../proto/types.js';
+import { podDemand } from '../pods/demand.js';
 import { Draft } from '../store/draft.js';
 import type { ClusterState, Group } from './cluster-state.js';
 import type { NodeInfo } from './node-info.js';
@@ -110,13 +111,14 @@ class Pass {
   /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
   *returnToData(group: Group): Steps {
     if (localVolumes(group.sample.spec).length === 0) return;
-    const demands = new Demands(group.sample, this.#state.networks);
+    const demands = this.#demandsOf(group.sample);
     yield* eachInSteps(group.tasks(), (task) => this.isFull || this.#goHome(task, demands, this.#termsOf(task)));
   }
 
   *place(group: Group): Steps {
     if (isImageUnchecked(group.sample, this.#state.nodes)) return; // the result changes the nodes, so it is due again
-    const demands = new Demands(group.sample, this.#state.networks);
+    if (this.#awaitsMembers(group)) return;
+    const demands = this.#demandsOf(group.sample);
     if (group.volumes.length > 0 && this.#termsOf(group.sample).isBinding)
       return yield* this.#placeByTerms(group, demands);
     const key = `${demands.key}\n${group.nodeId}`;
@@ -136,7 +138,7 @@ class Pass {
     for (const task of [...this.#state.followers()]) {
       const node = this.#predecessors.nodeOf(task);
       const isFree = task.node_id === '' || task.node_id === node?.id;
-      const demands = new Demands(task, this.#state.networks);
+      const demands = this.#demandsOf(task);
       if (node && isFree && this.#fits(task, demands, node) && this.#termsOf(task).allows(node.id))
         this.#assign(task, node, ASSIGNED);
       yield;
@@ -171,6 +173,18 @@ class Pass {
     if (task.status.err === error.err) return;
     const status = { ...task.status, timestamp: this.#timestamp, ...error };
     this.decisions.push({ from: task, to: { ...task, status } });
+  }
+
+  #demandsOf(task: Task): Demands {
+    return new Demands(task, this.#state.networks, podDemand(task, this.#draft));
+  }
+
+  /** Whether the group's tasks own pods, and it is not known yet what their members need. */
+  #awaitsMembers(group: Group): boolean {
+    const pod = podDemand(group.sample, this.#draft);
+    if (!pod) return false;
+    this.#state.owners.add(group);
+    return pod.isUnsettled || pod.memberTasks.some((task) => isImageUnchecked(task, this.#state.nodes));
   }
 
   #termsOf(task: Task): VolumeTerms {

@@ -10,6 +10,7 @@ import { volumeNamesOf } from '../../model/volume/names.js';
 import { placeOfData } from '../../model/volume/sharing.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
+import { peersOf } from '../pods/members.js';
 import { Demands } from '../scheduler/demands.js';
 import type { NodeInfo } from '../scheduler/node-info.js';
 import { nodeWithout } from '../scheduler/place.js';
@@ -68,9 +69,12 @@ function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
   for (const volume of volumes.values()) {
     const needed = formerSiblingsOf(view, volume);
     for (const service of boundServices(view, volume)) {
-      for (const follower of followersOf(view, service, volume)) {
-        followers.set(`${service.id} ${follower.task.slot}`, follower);
-        needed.push(...bindingsOf(follower.task, service.spec, view).flatMap((binding) => binding.volume ?? []));
+      const own = followersOf(view, service, volume);
+      for (const follower of [...own, ...own.flatMap(({ task }) => podFollowersOf(view, service, task.slot))]) {
+        const { task } = follower;
+        const { spec } = view.services.get(task.service_id) ?? service;
+        followers.set(`${task.service_id} ${task.slot}`, follower);
+        needed.push(...bindingsOf(task, spec, view).flatMap((binding) => binding.volume ?? []));
       }
     }
     for (const each of needed) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
@@ -86,14 +90,25 @@ function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume
   );
 }
 
-function followersOf(view: StoreView, { id, spec }: Service, volume: Volume): Follower[] {
+/** Returns the other tasks of the slot's pod, which move with it. */
+function podFollowersOf(view: StoreView, service: Service, slot: number): Follower[] {
+  return peersOf(service, view).map((peer) => ({
+    task: nextTaskOf(peer, slot),
+    isActive: [...view.tasks.bySlot(peer.id, slot)].some(isWanted),
+  }));
+}
+
+const nextTaskOf = ({ id, spec }: Service, slot: number): Task => ({
+  ...makeTask({ service_id: id, service_name: spec.name, service_labels: spec.labels, slot, ports: portsOf(spec) }),
+  spec: spec.task_template,
+  desired_state: 'running',
+});
+
+function followersOf(view: StoreView, service: Service, volume: Volume): Follower[] {
+  const { id, spec } = service;
   const own = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
   const slot = isJob(spec) ? 1 : (own.at(-1)?.slot ?? 1);
-  const task: Task = {
-    ...makeTask({ service_id: id, service_name: spec.name, service_labels: spec.labels, slot, ports: portsOf(spec) }),
-    spec: spec.task_template,
-    desired_state: 'running',
-  };
+  const task = nextTaskOf(service, slot);
   if (!volumeNamesOf(task).includes(volume.name)) return [];
   const active = own.filter((each) => isWanted(each) && !isTerminal(each.status.state));
   // A replica that has never found room beside the others must not keep them from moving.

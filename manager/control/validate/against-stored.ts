@@ -3,6 +3,7 @@ import { routeConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
 import { checkNetworksExist, withNetworkIds } from './attachments.js';
 import { checkDependencyCycle } from './dependencies.js';
+import { checkPod } from './pods.js';
 import { checkPorts } from './ports.js';
 import { checkReferencesExist } from './references.js';
 import { withRouteSecretIds } from './routes.js';
@@ -19,6 +20,7 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   checkNetworksExist(view, spec);
   checkTargets(view, spec);
   checkPorts(view, service);
+  checkPod(view, service);
   const conflict = routeConflict(service, view.services.get(service.id), view.services);
   if (conflict) throw conflict;
   checkDependencyCycle(spec, (name) => view.services.byName(name)?.spec);

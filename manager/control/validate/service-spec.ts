@@ -12,6 +12,7 @@ import { checkEndpoint } from './endpoint.js';
 import { checkLabels } from './labels.js';
 import { checkMode } from './mode.js';
 import { checkPlacement } from './placement.js';
+import { checkNetworkOwner } from './pods.js';
 import { isServiceName, knownWord, problem } from './problem.js';
 import { checkReady } from './ready.js';
 import { checkReferences } from './references.js';
@@ -48,6 +49,7 @@ export function validateSelf(spec: ServiceSpec): void {
   checkEndpoint(spec);
   checkRoutes(spec);
   checkAttachments(spec);
+  checkNetworkOwner(spec);
   checkReady(spec);
   checkDependencies(spec);
   checkVolumePolicies(spec);

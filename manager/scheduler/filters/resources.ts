@@ -1,11 +1,12 @@
 import { formatBytes, twoDecimals } from '../../../lib/format.js';
+import type { Task } from '../../../proto/types.js';
 import { asksOf, kindsOf, namesOf } from '../generic-resources.js';
-import { nodes, type Filter } from './filter.js';
+import { nodes, type Demand } from './filter.js';
 
 const formatCpus = (nanos: number): string => twoDecimals(nanos / 1e9);
 
 /** The node has what the task reserves: processors, memory and generic resources. */
-export const resources: Filter = (task) => {
+export const resources = (task: Task): Demand | undefined => {
   const reservations = task.spec.resources?.reservations;
   if (!reservations) return undefined;
   const { nano_cpus, memory_bytes } = reservations;
