@@ -10,6 +10,7 @@ import { lookupIn, variable, type Environment, type Origin, type Variables } fro
 import type { MapNode, StackNode } from './yaml/parse.js';
 import { cannotRead, Problems, StackFileError, type Position, type Problem, type StackFile } from './problems.js';
 import { withProfiles } from './combine/profiles.js';
+import { withNetworkOwners } from './combine/network-owners.js';
 import { withVolumesFrom } from './combine/volumes-from.js';
 import type { Project } from './project.js';
 import { withOwnKeysAtHome } from './schema/own-keys.js';
@@ -154,7 +155,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
   };
   // A project that still contains variables cannot be checked. It is only printed, never deployed.
   const isCheckable = isWhole && !context.skipInterpolation;
-  const project = isCheckable ? withVolumesFrom(read, context) : read;
+  const project = isCheckable ? withNetworkOwners(withVolumesFrom(read, context)) : read;
   const stack = variable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
   if (isCheckable) {
     // Files that are only printed may be deployed under any name, so a folder with a long one is no problem.

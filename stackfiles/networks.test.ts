@@ -203,14 +203,14 @@ const refused: [keys: string, top: string, message: string][] = [
   ['networks: [n, n]', 'networks: {n: }', 'a.yml:2:32: services.web.networks[1]: "n" is in the list twice'],
   ['networks: {n: {ip: 1}}', 'networks: {n: }', 'a.yml:2:33: services.web.networks.n: unknown key "ip"'],
   [
-    'network_mode: "service:db"',
+    'network_mode: "container:db"',
     '',
-    'a.yml:2:32: services.web.network_mode: "service:db" is unsupported: a task can have the network "host", "bridge" or "none" of its node, or those under "networks", and no other task\'s',
+    'a.yml:2:32: services.web.network_mode: "container:db" is unsupported: a container outside the stack exists on one node only: make it a service, and write "service:NAME"',
   ],
   [
     'network_mode: shared',
     '',
-    'a.yml:2:32: services.web.network_mode: "shared" is unsupported: only "host", "bridge" and "none" are known here: name any other network under "networks"',
+    'a.yml:2:32: services.web.network_mode: "shared" is unsupported: only "host", "bridge", "none" and "service:NAME" are known here: name any other network under "networks"',
   ],
   [
     'network_mode: host, networks: [n]',

@@ -2,6 +2,7 @@
 import { suggestion } from '../../lib/suggestion.js';
 import { checkForManagers } from './managers.js';
 import { checkNetworks, defineIt } from './networks.js';
+import { checkPods } from './pods.js';
 import { checkRoutes } from './routes.js';
 import { checkVolumePolicies } from './volume-policies.js';
 import { ownerOfJob, preDeployName } from '../convert/pre-deploy.js';
@@ -56,11 +57,14 @@ export function checkProject(project: Project, context: CheckContext): void {
     problem: (code, place, message) => context.problems.add(code, place, message),
     warn,
   });
-  checkVolumePolicies(project, {
+  const byPath = {
     isRefused,
-    problem: (code, path, message) => context.problems.add(code, at(path), `${path}: ${message}`),
-    warn: (path, message) => warn(at(path), `${path}: ${message}`),
-  });
+    problem: (code: ProblemCode, path: string, message: string) =>
+      context.problems.add(code, at(path), `${path}: ${message}`),
+    warn: (path: string, message: string) => warn(at(path), `${path}: ${message}`),
+  };
+  checkPods(project, byPath);
+  checkVolumePolicies(project, byPath);
   checkCycles(project, context);
   if (!context.toDeploy) return;
   const routePorts = checkRoutes(project, context.stack ?? '', {

@@ -21,6 +21,7 @@ import { convertRoutes } from './routes.js';
 import { ownerOfJob, withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
 import { convertVolumePolicies } from './volume-policies.js';
+import { networkOwnerOf } from '../schema/networks.js';
 import type { ServiceConfig } from '../schema/service.js';
 import type { StackSpecs } from '../stack-specs.js';
 import { parseCpus } from '../../lib/units.js';
@@ -54,6 +55,7 @@ function convertService(
   stack: string,
 ): ServiceSpecInput {
   const deploy = service.deploy ?? {};
+  const owner = networkOwnerOf(service);
   const isMeshless = meshlessNetwork(service, project) !== undefined;
   const ports = service.ports?.filter(({ mode }) => !isMeshless || mode === 'host');
   return {
@@ -62,6 +64,7 @@ function convertService(
     task_template: {
       ...convertTask(service, deploy, project, stack),
       networks: convertAttachments(service, names, project, stack),
+      ...(owner !== undefined && { network_owner: `${stack}_${owner}` }),
     },
     mode: convertMode(deploy.mode, deploy.replicas ?? service.scale),
     update_config: convertUpdate(deploy.update_config, isUnwatched(deploy)),

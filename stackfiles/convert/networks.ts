@@ -6,7 +6,7 @@ import type { NetworkAttachmentConfigInput } from '../../proto/gen/swarm/v1/Netw
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import type { NetworkConfig } from '../schema/networks.js';
+import { networkOwnerOf, type NetworkConfig } from '../schema/networks.js';
 import type { Project } from '../project.js';
 import { compareText } from '../schema/read.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -80,6 +80,7 @@ export function convertAttachments(
   stack: string,
 ): NetworkAttachmentConfigInput[] {
   const { network_mode, networks = {} } = service;
+  if (networkOwnerOf(service) !== undefined) return [];
   if (network_mode !== undefined) return [{ target: network_mode }];
   return networkKeysOf(service)
     .map((network) => {

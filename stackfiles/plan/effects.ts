@@ -1,7 +1,7 @@
 /** What a change would do to tasks, in words. */
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
-import { isOneOffJob } from '../../model/service/mode.js';
+import { isJob, isOneOffJob } from '../../model/service/mode.js';
 import { methodOf } from '../../model/volume/methods/table.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from './operations.js';
@@ -54,9 +54,17 @@ export function effectsOfOperation(
   const effects = outlook ? effectsOf(outlook, most) : [];
   if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
     return [...effects, { kind: 'note', text: 'the job is not run again' }];
+  if (spec && action !== 'create' && !isJob(spec)) effects.push(...podEffects(spec, outlooks));
   const isBesideTasks = action === 'update' && changes.every(({ field }) => /^(Volumes|Routes)/.test(field));
   if (isBesideTasks && effects.length === 0) effects.push({ kind: 'note', text: 'restarts no task' });
   return spec ? [...effects, ...backupEffects(spec, operation.current?.spec)] : effects;
+}
+
+/** A service that shares the network of another one restarts with it, even if it has not changed itself. */
+function podEffects({ task_template }: ServiceSpec, outlooks: ReadonlyMap<string, ServiceOutlook>): Effect[] {
+  const { network_owner: owner } = task_template;
+  const restarts = outlooks.get(owner)?.restarts.length ?? 0;
+  return restarts > 0 ? [{ kind: 'replace', text: `restarts with ${owner}, whose network it shares` }] : [];
 }
 
 /** Says what a method of backups changes in the service, when it begins to. */

@@ -1,7 +1,7 @@
 /** Networks: their definitions at the top level of a stack file, and how services join them. */
 import { isEngineNetwork } from '../engine-networks.js';
 import { externalOrOwn } from './external.js';
-import { either, empty, words } from './form.js';
+import { either, empty, scalar, words } from './form.js';
 import {
   accepting,
   decimal,
@@ -126,14 +126,20 @@ export const serviceNetworks: Reader<Record<string, Attachment | null>> = accept
   },
 );
 
-/**
- * Reads the engine's network that tasks use on their node, instead of any other. Docker ignores this key in a stack.
- */
-export const networkMode: Reader<string> = accepting(words('host', 'bridge', 'none'), (node, context) => {
+const OF_SERVICE = /^service:(.+)$/;
+
+/** Returns the key of the service whose network namespace this one shares. */
+export const networkOwnerOf = ({ network_mode = '' }: { network_mode?: string }): string | undefined =>
+  OF_SERVICE.exec(network_mode)?.[1];
+
+const modeForm = either(words('host', 'bridge', 'none'), scalar('`service:NAME`', { pattern: OF_SERVICE }));
+
+/** Reads the network that tasks use instead of `networks`. Docker ignores this key in a stack. */
+export const networkMode: Reader<string> = accepting(modeForm, (node, context) => {
   const value = text(node, context);
-  if (value === undefined || value === '' || isEngineNetwork(value)) return value;
-  const why = /^(service|container):/.test(value)
-    ? 'a task can have the network "host", "bridge" or "none" of its node, or those under "networks", and no other task\'s'
-    : 'only "host", "bridge" and "none" are known here: name any other network under "networks"';
+  if (value === undefined || value === '' || isEngineNetwork(value) || OF_SERVICE.test(value)) return value;
+  const why = value.startsWith('container:')
+    ? 'a container outside the stack exists on one node only: make it a service, and write "service:NAME"'
+    : 'only "host", "bridge", "none" and "service:NAME" are known here: name any other network under "networks"';
   return context.problems.add('UNSUPPORTED', node.at, `${node.path}: "${value}" is unsupported: ${why}`);
 });

@@ -186,7 +186,10 @@ const serviceFields = {
   links: field(asWritten, 'Each `SERVICE:ALIAS` gives that service another name in the networks of the stack.'),
   logging: field(withZero(logging), 'Where the output of the containers goes.'),
   mac_address: ignored(asWritten, 'The cluster gives each task its address.'),
-  network_mode: field(networkMode, "Uses this network of the node's engine, instead of `networks`."),
+  network_mode: field(
+    networkMode,
+    "Uses this network of the node's engine, or shares that of another service, instead of `networks`.",
+  ),
   networks: field(serviceNetworks, 'The networks that the tasks join. Default: the network `default` of the stack.'),
   pid: field(namespace(), 'Shares the processes of the node with the container.'),
   ports: field(ports, 'The ports to publish on the nodes. The short form also takes ranges.'),
