@@ -171,9 +171,16 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: RECORDS,
     find: '[...volume.spread_services, name].slice(-limits.volume_former_services_max)',
     replace: '[]',
-    also: { file: RECORDS, find: '!hasReturned && !this.#suits(other, service)', replace: 'true' },
+    also: { file: RECORDS, find: '!hadSeveral && !this.#suits(other, service)', replace: 'true' },
     rules: LEDGER,
     seed: 43,
+  },
+  {
+    title: 'spreads the replicas of a shared volume',
+    file: 'model/volume/binding.ts',
+    find: 'isSharedBy(spec, source) || isSoleUser(spec, source, task)',
+    replace: 'isSoleUser(spec, source, task)',
+    seed: 1,
   },
   {
     title: 'takes any volume of the name for the data',

@@ -22,7 +22,7 @@ import type { Machine } from '../host/machine.js';
 import type { DiskObserver } from '../host/node-calls.js';
 import type { Surroundings } from '../surroundings.js';
 import type { Answer } from '../users/ask.js';
-import { GRACE, LOOSE, PER_SLOT } from '../users/specs.js';
+import { GRACE, hasOwnCopies, LOOSE, PER_SLOT } from '../users/specs.js';
 import { Account } from './account.js';
 
 /** For how long `status` may be silent, while the leader can reach the task's host and one with the missing writes. */
@@ -231,7 +231,7 @@ export class Ledger implements DiskObserver {
   }
   /** Whether a service has several tasks under the name, each with its own copy. */
   #isSpread(name: string): boolean {
-    return this.#servicesOf(name).some((spec) => sourceOf(spec) === name && replicasOf(spec) > 1);
+    return this.#servicesOf(name).some((spec) => sourceOf(spec) === name && hasOwnCopies(spec));
   }
   #servicesOf(name: string): ServiceSpec[] {
     const slots = (spec: ServiceSpec): number[] => Array.from({ length: replicasOf(spec) }, (_, at) => at + 1);

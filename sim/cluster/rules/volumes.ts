@@ -8,7 +8,7 @@ import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
 import { volumesOf } from '../host/engine.js';
 import { SERVICE_LABEL } from '../host/meter.js';
-import { DATA, LOOSE } from '../users/specs.js';
+import { DATA, hasOwnCopies, LOOSE, UPLOADS } from '../users/specs.js';
 
 /** A task leaves a stale copy with the orchestrator's next decision. Other loops may commit this often before. */
 const COMMITS_MAX = 20;
@@ -40,7 +40,7 @@ export class VolumeRules {
         .filter(({ state }) => state === 'running')
         .flatMap((container) =>
           volumesOf(container).flatMap((name) =>
-            name === LOOSE || name === DATA ? [] : `${name} by ${container.labels[SERVICE_LABEL] ?? ''}`,
+            [LOOSE, DATA, UPLOADS].includes(name) ? [] : `${name} by ${container.labels[SERVICE_LABEL] ?? ''}`,
           ),
         );
       rule(new Set(uses).size === uses.length, 'one writer', () => `${id} runs ${uses.join(', ')}`);
@@ -69,8 +69,10 @@ function checkAssignment(view: StoreView, task: Task): void {
   }
 }
 
-const isSpread = ({ service_id }: Task, name: string, view: StoreView): boolean =>
-  name === DATA && (view.services.get(service_id)?.spec.mode.replicated?.replicas ?? 1) > 1;
+function isSpread({ service_id }: Task, name: string, view: StoreView): boolean {
+  const spec = view.services.get(service_id)?.spec;
+  return name === DATA && spec !== undefined && hasOwnCopies(spec);
+}
 const isBound = (task: Task, { name, services }: Volume, view: StoreView): boolean =>
   services.includes(task.service_name) && !isSpread(task, name, view);
 const isPlaced = ({ status, node_id }: Task): boolean => node_id !== '' && isAtLeast(status.state, 'assigned');

@@ -75,13 +75,13 @@ export class Database {
     const home = volume && owner.homeOf(volume);
     if (!cluster.view.services.byName(DATABASE)) return this.#begin(() => this.#create());
     if (!home) return;
-    const stories = [this.#addReplicas, this.#prune, this.#goOnWithout, this.#rejoin, this.#tidy];
+    const stories = [this.#addReplicas, this.#share, this.#prune, this.#goOnWithout, this.#rejoin, this.#tidy];
     const story = this.#restores && dice.chance(600) ? this.#restoreManagers : dice.pick(stories);
     this.#begin(() => story(home));
   }
   repair(): void {
     const { spec } = this.#helps.cluster.view.services.byName(DATABASE) ?? {};
-    if (!this.#isBusy && spec?.mode.replicated?.replicas !== 1)
+    if (!this.#isBusy && spec?.mode.replicated?.replicas !== 1 && !spec?.volumes[0]?.shared_by_tasks)
       this.#begin(() => (spec ? this.#scale(1) : this.#create()));
   }
 
@@ -92,6 +92,22 @@ export class Database {
     await this.#scale(dice.between(2, 3));
     await this.#wait(100, 3_000, 8_000);
     await (dice.chance(300) ? this.#update({ rollback: true }, `roll back ${DATABASE}`) : this.#scale(1));
+  };
+
+  /** The key comes before or after the replicas have spread. It often stays, for the stories that follow. */
+  readonly #share = async (home: Host): Promise<void> => {
+    const { dice } = this.#around;
+    const steps = [() => this.#scale(dice.between(2, 3)), () => this.#setShared(true)];
+    for (const step of dice.shuffled(steps)) {
+      await step();
+      await this.#wait(100, 3_000, 8_000);
+    }
+    if (dice.chance(400)) this.#lose(home, dice.pick([20_000, 90_000]));
+    else if (dice.chance(500)) await this.#tidy();
+    if (dice.chance(600)) return;
+    await this.#setShared(false);
+    await this.#wait(100, 3_000, DOWN);
+    await (dice.chance(500) ? this.#setShared(true) : this.#scale(1));
   };
 
   readonly #prune = async (home: Host): Promise<void> => {
@@ -191,6 +207,11 @@ export class Database {
   #scale(replicas: number): Promise<void> {
     const { spec } = this.#helps.cluster.view.services.byName(DATABASE) ?? {};
     return this.#update({ spec: { ...spec, mode: { replicated: { replicas } } } }, `scale ${DATABASE} to ${replicas}`);
+  }
+  #setShared(shared_by_tasks: boolean): Promise<void> {
+    const { spec } = this.#helps.cluster.view.services.byName(DATABASE) ?? {};
+    const volumes = spec?.volumes.map((policy) => ({ ...policy, shared_by_tasks })) ?? [];
+    return this.#update({ spec: { ...spec, volumes } }, `set x-shared of ${DATABASE} to ${String(shared_by_tasks)}`);
   }
   async #update(change: UpdateServiceRequestInput, what: string): Promise<void> {
     const service = this.#helps.cluster.view.services.byName(DATABASE);

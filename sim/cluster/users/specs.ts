@@ -6,12 +6,14 @@ import { isJob } from '../../../model/service/mode.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { Service } from '../../../proto/types.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { Dice } from '../../dice.js';
 
 /** The only volume whose services choose `empty`. All others wait for their data. */
 export const LOOSE = 'loose';
-/** The only service that may have several tasks under the name of one volume, and that volume. */
+/** The only volume that all its services share, with any number of tasks. */
+export const UPLOADS = 'uploads';
+/** The only service whose tasks may have several copies of one volume, and that volume. Its user turns `x-shared` on and off. */
 export const [DATABASE, DATA] = ['db', 'data'];
 /** The target of all backups. */
 export const VAULT = 'vault';
@@ -43,6 +45,7 @@ const VOLUMES = [
   { source: 'kept', on_loss: 'wait' },
   { source: PER_SLOT, on_loss: 'wait' },
   { source: LOOSE, on_loss: 'empty' },
+  { source: UPLOADS, on_loss: 'wait', shared_by_tasks: true },
 ] as const;
 
 export class Specs {
@@ -63,7 +66,7 @@ export class Specs {
     const dice = this.#dice;
     const { task_template: template, mode } = spec;
     if (mode?.replicated && dice.chance(350)) {
-      const hasOneUser = template.container_spec.mounts.some(({ source }) => source !== PER_SLOT);
+      const hasOneUser = template.container_spec.mounts.some(({ source }) => !takesMany(source));
       const most = hasOneUser ? 1 : hasHostPort(spec) ? nodesIn(view) : 6;
       return { ...spec, mode: { replicated: { replicas: dice.between(0, most) } } };
     }
@@ -131,20 +134,22 @@ export class Specs {
   #backup(): BackupPolicyInput {
     return { target: VAULT, method: this.#dice.pick(['stop', 'live']) };
   }
-  /** Gives the service a volume that only one of its tasks uses at a time. */
+  /** Gives the service a volume to which its tasks are bound. */
   #withVolume(spec: ServiceSpecInput): ServiceSpecInput {
     const dice = this.#dice;
     const volume = dice.pick(VOLUMES);
     const isOfJob = Boolean(spec.mode?.replicated_job ?? spec.mode?.global_job);
-    const replicas = volume.source === PER_SLOT ? dice.between(1, 3) : 1;
+    const isShared = volume.source === UPLOADS;
+    const replicas = takesMany(volume.source) ? dice.between(1, 3) : 1;
+    const job = { max_concurrent: isShared ? replicas : 1, total_completions: 2 };
     const mounts = [{ type: 'volume' as const, source: volume.source, target: '/data' }];
     return {
       ...spec,
-      mode: isOfJob ? { replicated_job: { max_concurrent: 1, total_completions: 2 } } : { replicated: { replicas } },
+      mode: isOfJob ? { replicated_job: job } : { replicated: { replicas } },
       task_template: { ...spec.task_template, container_spec: { ...spec.task_template?.container_spec, mounts } },
       volumes: volume.on_loss === 'inherit' ? [] : [{ ...volume, backup: this.#backup() }],
       ...(hasHostPort(spec) && { endpoint_spec: null }),
-      autoscale: null,
+      ...(!isShared && { autoscale: null }),
     };
   }
   /** Chooses its networks again, whether it publishes a port through the mesh, and its route. */
@@ -187,10 +192,16 @@ export class Specs {
   }
 }
 
+const takesMany = (source: string): boolean => source === PER_SLOT || source === UPLOADS;
+
 export const nodesIn = (view: StoreView): number => [...view.nodes.values()].length;
 /** Such a service has room for one task on each node. */
 export const hasHostPort = ({ endpoint_spec }: ServiceSpecInput): boolean =>
   endpoint_spec?.ports?.some(({ publish_mode }) => publish_mode === 'host') ?? false;
+
+/** Whether it has several replicas, and its user has not asked that they share their volume. */
+export const hasOwnCopies = ({ mode, volumes }: ServiceSpec): boolean =>
+  (mode.replicated?.replicas ?? 1) > 1 && !volumes.some(({ shared_by_tasks }) => shared_by_tasks);
 
 export const inShort = ({ mode, task_template }: ServiceSpecInput): string => {
   const { image, mounts = [] } = task_template?.container_spec ?? {};
