@@ -157,7 +157,10 @@ export class Agent {
     const { allowed, apiAt = '', pageAt = '', listeners = [], commands, databases, disk, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
     const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
-    await this.#tidy('cannot remove the files of tasks that have ended', () => this.#folder.sweep(live));
+    await this.#tidy('cannot remove the files of tasks that have ended', async () => {
+      await this.#folder.sweep(live);
+      await this.#tunnels?.projectMounts?.sweep(live);
+    });
     let facts: EngineInfo | undefined;
     const info = () => must(facts, 'facts of the engine, which has to be up before a task is prepared');
     const store = new DependencyStore();
@@ -202,8 +205,8 @@ export class Agent {
     // If the administrator has moved the engine's socket, something else may be at the usual path.
     const dockerApi = isDockersSocket(engine.addr.replace('unix://', '')) ? this.#options.dockerApi : undefined;
     const volumes = { volumes: this.#tunnels?.volumeWork, driverOptions: () => this.#tunnels?.driverOptions };
-    const folder = this.#folder;
-    const preparer = new Preparer({ nodeId, allowed, info, store, networks, dockerApi, ...volumes, folder });
+    const files = { folder: this.#folder, projectMounts: this.#tunnels?.projectMounts };
+    const preparer = new Preparer({ nodeId, allowed, info, store, networks, dockerApi, ...volumes, ...files });
     const reporter = new Reporter({ clock });
     const worker: Worker = new Worker(
       {

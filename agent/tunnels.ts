@@ -1,6 +1,7 @@
 /** What the agent needs from its end of the managers' tunnels: the node's server and its work on volumes. */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskHost } from './backups/deps.js';
+import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { CallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
 import type { AnonymousSurvey } from './volumes/anonymous-survey.js';
@@ -15,6 +16,7 @@ export interface Tunnels {
   readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
   /** These are missing if the engine has no volumes, as in some tests. */
   readonly driverOptions?: TaskMounts;
+  readonly projectMounts?: TaskProjectMounts;
   readonly keptVolumes?: Pick<KeptVolumes, 'around'>;
   readonly anonymousVolumes?: Pick<AnonymousSurvey, 'written'>;
   close(): void;

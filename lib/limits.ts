@@ -17,6 +17,7 @@ import { network } from './limits/network.js';
 import { orchestration } from './limits/orchestration.js';
 import { raft } from './limits/raft.js';
 import { page } from './limits/page.js';
+import { projectFiles } from './limits/project-files.js';
 import { releases } from './limits/releases.js';
 import { restic } from './limits/restic.js';
 import { routes } from './limits/routes.js';
@@ -51,6 +52,7 @@ export const limits = {
   ...raft,
   ...releases,
   ...page,
+  ...projectFiles,
   ...restic,
   ...routes,
   ...rpc,

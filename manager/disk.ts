@@ -15,13 +15,22 @@ export interface ManagerDisk {
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
   /** For the layers of images. It is made when the first arrives. */
   layersFolder: string;
+  /** The same for project files. They outlive the raft log, which a backup can replace, but which does not have them. */
+  filesetsFolder: string;
 }
 
 export const layersFolderIn = (dir: string): string => join(dir, 'layers');
 
 /** Sealed LevelDBs in one folder, so that the histories are removed together with the raft log. */
-export const levelDisk = (options: { dir: string; cipher: Cipher; clock: Clock; log: Log }): ManagerDisk => ({
+export const levelDisk = (options: {
+  dir: string;
+  filesetsFolder: string;
+  cipher: Cipher;
+  clock: Clock;
+  log: Log;
+}): ManagerDisk => ({
   raftLog: () => new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher }),
   history: (name, onLost) => new SealedDb({ ...options, dir: join(options.dir, name), onLost }),
   layersFolder: layersFolderIn(options.dir),
+  filesetsFolder: options.filesetsFolder,
 });

@@ -12,7 +12,16 @@ import type { Pieces } from '../lib/pieces.js';
 import type { SignIns } from '../model/access/sign-ins.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
-import { Control, Membership, NodeCa, Outages, Raft, TimelineCopies, UsageCopies } from '../proto/load.js';
+import {
+  Control,
+  Filesets as FilesetService,
+  Membership,
+  NodeCa,
+  Outages,
+  Raft,
+  TimelineCopies,
+  UsageCopies,
+} from '../proto/load.js';
 import { PageCertificates } from './access/page-certificates.js';
 import { StoredSignIns } from './access/stored-sign-ins.js';
 import { serveAgents, type AgentSide } from './agent-side.js';
@@ -29,6 +38,7 @@ import { clusterApi } from './control/api.js';
 import { controlHandlers } from './control/grpc.js';
 import { LeaderLink } from './control/leader-link.js';
 import { checkReadable } from './features/levels.js';
+import { Filesets } from './filesets/filesets.js';
 import { openFoundation, type Foundation } from './foundation.js';
 import { LayerStore } from './images/layer-store.js';
 import { LayerSupply } from './images/supply.js';
@@ -81,6 +91,7 @@ export class Manager {
   readonly #noLeader: NoLeaderAlert;
   readonly #contact: Contact;
   readonly #layers: LayerStore;
+  readonly #filesets: Filesets;
   readonly #logs: MergedLogs;
   readonly #leaderLink: LeaderLink;
   #unwatch: Cancel = () => undefined;
@@ -131,6 +142,7 @@ export class Manager {
     const supply = new LayerSupply({ layers, dial, callNode, nodeId: identity.current.nodeId, log });
     const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, supply, contact, seen, backup });
     this.#layers = layers;
+    this.#filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     this.#contact = contact;
     this.#options = options;
     this.#foundation = foundation;
@@ -148,6 +160,7 @@ export class Manager {
       ...{ ...ca, registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
       uploads: new LayerUploads({ supply, holders: () => this.api.holders, clock }),
+      filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
       timeline: timeline.stream(barrier),
       getUsage: usage.getUsage,
@@ -169,6 +182,7 @@ export class Manager {
     server.addService(Membership.service, membershipHandlers({ ...asLeader, group: raft, dialer, hangUp }));
     server.addService(TimelineCopies.service, copyHandlers(timeline));
     server.addService(UsageCopies.service, usageHandlers(usage));
+    server.addService(FilesetService.service, this.#filesets.handlers);
     server.addService(Outages.service, outageHandlers(this.#noLeader));
     server.addService(Raft.service, raftTransport.handlers);
   }
@@ -216,6 +230,7 @@ export class Manager {
     await this.#leadership.stop();
     this.#logs.close();
     this.#layers.stop();
+    await this.#filesets.stop();
     this.#agents.close();
     await raftTransport.close();
     await server.close({ graceMs: CLOSE_GRACE_MS });
@@ -236,6 +251,7 @@ export class Manager {
     this.#noLeader.start();
     this.#contact.start();
     this.#layers.start();
+    this.#filesets.start();
     void this.usage.catchUp();
     this.#followCluster();
     group.onLeadership((leading) => this.#leadership.set(leading));

@@ -72,6 +72,7 @@ export async function startTrialManager({
     getUsage: unavailable,
     callNode: unavailable,
     uploads: { missing: unavailable, receive: unavailable, load: unavailable },
+    filesets: unavailable,
     visits: { announce: unavailable, onAuditEvent: unavailable, noteLoad: unavailable },
     questions: { verifyNetworks: unavailable, findListeners: unavailable },
   });

@@ -4,6 +4,7 @@ import type { ProtoGrpcType as CaTypes } from './gen/ca.js';
 import type { ProtoGrpcType as ChannelTypes } from './gen/channel.js';
 import type { ProtoGrpcType as ControlTypes } from './gen/control.js';
 import type { ProtoGrpcType as DispatcherTypes } from './gen/dispatcher.js';
+import type { ProtoGrpcType as FilesetTypes } from './gen/fileset.js';
 import type { ProtoGrpcType as NodeTypes } from './gen/node.js';
 import type { ProtoGrpcType as RaftTypes } from './gen/raft.js';
 import type { ProtoGrpcType as RelayTypes } from './gen/relay.js';
@@ -16,6 +17,7 @@ type Services = CaTypes['swarm']['v1'] &
   ChannelTypes['swarm']['v1'] &
   ControlTypes['swarm']['v1'] &
   DispatcherTypes['swarm']['v1'] &
+  FilesetTypes['swarm']['v1'] &
   NodeTypes['swarm']['v1'] &
   RaftTypes['swarm']['v1'] &
   RelayTypes['swarm']['v1'] &
@@ -25,6 +27,7 @@ type Services = CaTypes['swarm']['v1'] &
 
 export const Control = load('Control');
 export const Dispatcher = load('Dispatcher');
+export const Filesets = load('Filesets');
 export const NodeCa = load('NodeCa');
 export const LocalNode = load('LocalNode');
 export const Membership = load('Membership');

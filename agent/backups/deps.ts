@@ -6,6 +6,7 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { TaskFiles } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
+import type { TaskProjectMounts } from '../project/project-mounts.js';
 import type { Staging } from '../volumes/staging.js';
 import type { VolumeWork } from '../volumes/work.js';
 
@@ -26,6 +27,7 @@ export interface BackupOptions extends TaskHost {
   client: EngineClient;
   work: VolumeWork;
   staging: Staging;
+  projectMounts?: TaskProjectMounts;
   /** Whether the container is one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   clock: Clock;

@@ -4,14 +4,18 @@ import type { MountSettings } from 'dockerode';
 import { isDockersSocket } from '../../engine/docker-socket.js';
 import { swarmError } from '../../lib/errors.js';
 import { makeTask } from '../../proto/objects.js';
-import type { Mount, Task } from '../../proto/types.js';
+import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
+import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import type { ContainerConfig } from '../engine/engine.js';
 import { BACKUP_LABEL } from './deps.js';
 
-/** Returns the task without its networks and ports, and without the mounts through which it could change the host. */
-export function isolatedTask(model: Task, id: string): Task {
+/**
+ * Returns the task without its networks and ports, and without the mounts through which it could change the host.
+ * `volume`: the one that gets the backup.
+ */
+export function isolatedTask(model: Task, id: string, volume = ''): Task {
   const task = makeTask({ ...model, id, networks: [], ports: [] });
-  const { mounts, privileges, ...rest } = task.spec.container_spec;
+  const { mounts, privileges, ...rest } = withCopiesOnly(task.spec.container_spec, volume);
   const isKept = ({ type, read_only: isReadOnly, source }: Mount): boolean =>
     type !== 'bind' || (isReadOnly && !isDockersSocket(source));
   // The task has come as JSON, which has no type for bytes.
@@ -24,6 +28,28 @@ export function isolatedTask(model: Task, id: string): Task {
     privileges: privileges && { ...privileges, seccomp },
   };
   return { ...task, spec: { ...task.spec, container_spec } };
+}
+
+/** A database may need its settings from the project. It gets copies, so that nothing is merged into a real volume. */
+function withCopiesOnly(spec: ContainerSpec, restored: string): ContainerSpec {
+  const projectOf = ({ type, source }: Mount): ProjectMount | undefined =>
+    type === 'volume' && source !== restored ? spec.project_mounts.find(({ volume }) => volume === source) : undefined;
+  const copyOf = (mount: Mount): ProjectMount | undefined => {
+    const project = projectOf(mount);
+    const isWhole = project && !project.is_data && (mount.volume_options?.subpath ?? '') === project.file;
+    return isWhole ? { ...project, volume: '', target: mount.target } : undefined;
+  };
+  return {
+    ...spec,
+    mounts: spec.mounts.flatMap((mount) => {
+      if (copyOf(mount)) return [];
+      return projectOf(mount) ? { ...mount, volume_options: null } : mount;
+    }),
+    project_mounts: [
+      ...spec.project_mounts.filter(({ volume }) => volume === ''),
+      ...spec.mounts.flatMap((mount) => copyOf(mount) ?? []),
+    ],
+  };
 }
 
 export interface LoaderNames {

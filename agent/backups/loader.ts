@@ -30,14 +30,15 @@ export async function withLoader<Result>(
   const { loader, staging } = request;
   if (!loader) throw notLoaded('no service can load it');
   const { engine, nodeId, used, log } = deps;
-  const task = isolatedTask(loader.task, newId(deps.random));
+  const volume = loader.volume ?? request.volume;
+  const task = isolatedTask(loader.task, newId(deps.random), volume);
   const name = `swarm-load-${task.id}`;
   const preparer = await preparerFor(deps, loader);
   used.add(name);
   try {
-    const volume = loader.volume ?? request.volume;
     const config = loaderConfig(await preparer.config(task), { name, nodeId, volume, staging });
     const containerId = await create(deps, task, isIdle ? idleConfig(config) : config, context.signal);
+    await preparer.writeProjectFiles(task, containerId);
     await engine.startContainer(containerId);
     return await use({ ...loader, containerId, config });
   } finally {
@@ -49,7 +50,7 @@ export async function withLoader<Result>(
 }
 
 async function preparerFor(deps: BackupDeps, { secrets, configs }: Loader): Promise<Preparer> {
-  const { nodeId, allowed, engine, taskFiles: folder } = deps;
+  const { nodeId, allowed, engine, taskFiles: folder, projectMounts } = deps;
   const withData = <Payload extends { spec: object }>(payload: Payload, data: string): Payload => ({
     ...payload,
     spec: { ...payload.spec, data: Buffer.from(data, 'base64') },
@@ -58,7 +59,7 @@ async function preparerFor(deps: BackupDeps, { secrets, configs }: Loader): Prom
   const configsById = new Map(configs.map(({ config, data }) => [config.id, withData(config, data)]));
   const store = { secret: (id: string) => secretsById.get(id), config: (id: string) => configsById.get(id) };
   const info = await engine.info();
-  return new Preparer({ nodeId, allowed, info: () => info, store, folder });
+  return new Preparer({ nodeId, allowed, info: () => info, store, folder, projectMounts });
 }
 
 async function create(

@@ -25,6 +25,12 @@ const someMount =
   (spec: ContainerSpec): boolean =>
     spec.mounts.some((mount) => has(mount) === true);
 
+/** The agent itself provides those within the volumes of a project. */
+const hasOwnSubpath = ({ mounts, project_mounts }: ContainerSpec): boolean =>
+  mounts.some(
+    ({ source, volume_options }) => volume_options?.subpath && !project_mounts.some(({ volume }) => volume === source),
+  );
+
 /** From the version history of the Docker Engine API. */
 const GATES: readonly Gate[] = [
   [
@@ -35,7 +41,7 @@ const GATES: readonly Gate[] = [
   ['an annotation', '1.43', (spec) => Object.keys(spec.annotations).length > 0],
   ['mount bind-recursive=writable', '1.44', someMount((mount) => mount.bind_options?.read_only_non_recursive)],
   ['mount bind-recursive=readonly', '1.44', someMount((mount) => mount.bind_options?.read_only_force_recursive)],
-  ['mount volume-subpath', '1.45', someMount((mount) => (mount.volume_options?.subpath ?? '') !== '')],
+  ['mount volume-subpath', '1.45', hasOwnSubpath],
 ];
 
 /** Throws NOT_ALLOWED, and ENGINE_TOO_OLD with the field and the version that it needs. */

@@ -12,6 +12,9 @@ import type { Engine } from '../engine/engine.js';
 import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
 import { KeptVolumes } from '../volumes/kept-volumes.js';
 import { hostPathCalls } from '../host-paths/calls.js';
+import type { FetchFileset } from '../project/fileset-cache.js';
+import { ProjectMounts } from '../project/project-mounts.js';
+import { SeededVolumes } from '../project/seeded-volumes.js';
 import { receiverCalls } from '../volumes/receiver.js';
 import { Sender } from '../volumes/sender.js';
 import { imageCalls } from './prepare-image.js';
@@ -42,6 +45,8 @@ export interface NodeTunnelsOptions {
   /** Whether the container is one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   host: TaskHost;
+  /** Where this node keeps the project files of its tasks, and how it gets them. */
+  projectFiles: { folder: string; fetch: FetchFileset };
   /** Calls that other parts of the agent serve. */
   calls?: Partial<CallHandlers>;
   /** Returns the address at which this host reaches a manager. Its own may have another address for others. */
@@ -55,6 +60,7 @@ export class NodeTunnels {
   readonly driverOptions: DriverOptions;
   readonly keptVolumes: KeptVolumes;
   readonly anonymousVolumes: AnonymousSurvey;
+  readonly projectMounts: ProjectMounts;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: Volumes;
@@ -72,14 +78,22 @@ export class NodeTunnels {
     this.driverOptions = new DriverOptions(work.engine, options.random);
     this.keptVolumes = new KeptVolumes({ engine: work.engine, disk: diskSpace, clock, log });
     this.anonymousVolumes = new AnonymousSurvey({ engine: this.#engine.client, kept: this.keptVolumes, clock, log });
+    const seeded = new SeededVolumes(work, options);
+    this.projectMounts = new ProjectMounts({
+      ...options,
+      ...options.projectFiles,
+      engine: work.engine,
+      volumes: seeded,
+    });
     this.#staging = new Staging(work, options);
     this.#sender = new Sender(work, options.clock);
-    const parts = { client: this.#engine.client, work, staging: this.#staging };
+    const parts = { client: this.#engine.client, work, staging: this.#staging, projectMounts: this.projectMounts };
     this.#backups = new Backups({ ...options, ...options.host, ...parts });
     const builtImages = new BuiltImages(this.#engine.client, options);
     const handlers = {
       ...builtImages.calls,
-      ...surveyCalls(work, options.clock),
+      ...surveyCalls(work, options.clock, (volume) => seeded.isWritten(volume)),
+      ...seeded.calls,
       ...this.anonymousVolumes.calls,
       ...composeCalls(this.#engine.client),
       ...this.#staging.calls,
@@ -127,6 +141,7 @@ export class NodeTunnels {
 
   close(): void {
     this.#server.close();
+    this.projectMounts.close();
     this.keptVolumes.close();
     this.#sender.close();
     this.#staging.close();

@@ -46,6 +46,7 @@ export interface Runner {
   onCreated(made: Made): void;
   /** The container holds its volumes, so this stays true. */
   onDriverVolumes(names: string[]): void;
+  lookForWrites(): Promise<void>;
   onReleased(): void;
 }
 
@@ -71,7 +72,10 @@ export class Effects {
         if (runner.state() === 'running') void this.#lookAtVolumes();
         const asked = clock.monotonic();
         const container = await engine.inspectContainer(id);
-        return runner.learn({ is: 'inspected', container, answeredIn: clock.monotonic() - asked });
+        const answeredIn = clock.monotonic() - asked;
+        // The report of its end must name what it has written last, or its successor might start without that.
+        if (container.state === 'exited') await runner.lookForWrites();
+        return runner.learn({ is: 'inspected', container, answeredIn });
       }
       case 'create':
         return this.#create();
@@ -130,6 +134,7 @@ export class Effects {
     const runner = this.#runner;
     if (runner.awaitsManager() && !(await preparer.hasFiles(runner.task()))) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
+    await preparer.writeProjectFiles(runner.task(), id);
     await this.#lookAtVolumes();
     for (const { network, endpoint } of await preparer.connections(runner.task())) {
       await engine.connectNetwork(network, id, endpoint);

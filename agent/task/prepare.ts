@@ -15,6 +15,7 @@ import {
 import { containerConfig } from '../engine/container-config.js';
 import type { Container, ContainerConfig, EngineInfo } from '../engine/engine.js';
 import { addressesOf } from '../network/task-networking.js';
+import type { TaskProjectMounts } from '../project/project-mounts.js';
 import type { TaskMounts } from '../volumes/driver-options.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
@@ -35,6 +36,7 @@ export interface PreparerOptions {
   dockerApi?: string | undefined;
   volumes?: Pick<VolumeWork, 'check' | 'mark'> | undefined;
   driverOptions?: () => TaskMounts | undefined;
+  projectMounts?: TaskProjectMounts | undefined;
 }
 
 /** The part of the node's networks that tasks use (agent/network/networks.ts). */
@@ -73,8 +75,11 @@ export class Preparer {
     const networking = shared ?? (await networks?.attach(task)) ?? DEFAULT_NETWORKING;
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
+    const project = await this.#projectMountsOf(task)?.prepare(task, container_spec, info());
+    files.push(...(project?.files ?? []));
     const mounts = [];
-    for (const mount of container_spec.mounts) mounts.push(drivers ? await drivers.mountFor(mount) : mount);
+    for (const mount of project?.mounts ?? container_spec.mounts)
+      mounts.push(drivers ? await drivers.mountFor(mount) : mount);
     const runtime = runtimeOf(task, info());
     const expanded = { ...task, spec: { ...task.spec, container_spec: { ...container_spec, mounts, runtime } } };
     const host = {
@@ -117,6 +122,14 @@ export class Preparer {
     const { links } = dockerSockets(expanded, dockerApi);
     if (links.length > 0) await unpack(await linkArchive(links));
   }
+  /** Writes the files of the project. Call this after `beforeStart`. */
+  async writeProjectFiles(task: Task, containerId: string): Promise<void> {
+    await this.#projectMountsOf(task)?.beforeStart(task, this.#expanded(task), containerId, this.#options.info());
+  }
+  /** See `TaskStatus.written_volumes`. */
+  async writtenVolumes(task: Task): Promise<string[]> {
+    return (await this.#projectMountsOf(task)?.written(task)) ?? [];
+  }
   /** Marks the volumes that get their first data from the task. Call this once its container has them. */
   async markVolumes({ expected_volumes, volume_marks }: Task): Promise<void> {
     for (const [name, mark] of Object.entries(volume_marks))
@@ -156,10 +169,14 @@ export class Preparer {
   async putOut(task: Task, containerId: string): Promise<void> {
     await this.#options.networks?.putOut(task, containerId);
   }
-  release(task: Task): Promise<void> {
-    return this.#options.folder.release(task.id);
+  async release(task: Task): Promise<void> {
+    await this.#options.folder.release(task.id);
+    await this.#projectMountsOf(task)?.release(task);
   }
 
+  #projectMountsOf({ spec }: Task): TaskProjectMounts | undefined {
+    return spec.container_spec.project_mounts.length > 0 ? this.#options.projectMounts : undefined;
+  }
   async #checkConfined(task: Task): Promise<void> {
     if (task.confinement) checkConfined(task, await this.driverVolumes(task));
   }

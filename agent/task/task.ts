@@ -16,6 +16,7 @@ import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsFiles } from '../dependencies/task-files.js';
 import type { Container, EngineEvent } from '../engine/engine.js';
 import { taskReason } from '../../model/reasons.js';
+import { WriteWatch } from '../project/write-watch.js';
 import { Checker, type CheckerDeps } from '../ready/checker.js';
 import { FirstHealth } from '../ready/first-health.js';
 import { containerStatus } from './container-status.js';
@@ -71,6 +72,7 @@ export class TaskRunner implements PodTask {
   readonly #hindrance: Hindrance;
   readonly #checker: Checker;
   readonly #health: FirstHealth;
+  readonly #writes: WriteWatch;
   readonly #ended: Promise<void>;
   #task: Task;
   #assignment: Assignment;
@@ -89,11 +91,13 @@ export class TaskRunner implements PodTask {
     this.#hindrance = new Hindrance(task.id, deps);
     this.#checker = new Checker(deps, () => this.#wakeup.wake());
     this.#health = new FirstHealth(deps, status, () => this.#wakeup.wake());
+    this.#writes = new WriteWatch(deps, (written_volumes) => this.#amend({ written_volumes }));
     this.#task = task;
     this.#assignment = isConfirmed ? 'confirmed' : 'unconfirmed';
     this.#status = status;
     this.#watch = watchOf(containerId);
-    this.#past = { cause: '', note: '', hasFiles: needsFiles(task.spec.container_spec), obstacle: '' };
+    const hasFiles = needsFiles(task.spec.container_spec) || task.spec.container_spec.project_mounts.length > 0;
+    this.#past = { cause: '', note: '', hasFiles, obstacle: '' };
     this.#isAwaited = isAwaited;
     this.#ended = this.#run().then(() => this.#endChecks());
   }
@@ -197,6 +201,14 @@ export class TaskRunner implements PodTask {
   #learn(fact: Fact): void {
     this.#watch = learn(this.#watch, fact);
   }
+  /** Adds facts to the present status, and has it sent again. */
+  #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes'>>): void {
+    const status = { ...this.#status, ...facts };
+    if (sameMessage(status, this.#status)) return;
+    this.#status = status;
+    this.#isAwaited = true;
+    this.#wakeup.wake();
+  }
   #forEffects(): Runner {
     return {
       task: () => this.#task,
@@ -211,12 +223,8 @@ export class TaskRunner implements PodTask {
         this.#past.note = note;
         this.#status = { ...this.#status, warning };
       },
-      onDriverVolumes: (driver_volumes) => {
-        if (sameMessage(driver_volumes, this.#status.driver_volumes)) return;
-        this.#status = { ...this.#status, driver_volumes };
-        this.#isAwaited = true;
-        this.#wakeup.wake();
-      },
+      onDriverVolumes: (driver_volumes) => this.#amend({ driver_volumes }),
+      lookForWrites: () => this.#writes.look(this.#task),
       onReleased: () => {
         this.#past.hasFiles = false;
       },
@@ -259,9 +267,11 @@ export class TaskRunner implements PodTask {
       this.#health.note(this.#task, container);
       const addresses = this.#deps.pods.addressesOf(this);
       if (addresses) this.#checker.begin(this.#task, this.#status, container, addresses);
+      this.#writes.begin(this.#task);
     }
   }
   async #endChecks(): Promise<void> {
+    this.#writes.end();
     await Promise.all([this.#checker.end(), this.#health.end()]);
   }
   #next(): Step {
@@ -344,6 +354,7 @@ export class TaskRunner implements PodTask {
       not_ready,
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
+      written_volumes: this.#status.written_volumes,
       start_overrun: this.#health.overrun,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };

@@ -10,14 +10,19 @@ import type { SurveyCalls, VolumeFinding } from '../../model/volume/calls/survey
 import type { CallHandlers } from '../server/calls.js';
 import { inUse } from './engine.js';
 import { readMark } from './marks.js';
-import { unlessGone } from './tree.js';
+import { explained, unlessGone } from './tree.js';
 import type { VolumeWork } from './work.js';
 
 /** Units of `Stats.blocks` (stat(2)). */
 const BLOCK_BYTES = 512;
 const SEPARATOR = Buffer.from('/');
 
-export function surveyCalls(work: VolumeWork, clock: Clock): CallHandlers<keyof SurveyCalls> {
+/** `isWritten`: false for a volume that has only the files of a project. It marks one that has got more. */
+export function surveyCalls(
+  work: VolumeWork,
+  clock: Clock,
+  isWritten: (volume: EngineVolume) => Promise<boolean | undefined> = () => Promise.resolve(undefined),
+): CallHandlers<keyof SurveyCalls> {
   const { engine } = work;
   return {
     'volume-survey': async ({ names, unread = [], marked = false, whole = false }, { signal }) => {
@@ -25,16 +30,20 @@ export function surveyCalls(work: VolumeWork, clock: Clock): CallHandlers<keyof 
       const asked = new Set(names);
       const isWanted = (volume: EngineVolume): boolean =>
         !names || asked.has(volume.Name) || Boolean(readMark(volume).mark);
-      const volumes =
-        names && !marked
-          ? await Promise.all(names.map((name) => engine.named(name)))
-          : (await engine.local()).filter(isWanted);
+      const listed =
+        names && !marked ? await Promise.all(names.map((name) => engine.named(name))) : await engine.local();
+      const present = listed.filter((volume) => volume !== undefined);
+      const reproducible = new Set<EngineVolume>();
+      for (const volume of present)
+        if (readMark(volume).mark === '' && (await isWritten(volume).catch(explained)) === false)
+          reproducible.add(volume);
       const until = whole ? Infinity : clock.monotonic() + limits.volume_scan_ms;
       const find = async (volume: EngineVolume): Promise<[string, VolumeFinding]> => {
         const isRead = !names || (asked.has(volume.Name) && !unread.includes(volume.Name));
-        return [volume.Name, await findingOf(volume, () => !isRead || signal.aborted || clock.monotonic() > until)];
+        const finding = await findingOf(volume, () => !isRead || signal.aborted || clock.monotonic() > until);
+        return [volume.Name, reproducible.has(volume) ? { ...finding, empty: true, modified: 0 } : finding];
       };
-      return { found: await Promise.all(volumes.filter((volume) => volume !== undefined).map(find)), now };
+      return { found: await Promise.all(present.filter(isWanted).map(find)), now };
     },
     'volume-mark': async ({ name, mark, replaces }) => {
       const marked = await work.mark(name, mark, replaces);

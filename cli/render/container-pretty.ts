@@ -24,6 +24,13 @@ export function containerLines(container: ContainerSpec): string[] {
     ),
     ...section('Mounts:', container.mounts.flatMap(mountLines)),
     ...section(
+      'Project files:',
+      container.project_mounts.flatMap(({ path, target, volume }) => [
+        ` Path:		${path}`,
+        target === '' ? `  Volume:	${volume}` : `  Target:	${target}`,
+      ]),
+    ),
+    ...section(
       'Configs:',
       container.configs.flatMap(({ file, config_name: name }) => [` Target:	${file?.name ?? ''}`, `  Source:	${name}`]),
     ),

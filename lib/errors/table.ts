@@ -16,6 +16,7 @@ import { moves } from './moves.js';
 import { network } from './network.js';
 import { node } from './node.js';
 import { page } from './page.js';
+import { projectFiles } from './project-files.js';
 import { raft } from './raft.js';
 import { releases } from './releases.js';
 import { remote } from './remote.js';
@@ -49,6 +50,7 @@ export const errorTable = {
   ...restic,
   ...moves,
   ...volumes,
+  ...projectFiles,
   ...cli,
   ...remote,
   ...hosts,

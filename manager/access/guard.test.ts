@@ -22,7 +22,8 @@ const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisi
   serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes`.split(/\s+/);
 const FOR_DEPLOY = `createService updateService removeService promote setStopped deployStack preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
-  findListeners setMaintenance prepareRun followRun endRun findImageVolumes`.split(/\s+/);
+  findListeners setMaintenance prepareRun followRun endRun findImageVolumes
+  commitFilesets uploadFileset previewFileset findProjectVolumes`.split(/\s+/);
 
 const METHODS = Object.keys(methodsOf('Control'))
   .filter((name) => !name.startsWith('Stream'))

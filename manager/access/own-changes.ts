@@ -105,6 +105,13 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name>
     own.checkStack(stack);
     for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
   },
+  commitFilesets: ({ stack }, own) => own.checkStack(stack),
+  uploadFileset: ({ fileset }, own) => own.checkStack(fileset?.stack ?? ''),
+  previewFileset: ({ fileset, volume }, own) => {
+    own.checkStack(fileset?.stack ?? '');
+    if (volume !== '') own.checkVolume(volume);
+  },
+  findProjectVolumes: ({ names }, own) => names.forEach((name) => own.checkVolume(name)),
 
   // A deploy begins with a preview, so it is refused before its first step.
   preview: ({ specs, networks, remove_services }, own, view) => {

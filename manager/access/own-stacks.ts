@@ -70,6 +70,10 @@ export class OwnStacks {
     if (!this.owns(object)) throw this.#foreign(`the ${kind} ${object.name}`);
   }
 
+  checkVolume(name: string): void {
+    if (!this.#mayUse({ kind: 'volume', name })) throw this.#foreign(`the volume ${name}`);
+  }
+
   /** All routes of the host must be the holder's. */
   checkSite(host: string): void {
     const users = [...this.#view.services.byRouteHost(host)].filter(({ spec }) =>

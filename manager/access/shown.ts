@@ -58,6 +58,10 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
     return { revisions: revisions.map((one) => stackRevision(one, own, hide)) };
   },
   deployStack: asItIs,
+  commitFilesets: asItIs,
+  uploadFileset: asItIs,
+  previewFileset: asItIs,
+  findProjectVolumes: asItIs,
 
   listTasks: ({ tasks }, own) => ({ tasks: mapListing(tasks, (one) => task(one, own)) }),
   getTask: task,

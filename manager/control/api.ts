@@ -25,6 +25,7 @@ import { guarded } from '../access/guard.js';
 import { StoredGrants } from '../access/stored-grants.js';
 import { requestCheck } from '../features/guards.js';
 import { findHostPaths } from '../host-paths/find.js';
+import { FilesetApi, type FilesetOptions } from '../filesets/requests.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
 import type { GroupMember } from '../members/group.js';
 import { notLeader } from '../not-leader.js';
@@ -82,6 +83,7 @@ interface Options extends LeaderOptions, HealthOptions {
   dial: TaskContainers['dial'];
   callNode: CallNode;
   uploads: ClusterApi['uploads'];
+  filesets: FilesetOptions['filesets'];
   group: GroupMember;
   timeline: ClusterApi['timeline'];
   getUsage: ClusterApi['getUsage'];
@@ -148,6 +150,7 @@ function handlers(options: Options): Handlers {
   const { store, clock } = options;
   const services = new ServiceApi(options);
   const stacks = new StackApi(options);
+  const filesets = new FilesetApi(options);
   const nodes = new NodeApi(options);
   const tasks = new TaskApi(store);
   const secrets = secretApi(options);
@@ -194,6 +197,10 @@ function handlers(options: Options): Handlers {
     deployStack: async (request, { author, caller }) => ({
       revision: await stacks.deploy(request, author, limitedHolder(caller)),
     }),
+    commitFilesets: async (request) => ({ missing: await filesets.commit(request) }),
+    uploadFileset: (request) => filesets.upload(request),
+    previewFileset: (request, { signal }) => filesets.preview(request, signal),
+    findProjectVolumes: async (request, { signal }) => ({ volumes: await filesets.findVolumes(request, signal) }),
 
     listTasks: (request) => ({ tasks: tasks.list(request) }),
     getTask: ({ ref }) => tasks.get(ref),

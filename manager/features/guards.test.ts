@@ -77,6 +77,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     callNode: unused,
     uploads: { missing: unused, receive: unused, load: unused },
     visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
+    filesets: unused,
     questions: { verifyNetworks: unused, findListeners: unused },
   });
   const server = new RpcServer(parts);

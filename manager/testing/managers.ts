@@ -71,7 +71,7 @@ export class TestHost {
     const surroundings = { clock: this.clock, random, log: this.#log };
     this.#manager = await Manager.open({
       ...surroundings,
-      disk: levelDisk({ ...surroundings, dir: this.dir, cipher }),
+      disk: levelDisk({ ...surroundings, dir: this.dir, filesetsFolder: join(this.dir, 'filesets'), cipher }),
       transport: tlsTransport({ ...surroundings, identity: this.identity, listenAddr: this.addr }),
       keys: { cipher, lockWith: () => Promise.resolve(false) },
       advertiseAddr,

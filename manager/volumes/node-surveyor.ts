@@ -11,6 +11,7 @@ import { rfc3339, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
+import { mayBeReproducible } from '../../model/project/mounts.js';
 import { isTerminal } from '../../model/task/state.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { isFollowed } from '../../model/volume/copies.js';
@@ -124,8 +125,11 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
       if (event.action !== 'remove' && hasReturned(event.object, old)) this.survey(event.object.id);
     },
     task: (event) => {
-      if (event.action === 'update' && event.old.status.state !== event.object.status.state)
-        this.#noteTask(event.object);
+      if (event.action !== 'update') return;
+      const [{ status, node_id }, before] = [event.object, event.old.status];
+      if (before.state !== status.state) this.#noteTask(event.object);
+      // Its service may be gone, and then only a survey gives the volume a record.
+      if (before.written_volumes.length < status.written_volumes.length) this.mark(node_id);
     },
     volume: (event) => event.action === 'update' && this.#noteVolume(event.object, event.old),
   };
@@ -160,8 +164,11 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
 }
 
 /** A cluster without volumes asks nobody. */
-const isNeeded = (view: StoreView): boolean =>
-  tracksVolumes(view.cluster()) && (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0);
+function isNeeded(view: StoreView): boolean {
+  if (!tracksVolumes(view.cluster())) return false;
+  if (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0) return true;
+  return [...view.tasks.values()].some(({ spec }) => spec.container_spec.project_mounts.some(mayBeReproducible));
+}
 
 /** An upgraded node can keep marks. */
 const hasReturned = (node: Node, old: Node | undefined): boolean =>

@@ -1,6 +1,7 @@
 /** Keeps the records of one volume name in step with its services and tasks. Pure. */
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
+import { isReproducible } from '../../model/project/mounts.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
 import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
@@ -243,12 +244,18 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
   return [...new Set([...tasks.keys(), ...listed])].flatMap((id) => {
     const service = view.services.get(id);
     if (!service) return [];
-    const own = tasks.get(id) ?? [];
+    const all = tasks.get(id) ?? [];
     const { task_template: spec, name: service_name, labels: service_labels } = service.spec;
-    const present: Mounter = { service_id: id, service_name, service_labels, spec, slot: own.at(-1)?.slot ?? 1 };
+    const present: Mounter = { service_id: id, service_name, service_labels, spec, slot: all.at(-1)?.slot ?? 1 };
     // During an update, only old tasks may still have the volume.
-    const sample = volumeNamesOf(present).includes(name) ? present : own.findLast(isWanted);
+    const sample = volumeNamesOf(present).includes(name) ? present : all.findLast(isWanted);
     if (!sample) return [];
+    // A copy that has only the project's files is no data, so its tasks leave no trace in the records.
+    const hasData = ({ status, node_id }: Task): boolean =>
+      status.written_volumes.includes(name) || stored.some((volume) => volume.node_id === node_id);
+    const isLazy = isReproducible(sample, service.spec, name);
+    const own = isLazy ? all.filter(hasData) : all;
+    if (isLazy && own.length + stored.length === 0) return [];
     const isBound = boundNamesOf(sample, service.spec).includes(name);
     return [{ service, tasks: own, sample, isBound, shares: isBound && sharesName(service.spec, name, sample) }];
   });

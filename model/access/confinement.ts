@@ -82,6 +82,7 @@ const CONTAINER: Rules<ContainerSpec> = {
   shm_size: harmless,
   pull_options: harmless,
   never_pull: harmless,
+  project_mounts: harmless, // the files are those of its own stack, and a volume only counts if `mounts` has it
 
   labels: (labels) => ofLabels(labels),
   mounts: (mounts, { name }) => mounts.flatMap((mount) => ofMount(mount, name)),

@@ -61,6 +61,11 @@ function hiddenContainer(spec: ContainerSpec, hide: Hide): ContainerSpec {
       variable.replace(/^([^=]*)=(.*)/s, (_, name: string, value: string) => `${name}=${hide(`env.${name}`, value)}`),
     ),
     healthcheck: check && { ...check, test: [...check.test.slice(0, 1), ...words('test', check.test.slice(1))] },
+    // A digest would confirm the guess of a short file.
+    project_mounts: spec.project_mounts.map((one) => ({
+      ...one,
+      digest: one.digest && hide(`files.${one.path}`, one.digest),
+    })),
     mounts: spec.mounts.map(({ volume_options: volume, ...mount }) => ({
       ...mount,
       volume_options: volume && {

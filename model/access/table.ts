@@ -37,6 +37,10 @@ export const CLUSTER_CALLS = {
 
   listStackRevisions: 'view',
   deployStack: 'deploy',
+  commitFilesets: 'deploy',
+  uploadFileset: 'deploy',
+  previewFileset: 'deploy',
+  findProjectVolumes: 'deploy',
 
   listTasks: 'view',
   getTask: 'view',

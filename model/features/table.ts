@@ -91,6 +91,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'network_mode: service', level: 12, marks: ['TaskSpec.network_owner'] },
   { name: 'x-shared', level: 12, marks: ['VolumePolicy.shared_by_tasks'] },
   { name: 'the records of host paths', level: 12, marks: ['Node.host_paths'] },
+  { name: 'project files', level: 12, marks: ['ContainerSpec.project_mounts'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -131,3 +132,5 @@ export const ARCHIVE_LEVEL = 11;
 export const HOST_PATHS_LEVEL = 12;
 /** No field marks it. An older node would reject such a task, and an older manager would not keep it from that node. */
 export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ name }}")', level: 12 };
+/** From this level on, a deploy sends the files of its project along. */
+export const PROJECT_FILES_LEVEL = 12;

@@ -96,6 +96,7 @@ const OWN_OF_CONTAINER = [
   'cgroup_parent',
   'annotations',
   'never_pull',
+  'project_mounts',
 ] as const satisfies readonly (keyof ContainerSpecInput)[];
 
 /** Returns the requested specification, with the stored value of each of these options that it lacks. */

@@ -1,6 +1,7 @@
 /** Which tasks must run where the true copy of a volume is. docs/internals/volumes.md has the reasons. */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
+import { isReproducible } from '../project/mounts.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob, jobSize } from '../service/mode.js';
 import { isNamedBySlot, lastingName, volumeNamesOf, type Mounter } from './names.js';
@@ -59,6 +60,7 @@ export function bindingsOf(task: Mounter, spec: ServiceSpec, view: VolumeLookup)
   const own = boundNamesOf(task, spec);
   return volumeNamesOf(task).flatMap((name): Binding[] => {
     const records = [...view.volumes.byName(name)];
+    if (records.length === 0 && isReproducible(task, spec, name)) return [];
     const isOwn = own.includes(name);
     const volume = records.find(({ services }) => (isOwn ? services.includes(spec.name) : services.length > 0));
     if (volume?.shared && volume.survey === 'done') return [];

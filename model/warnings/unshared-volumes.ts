@@ -43,9 +43,15 @@ function unsharedOf(spec: ServiceSpec, before: ServiceSpec | null): Unshared[] {
   const first = firstTaskOf(spec);
   return localVolumes(spec.task_template).flatMap((source) => {
     const name = lastingName(source, first);
-    return name === undefined || isBound(spec, source, first) ? [] : [{ spec, before, source, name }];
+    return name === undefined || isBound(spec, source, first) || isSettingsFile(spec, source)
+      ? []
+      : [{ spec, before, source, name }];
   });
 }
+
+/** A single file of the project is rarely mounted to be written to, and each node gets the same. */
+const isSettingsFile = ({ task_template: { container_spec } }: ServiceSpec, source: string): boolean =>
+  container_spec.project_mounts.some(({ volume, file, is_data }) => volume === source && file !== '' && !is_data);
 
 /** Says what the service loses if it was bound to the true copy until now. */
 function whatChanges({ spec, before, source }: Unshared): string | undefined {
@@ -54,7 +60,7 @@ function whatChanges({ spec, before, source }: Unshared): string | undefined {
     return `without x-shared, its tasks go on where they run, but no longer wait for the volume ${source} or move with it. One that starts on another node gets an empty volume there`;
   if (isJob(spec) || before.mode.replicated?.replicas !== 1 || !isBound(before, source, firstTaskOf(before)))
     return undefined;
-  return `replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split. ${remedy(source)}`;
+  return `replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split. ${remedy(spec, source)}`;
 }
 
 /** Whether tasks run or not, constraints may exclude all nodes on which the replicas have written. */
@@ -80,12 +86,16 @@ function whatDiverges(one: Unshared, specs: readonly ServiceSpec[], facts: Volum
   const nodes = new Set([spec, ...writers].flatMap((each) => nodesFor(each, facts)));
   if (writers.length === 0 || nodes.size < 2) return undefined;
   return writers.includes(spec)
-    ? `its tasks write to the volume ${source}, but each node has its own copy of it. So a task does not see what those on other nodes write, and starts empty on a new node. ${remedy(source)}. If the data is dispensable, say so with "x-on-loss: empty"`
-    : `its tasks read the volume ${source}, which ${someOf(writers.map((writer) => writer.name))} writes. But each node has its own copy, so those on other nodes do not see the files. ${remedy(source)}`;
+    ? `its tasks write to the volume ${source}, but each node has its own copy of it. So a task does not see what those on other nodes write, and starts empty on a new node. ${remedy(spec, source)}. If the data is dispensable, say so with "x-on-loss: empty"`
+    : `its tasks read the volume ${source}, which ${someOf(writers.map((writer) => writer.name))} writes. But each node has its own copy, so those on other nodes do not see the files. ${remedy(spec, source)}`;
 }
 
-const remedy = (source: string): string =>
-  `To let them share files on one node, give the volume "x-shared: true", or use --shared-volume ${source}`;
+function remedy({ task_template }: ServiceSpec, source: string): string {
+  const path = task_template.container_spec.project_mounts.find(({ volume }) => volume === source)?.path;
+  return path === undefined
+    ? `To let them share files on one node, give the volume "x-shared: true", or use --shared-volume ${source}`
+    : `If they only read ${path}, mount it with ":ro". To let them share it on one node, add a top-level volume with "x-folder: ${path}" and "x-shared: true"`;
+}
 
 const isDispensable = ({ volumes }: ServiceSpec, source: string): boolean =>
   volumes.some((policy) => policy.source === source && policy.on_loss === 'empty');

@@ -6,6 +6,7 @@ import type { Driver } from '../../proto/gen/swarm/v1/Driver.js';
 import type { FileTarget } from '../../proto/gen/swarm/v1/FileTarget.js';
 import type { Mount } from '../../proto/gen/swarm/v1/Mount.js';
 import type { Privileges } from '../../proto/gen/swarm/v1/Privileges.js';
+import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { SecretReference } from '../../proto/gen/swarm/v1/SecretReference.js';
 import {
   always,
@@ -70,6 +71,14 @@ const mounted: Row<Mount> = (one) => [
   ...mount(one),
 ];
 
+const projectMount = message<ProjectMount>({
+  target: hidden,
+  path: at('source'),
+  digest: at('files', (digest) => (digest === '' ? [] : [{ path: [], text: digest.slice(0, 12), exact: digest }])),
+  is_data: at('data'),
+  is_shared: at('shared'),
+});
+
 const file = message<FileTarget>({
   name: hidden,
   uid: at('uid', withDefault('0', always)),
@@ -110,6 +119,10 @@ export const container = message<ContainerSpec>({
   mounts: at(
     'volumes',
     named(({ target }) => target, mounted),
+  ),
+  project_mounts: at(
+    'volumes',
+    named(({ target, path }) => target || path, projectMount),
   ),
   secrets: at(
     'secrets',

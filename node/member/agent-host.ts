@@ -20,8 +20,10 @@ import { limits } from '../../lib/limits.js';
 import { newId } from '../../lib/id.js';
 import { listenersAt } from '../../model/node/listeners.js';
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
+import { downloadFileset } from '../../proto/rpc/fileset-download.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { tlsInfoOf } from '../../proto/rpc/roots.js';
+import { tlsDialer } from '../../proto/rpc/transport.js';
 import { dataPath } from '../address/data-path.js';
 import { ownAddress } from '../address/interfaces.js';
 import type { DiskRoom } from '../disk-room.js';
@@ -30,7 +32,7 @@ import { logHost } from '../log-host.js';
 import type { RoleReconciler } from '../membership/role-reconciler.js';
 import type { Part } from '../parts.js';
 import type { RemoteReads } from '../remote-reads.js';
-import { logsFolder } from '../state/directory.js';
+import { logsFolder, projectFilesFolder } from '../state/directory.js';
 import type { NodeFile } from '../state/node-file.js';
 import type { CopyGuard } from './copy-guard.js';
 import type { MemberDependencies } from './dependencies.js';
@@ -152,7 +154,8 @@ function proxyOf({ proxyDir, identity, engine, commands, clock, random, log }: O
   return (events) => new ProxyOnDemand({ nodeId, proxyDir, engine, commands, clock, random, log }, events);
 }
 
-function tunnelsOf({ engineAddr, engine, identity, file, clock, random, log }: Options): CreateTunnels | undefined {
+function tunnelsOf(options: Options): CreateTunnels | undefined {
+  const { engineAddr, engine, identity, file, manager, stateDir, clock, random, log } = options;
   if (engineAddr === undefined) return undefined;
   const reachedAt = (addr: string): string =>
     addr === file.state.advertiseAddr ? ownAddress(file.state.listenAddr) : addr;
@@ -163,6 +166,10 @@ function tunnelsOf({ engineAddr, engine, identity, file, clock, random, log }: O
     guard: engine.unit?.guard,
     pullImage,
     reachedAt,
+    projectFiles: {
+      folder: projectFilesFolder(stateDir),
+      fetch: (download) => downloadFileset(tlsDialer(identity, clock), { ...download, from: manager.addresses }),
+    },
     clock,
     random,
     log,

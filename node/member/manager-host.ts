@@ -23,7 +23,7 @@ import type { IdentityStore } from '../identity/store.js';
 import { KeyFile } from '../keys/key-file.js';
 import type { Part } from '../parts.js';
 import { logDamaged } from '../state/damage.js';
-import { raftFolder, removeLog, wipeRaft } from '../state/directory.js';
+import { filesetsFolder, raftFolder, removeLog, wipeRaft } from '../state/directory.js';
 import type { NodeFile } from '../state/node-file.js';
 import type { MemberDependencies } from './dependencies.js';
 
@@ -125,7 +125,13 @@ export class ManagerHost implements Part {
     this.#keys ??= await KeyFile.open(stateDir);
     await identities.sealWith(this.#keys.cipher);
     this.#manager = await Manager.open({
-      disk: levelDisk({ dir: raftFolder(stateDir), cipher: this.#keys.cipher, clock, log }),
+      disk: levelDisk({
+        dir: raftFolder(stateDir),
+        filesetsFolder: filesetsFolder(stateDir),
+        cipher: this.#keys.cipher,
+        clock,
+        log,
+      }),
       transport: tlsTransport({ identity, listenAddr: everyAddress(listenAddr, advertiseAddr), clock, log }),
       keys: this.#keys,
       advertiseAddr,

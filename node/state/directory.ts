@@ -44,7 +44,10 @@ const PRECIOUS = ['certificates', RAFT, KEY_FILE];
 const COPIES = 'spare';
 const OWN_PARTS = [FILE, ...PRECIOUS, 'agent', 'networks'];
 const LOGS = 'logs';
-const PARTS = [COPIES, LOGS, ...OWN_PARTS];
+const PROJECT_FILES = 'project-files';
+const PARTS = [COPIES, LOGS, PROJECT_FILES, ...OWN_PARTS];
+/** No backup has them, so they stay when one is restored. */
+const FILESETS = 'filesets';
 /** Prefix of folders that contain the state from before a restored backup. */
 const ASIDE = 'replaced-';
 
@@ -90,6 +93,11 @@ export const raftFolder = (stateDir: string): string => join(stateDir, RAFT);
 /** Returns the folder of the lines that the node keeps of its tasks. */
 export const logsFolder = (stateDir: string): string => join(stateDir, LOGS);
 
+/** The project files that a manager keeps. */
+export const filesetsFolder = (stateDir: string): string => join(stateDir, FILESETS);
+/** Those of this node's tasks. */
+export const projectFilesFolder = (stateDir: string): string => join(stateDir, PROJECT_FILES);
+
 /** Removes the raft log of a manager that stays one and will copy the log from the others. */
 export async function removeLog(stateDir: string): Promise<void> {
   await rm(raftFolder(stateDir), { recursive: true, force: true });
@@ -99,6 +107,7 @@ export async function removeLog(stateDir: string): Promise<void> {
 /** Removes the keys and the raft folder. Even a power failure must not bring the old log back beside a new one. */
 export async function wipeRaft(stateDir: string): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE);
+  await rm(filesetsFolder(stateDir), { recursive: true, force: true });
   await removeLog(stateDir);
 }
 
@@ -168,6 +177,7 @@ export async function clearNodeState(stateDir: string): Promise<void> {
   else await writeFile(mark, '');
   await syncFolder(stateDir);
   await removeParts(stateDir);
+  await rm(filesetsFolder(stateDir), { recursive: true, force: true });
   for (const folder of await asideIn(stateDir)) await rm(folder, { recursive: true });
   await syncFolder(stateDir);
   await rm(mark);

@@ -900,6 +900,11 @@ export const schema: object = {
          "type": "string",
          "id": 14
         },
+        "written_volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 25
+        },
         "start_overrun": {
          "type": "int64",
          "id": 20
@@ -3487,6 +3492,11 @@ export const schema: object = {
         "never_pull": {
          "type": "bool",
          "id": 54
+        },
+        "project_mounts": {
+         "rule": "repeated",
+         "type": "ProjectMount",
+         "id": 60
         }
        }
       },
@@ -3775,6 +3785,38 @@ export const schema: object = {
           "volume": 1,
           "tmpfs": 2
          }
+        }
+       }
+      },
+      "ProjectMount": {
+       "fields": {
+        "path": {
+         "type": "string",
+         "id": 1
+        },
+        "digest": {
+         "type": "string",
+         "id": 2
+        },
+        "file": {
+         "type": "string",
+         "id": 3
+        },
+        "target": {
+         "type": "string",
+         "id": 4
+        },
+        "volume": {
+         "type": "string",
+         "id": 5
+        },
+        "is_data": {
+         "type": "bool",
+         "id": 6
+        },
+        "is_shared": {
+         "type": "bool",
+         "id": 7
         }
        }
       },
@@ -6748,6 +6790,22 @@ export const schema: object = {
         "DeployStack": {
          "requestType": "DeployStackRequest",
          "responseType": "DeployStackResponse"
+        },
+        "CommitFilesets": {
+         "requestType": "CommitFilesetsRequest",
+         "responseType": "CommitFilesetsResponse"
+        },
+        "UploadFileset": {
+         "requestType": "UploadFilesetRequest",
+         "responseType": "UploadFilesetResponse"
+        },
+        "PreviewFileset": {
+         "requestType": "PreviewFilesetRequest",
+         "responseType": "PreviewFilesetResponse"
+        },
+        "FindProjectVolumes": {
+         "requestType": "FindProjectVolumesRequest",
+         "responseType": "FindProjectVolumesResponse"
         },
         "ListTasks": {
          "requestType": "ListRequest",
@@ -9870,6 +9928,210 @@ export const schema: object = {
         "plan": {
          "type": "string",
          "id": 5
+        }
+       }
+      },
+      "Filesets": {
+       "methods": {
+        "Read": {
+         "requestType": "ReadFilesetRequest",
+         "responseType": "FilesetChunk"
+        },
+        "Replicate": {
+         "requestType": "FilesetRef",
+         "responseType": "ReplicateFilesetResponse"
+        }
+       }
+      },
+      "FilesetRef": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "digest": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ReadFilesetRequest": {
+       "fields": {
+        "fileset": {
+         "type": "FilesetRef",
+         "id": 1
+        },
+        "offset": {
+         "type": "uint64",
+         "id": 2
+        }
+       }
+      },
+      "FilesetChunk": {
+       "fields": {
+        "data": {
+         "type": "bytes",
+         "id": 1
+        },
+        "is_last": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "ReplicateFilesetResponse": {
+       "fields": {}
+      },
+      "CommitFilesetsRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "digests": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "CommitFilesetsResponse": {
+       "fields": {
+        "missing": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "UploadFilesetRequest": {
+       "fields": {
+        "fileset": {
+         "type": "FilesetRef",
+         "id": 1
+        },
+        "upload_id": {
+         "type": "string",
+         "id": 2
+        },
+        "offset": {
+         "type": "uint64",
+         "id": 3
+        },
+        "chunk": {
+         "type": "FilesetChunk",
+         "id": 4
+        }
+       }
+      },
+      "UploadFilesetResponse": {
+       "fields": {}
+      },
+      "PreviewFilesetRequest": {
+       "fields": {
+        "fileset": {
+         "type": "FilesetRef",
+         "id": 1
+        },
+        "manifest": {
+         "type": "bytes",
+         "id": 2
+        },
+        "deployed_digest": {
+         "type": "string",
+         "id": 3
+        },
+        "volume": {
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
+      "PreviewFilesetResponse": {
+       "fields": {
+        "added": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "changed": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "removed": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "conflicts": {
+         "rule": "repeated",
+         "type": "MergeConflict",
+         "id": 4
+        },
+        "unanswered_nodes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 5
+        }
+       }
+      },
+      "MergeConflict": {
+       "fields": {
+        "path": {
+         "type": "string",
+         "id": 1
+        },
+        "cause": {
+         "type": "Cause",
+         "id": 2
+        }
+       },
+       "nested": {
+        "Cause": {
+         "values": {
+          "written": 0,
+          "deleted": 1,
+          "data": 2
+         }
+        }
+       }
+      },
+      "FindProjectVolumesRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "names": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "FindProjectVolumesResponse": {
+       "fields": {
+        "volumes": {
+         "rule": "repeated",
+         "type": "ProjectVolume",
+         "id": 1
+        }
+       }
+      },
+      "ProjectVolume": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "has_data": {
+         "type": "bool",
+         "id": 2
+        },
+        "is_seeded": {
+         "type": "bool",
+         "id": 3
         }
        }
       },

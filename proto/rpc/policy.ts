@@ -66,6 +66,10 @@ const table: Record<string, Record<string, Row>> = {
     ListServiceRevisions: reads(USERS),
     ListStackRevisions: reads(USERS),
     DeployStack: acts(USERS),
+    CommitFilesets: acts(USERS),
+    UploadFileset: acts(USERS),
+    PreviewFileset: reads(USERS),
+    FindProjectVolumes: reads(USERS),
     ListTasks: reads(READERS),
     StreamTasks: reads(READERS),
     GetTask: reads(READERS),
@@ -147,6 +151,10 @@ const table: Record<string, Record<string, Row>> = {
   Dispatcher: {
     Session: acts(NODES),
     PublishLogs: acts(NODES),
+  },
+  Filesets: {
+    Read: reads(NODES), // the handler holds a worker to its own tasks
+    Replicate: acts(MANAGERS),
   },
   NodeCa: {
     GetRootCaCertificate: reads(ANYONE), // callers only trust it if its digest is that in the join token

@@ -9,6 +9,7 @@ import { checkImage } from './image.js';
 import { checkLabels } from './labels.js';
 import { checkMounts } from './mounts.js';
 import { atLeastZero, invalid, problem } from './problem.js';
+import { checkProjectMounts } from './project-mounts.js';
 import { checkSecurity } from './security.js';
 
 const STOP_SIGNAL = /^(?:SIG)?[A-Z][A-Z0-9+-]*$|^\d{1,2}$/i;
@@ -24,6 +25,7 @@ export function checkContainer(container: ContainerSpec): void {
   checkProcess(container);
   checkNames(container);
   checkMounts(container.mounts);
+  checkProjectMounts(container);
   checkHealth(container.healthcheck);
   checkSecurity(container);
   checkHost(container);

@@ -6,6 +6,7 @@
  */
 import type { HostPathCalls } from '../../host-paths/calls.js';
 import type { LogCalls } from '../../logs/calls.js';
+import type { ProjectCalls } from '../../project/calls.js';
 import type { RouteCalls } from '../../route/calls.js';
 import type { AnonymousCalls } from './anonymous.js';
 import type { ArchiveCalls } from './archive.js';
@@ -21,6 +22,7 @@ export type NodeCalls = DiskCalls &
   SurveyCalls &
   AnonymousCalls &
   ComposeCalls &
+  ProjectCalls &
   StagingCalls &
   TransferCalls &
   BackupCalls &

@@ -75,6 +75,8 @@ export class NodeCalls {
 /** Simulated tasks write no lines. */
 const logCalls = {
   'logs-search': () => ({}),
+  'project-volumes': () => ({ volumes: [] }),
+  'project-merge-preview': () => ({ conflicts: [] }),
   'anonymous-volumes': () => ({ volumes: [] }),
   'image-volumes': () => ({ images: [] }),
   'compose-projects': () => ({ projects: [], existing: [] }),

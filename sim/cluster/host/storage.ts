@@ -19,7 +19,12 @@ export class RaftFolder {
 
   openedBy(process: Process): ManagerDisk {
     // No image is sent here, so the folder for layers is never made.
-    return { raftLog: () => process.reach(this.log), history: (name) => this.#histories[name], layersFolder: '' };
+    return {
+      raftLog: () => process.reach(this.log),
+      history: (name) => this.#histories[name],
+      layersFolder: '',
+      filesetsFolder: '',
+    };
   }
 }
 

@@ -10,6 +10,7 @@ import type { UlimitInput as _swarm_v1_UlimitInput, Ulimit as _swarm_v1_Ulimit }
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from '../../swarm/v1/PullOptions.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from '../../swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from '../../swarm/v1/DeviceRequest.js';
+import type { ProjectMountInput as _swarm_v1_ProjectMountInput, ProjectMount as _swarm_v1_ProjectMount } from '../../swarm/v1/ProjectMount.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ContainerSpecInput {
@@ -56,6 +57,7 @@ export interface ContainerSpecInput {
   'cgroup_parent'?: (string);
   'annotations'?: ({[key: string]: string});
   'never_pull'?: (boolean);
+  'project_mounts'?: (_swarm_v1_ProjectMountInput)[];
   '_stop_grace_period'?: "stop_grace_period";
   '_init'?: "init";
 }
@@ -104,4 +106,5 @@ export interface ContainerSpec {
   'cgroup_parent': (string);
   'annotations': ({[key: string]: string});
   'never_pull': (boolean);
+  'project_mounts': (_swarm_v1_ProjectMount)[];
 }

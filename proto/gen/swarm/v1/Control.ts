@@ -15,6 +15,8 @@ import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, 
 import type { BackupVolumeRequestInput as _swarm_v1_BackupVolumeRequestInput, BackupVolumeRequest as _swarm_v1_BackupVolumeRequest } from '../../swarm/v1/BackupVolumeRequest.js';
 import type { CheckBackupTargetRequestInput as _swarm_v1_CheckBackupTargetRequestInput, CheckBackupTargetRequest as _swarm_v1_CheckBackupTargetRequest } from '../../swarm/v1/CheckBackupTargetRequest.js';
 import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Cluster } from '../../swarm/v1/Cluster.js';
+import type { CommitFilesetsRequestInput as _swarm_v1_CommitFilesetsRequestInput, CommitFilesetsRequest as _swarm_v1_CommitFilesetsRequest } from '../../swarm/v1/CommitFilesetsRequest.js';
+import type { CommitFilesetsResponseInput as _swarm_v1_CommitFilesetsResponseInput, CommitFilesetsResponse as _swarm_v1_CommitFilesetsResponse } from '../../swarm/v1/CommitFilesetsResponse.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from '../../swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from '../../swarm/v1/CreateConfigRequest.js';
@@ -37,6 +39,8 @@ import type { FindImageVolumesRequestInput as _swarm_v1_FindImageVolumesRequestI
 import type { FindImageVolumesResponseInput as _swarm_v1_FindImageVolumesResponseInput, FindImageVolumesResponse as _swarm_v1_FindImageVolumesResponse } from '../../swarm/v1/FindImageVolumesResponse.js';
 import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from '../../swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from '../../swarm/v1/FindListenersResponse.js';
+import type { FindProjectVolumesRequestInput as _swarm_v1_FindProjectVolumesRequestInput, FindProjectVolumesRequest as _swarm_v1_FindProjectVolumesRequest } from '../../swarm/v1/FindProjectVolumesRequest.js';
+import type { FindProjectVolumesResponseInput as _swarm_v1_FindProjectVolumesResponseInput, FindProjectVolumesResponse as _swarm_v1_FindProjectVolumesResponse } from '../../swarm/v1/FindProjectVolumesResponse.js';
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from '../../swarm/v1/FollowRunRequest.js';
 import type { GetClusterRequestInput as _swarm_v1_GetClusterRequestInput, GetClusterRequest as _swarm_v1_GetClusterRequest } from '../../swarm/v1/GetClusterRequest.js';
 import type { GetHealthRequestInput as _swarm_v1_GetHealthRequestInput, GetHealthRequest as _swarm_v1_GetHealthRequest } from '../../swarm/v1/GetHealthRequest.js';
@@ -90,6 +94,8 @@ import type { PlanRebootRequestInput as _swarm_v1_PlanRebootRequestInput, PlanRe
 import type { PlanRebootResponseInput as _swarm_v1_PlanRebootResponseInput, PlanRebootResponse as _swarm_v1_PlanRebootResponse } from '../../swarm/v1/PlanRebootResponse.js';
 import type { PrepareRunRequestInput as _swarm_v1_PrepareRunRequestInput, PrepareRunRequest as _swarm_v1_PrepareRunRequest } from '../../swarm/v1/PrepareRunRequest.js';
 import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, PrepareRunResponse as _swarm_v1_PrepareRunResponse } from '../../swarm/v1/PrepareRunResponse.js';
+import type { PreviewFilesetRequestInput as _swarm_v1_PreviewFilesetRequestInput, PreviewFilesetRequest as _swarm_v1_PreviewFilesetRequest } from '../../swarm/v1/PreviewFilesetRequest.js';
+import type { PreviewFilesetResponseInput as _swarm_v1_PreviewFilesetResponseInput, PreviewFilesetResponse as _swarm_v1_PreviewFilesetResponse } from '../../swarm/v1/PreviewFilesetResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from '../../swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from '../../swarm/v1/PreviewResponse.js';
 import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from '../../swarm/v1/PromoteRequest.js';
@@ -143,6 +149,8 @@ import type { UpdateDnsZoneRequestInput as _swarm_v1_UpdateDnsZoneRequestInput, 
 import type { UpdateNodeRequestInput as _swarm_v1_UpdateNodeRequestInput, UpdateNodeRequest as _swarm_v1_UpdateNodeRequest } from '../../swarm/v1/UpdateNodeRequest.js';
 import type { UpdateSecretRequestInput as _swarm_v1_UpdateSecretRequestInput, UpdateSecretRequest as _swarm_v1_UpdateSecretRequest } from '../../swarm/v1/UpdateSecretRequest.js';
 import type { UpdateServiceRequestInput as _swarm_v1_UpdateServiceRequestInput, UpdateServiceRequest as _swarm_v1_UpdateServiceRequest } from '../../swarm/v1/UpdateServiceRequest.js';
+import type { UploadFilesetRequestInput as _swarm_v1_UploadFilesetRequestInput, UploadFilesetRequest as _swarm_v1_UploadFilesetRequest } from '../../swarm/v1/UploadFilesetRequest.js';
+import type { UploadFilesetResponseInput as _swarm_v1_UploadFilesetResponseInput, UploadFilesetResponse as _swarm_v1_UploadFilesetResponse } from '../../swarm/v1/UploadFilesetResponse.js';
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from '../../swarm/v1/UseVolumeRequest.js';
 import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from '../../swarm/v1/VerifyNetworksRequest.js';
 import type { VerifyNetworksResponseInput as _swarm_v1_VerifyNetworksResponseInput, VerifyNetworksResponse as _swarm_v1_VerifyNetworksResponse } from '../../swarm/v1/VerifyNetworksResponse.js';
@@ -214,6 +222,15 @@ export interface ControlClient extends grpc.Client {
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   checkBackupTarget(argument: _swarm_v1_CheckBackupTargetRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
+  
+  CommitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  CommitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  CommitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  CommitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
   
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
@@ -331,6 +348,15 @@ export interface ControlClient extends grpc.Client {
   findListeners(argument: _swarm_v1_FindListenersRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   findListeners(argument: _swarm_v1_FindListenersRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
   findListeners(argument: _swarm_v1_FindListenersRequestInput, callback: grpc.requestCallback<_swarm_v1_FindListenersResponse>): grpc.ClientUnaryCall;
+  
+  FindProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  FindProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  FindProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  FindProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  findProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  findProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  findProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
+  findProjectVolumes(argument: _swarm_v1_FindProjectVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_FindProjectVolumesResponse>): grpc.ClientUnaryCall;
   
   FollowRun(argument: _swarm_v1_FollowRunRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
   FollowRun(argument: _swarm_v1_FollowRunRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Task>): grpc.ClientUnaryCall;
@@ -710,6 +736,15 @@ export interface ControlClient extends grpc.Client {
   previewDrain(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
   previewDrain(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
   
+  PreviewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  PreviewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  PreviewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  PreviewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  previewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  previewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  previewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  previewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
+  
   PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
   PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
   PreviewMove(argument: _swarm_v1_MoveVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
@@ -1007,6 +1042,15 @@ export interface ControlClient extends grpc.Client {
   updateService(argument: _swarm_v1_UpdateServiceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   updateService(argument: _swarm_v1_UpdateServiceRequestInput, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   
+  UploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  UploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  UploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  UploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  uploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  uploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  uploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  uploadFileset(argument: _swarm_v1_UploadFilesetRequestInput, callback: grpc.requestCallback<_swarm_v1_UploadFilesetResponse>): grpc.ClientUnaryCall;
+  
   UseVolume(argument: _swarm_v1_UseVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   UseVolume(argument: _swarm_v1_UseVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   UseVolume(argument: _swarm_v1_UseVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -1047,6 +1091,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CheckBackupTarget: grpc.handleUnaryCall<_swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
+  CommitFilesets: grpc.handleUnaryCall<_swarm_v1_CommitFilesetsRequest, _swarm_v1_CommitFilesetsResponseInput>;
+  
   CreateBackupTarget: grpc.handleUnaryCall<_swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
   CreateConfig: grpc.handleUnaryCall<_swarm_v1_CreateConfigRequest, _swarm_v1_ConfigInput>;
@@ -1072,6 +1118,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   FindImageVolumes: grpc.handleUnaryCall<_swarm_v1_FindImageVolumesRequest, _swarm_v1_FindImageVolumesResponseInput>;
   
   FindListeners: grpc.handleUnaryCall<_swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponseInput>;
+  
+  FindProjectVolumes: grpc.handleUnaryCall<_swarm_v1_FindProjectVolumesRequest, _swarm_v1_FindProjectVolumesResponseInput>;
   
   FollowRun: grpc.handleUnaryCall<_swarm_v1_FollowRunRequest, _swarm_v1_TaskInput>;
   
@@ -1157,6 +1205,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   PreviewDrain: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_DrainPreviewInput>;
   
+  PreviewFileset: grpc.handleUnaryCall<_swarm_v1_PreviewFilesetRequest, _swarm_v1_PreviewFilesetResponseInput>;
+  
   PreviewMove: grpc.handleUnaryCall<_swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreviewInput>;
   
   Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
@@ -1231,6 +1281,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   UpdateService: grpc.handleUnaryCall<_swarm_v1_UpdateServiceRequest, _swarm_v1_ServiceInput>;
   
+  UploadFileset: grpc.handleUnaryCall<_swarm_v1_UploadFilesetRequest, _swarm_v1_UploadFilesetResponseInput>;
+  
   UseVolume: grpc.handleUnaryCall<_swarm_v1_UseVolumeRequest, _swarm_v1_VolumeInput>;
   
   VerifyNetworks: grpc.handleUnaryCall<_swarm_v1_VerifyNetworksRequest, _swarm_v1_VerifyNetworksResponseInput>;
@@ -1247,6 +1299,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   BackupVolume: MethodDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_BackupVolumeRequest, _swarm_v1_Volume>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
+  CommitFilesets: MethodDefinition<_swarm_v1_CommitFilesetsRequestInput, _swarm_v1_CommitFilesetsResponseInput, _swarm_v1_CommitFilesetsRequest, _swarm_v1_CommitFilesetsResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateConfig: MethodDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_CreateConfigRequest, _swarm_v1_Config>
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
@@ -1260,6 +1313,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   FindHostPaths: MethodDefinition<_swarm_v1_FindHostPathsRequestInput, _swarm_v1_FindHostPathsResponseInput, _swarm_v1_FindHostPathsRequest, _swarm_v1_FindHostPathsResponse>
   FindImageVolumes: MethodDefinition<_swarm_v1_FindImageVolumesRequestInput, _swarm_v1_FindImageVolumesResponseInput, _swarm_v1_FindImageVolumesRequest, _swarm_v1_FindImageVolumesResponse>
   FindListeners: MethodDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersRequest, _swarm_v1_FindListenersResponse>
+  FindProjectVolumes: MethodDefinition<_swarm_v1_FindProjectVolumesRequestInput, _swarm_v1_FindProjectVolumesResponseInput, _swarm_v1_FindProjectVolumesRequest, _swarm_v1_FindProjectVolumesResponse>
   FollowRun: MethodDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_TaskInput, _swarm_v1_FollowRunRequest, _swarm_v1_Task>
   GetAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_AlertChannelInput, _swarm_v1_GetRequest, _swarm_v1_AlertChannel>
   GetBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_BackupTargetInput, _swarm_v1_GetRequest, _swarm_v1_BackupTarget>
@@ -1302,6 +1356,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PrepareRun: MethodDefinition<_swarm_v1_PrepareRunRequestInput, _swarm_v1_PrepareRunResponseInput, _swarm_v1_PrepareRunRequest, _swarm_v1_PrepareRunResponse>
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
   PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>
+  PreviewFileset: MethodDefinition<_swarm_v1_PreviewFilesetRequestInput, _swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetRequest, _swarm_v1_PreviewFilesetResponse>
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
   PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>
@@ -1339,6 +1394,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   UpdateNode: MethodDefinition<_swarm_v1_UpdateNodeRequestInput, _swarm_v1_NodeInput, _swarm_v1_UpdateNodeRequest, _swarm_v1_Node>
   UpdateSecret: MethodDefinition<_swarm_v1_UpdateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_UpdateSecretRequest, _swarm_v1_Secret>
   UpdateService: MethodDefinition<_swarm_v1_UpdateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_UpdateServiceRequest, _swarm_v1_Service>
+  UploadFileset: MethodDefinition<_swarm_v1_UploadFilesetRequestInput, _swarm_v1_UploadFilesetResponseInput, _swarm_v1_UploadFilesetRequest, _swarm_v1_UploadFilesetResponse>
   UseVolume: MethodDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_UseVolumeRequest, _swarm_v1_Volume>
   VerifyNetworks: MethodDefinition<_swarm_v1_VerifyNetworksRequestInput, _swarm_v1_VerifyNetworksResponseInput, _swarm_v1_VerifyNetworksRequest, _swarm_v1_VerifyNetworksResponse>
   Watch: MethodDefinition<_swarm_v1_WatchRequestInput, _swarm_v1_WatchEventInput, _swarm_v1_WatchRequest, _swarm_v1_WatchEvent>

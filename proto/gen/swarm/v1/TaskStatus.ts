@@ -21,6 +21,7 @@ export interface TaskStatusInput {
   'not_ready'?: (boolean);
   'driver_volumes'?: (string)[];
   'start_overrun'?: (number | string | Long);
+  'written_volumes'?: (string)[];
 }
 
 export interface TaskStatus {
@@ -39,4 +40,5 @@ export interface TaskStatus {
   'not_ready': (boolean);
   'driver_volumes': (string)[];
   'start_overrun': (number);
+  'written_volumes': (string)[];
 }

@@ -1,0 +1,79 @@
+/** The filesets that this node's tasks mount. One stays for as long as a task has it, and a while longer for its successor. */
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
+import { link, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { Clock } from '../../lib/clock.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { readFileset, verifyFileset, type Fileset } from '../../model/project/fileset.js';
+import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
+import type { Download } from '../../proto/rpc/fileset-download.js';
+
+/** Gets a fileset from any manager. Throws as `downloadFileset`. */
+export type FetchFileset = (download: Omit<Download, 'from'>) => Promise<void>;
+
+interface Options {
+  folder: string;
+  fetch: FetchFileset;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+export class FilesetCache {
+  readonly #options: Options;
+  readonly #downloads = new Map<string, Promise<void>>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** A hard link in the task's folder counts its use. Throws FILESET_MISSING, FILESET_UNREACHABLE. */
+  async read<Result>(
+    fileset: FilesetRef,
+    taskFolder: string,
+    use: (fileset: Fileset) => Promise<Result> | Result,
+  ): Promise<Result> {
+    const own = join(taskFolder, fileset.digest);
+    if (!existsSync(own)) {
+      await this.#download(fileset);
+      await link(this.#pathOf(fileset), own);
+    }
+    try {
+      return await readFileset(createReadStream(own), fileset.digest, use);
+    } catch (cause) {
+      if (!hasCode(cause, 'FILESET_DAMAGED')) throw cause;
+      for (const path of [own, this.#pathOf(fileset)]) await rm(path, { force: true });
+      throw swarmError('FILESET_UNREACHABLE', { detail: "this node's copy was damaged" }, { cause });
+    }
+  }
+
+  /** Each change of a file's links sets its ctime. */
+  async sweep(): Promise<void> {
+    const { folder, clock } = this.#options;
+    for (const name of existsSync(folder) && this.#downloads.size === 0 ? await readdir(folder) : []) {
+      const { nlink, ctimeMs } = await stat(join(folder, name));
+      if (nlink === 1 && ctimeMs < clock.now() - limits.fileset_keep_ms) await rm(join(folder, name));
+    }
+  }
+
+  #download(fileset: FilesetRef): Promise<void> {
+    const { folder, fetch, signal } = this.#options;
+    const path = this.#pathOf(fileset);
+    if (existsSync(path)) return Promise.resolve();
+    const save = async (packed: AsyncIterable<Buffer>): Promise<void> => {
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      await pipeline(packed, createWriteStream(`${path}.draft`, { mode: 0o600 }));
+      await verifyFileset(createReadStream(`${path}.draft`), fileset.digest);
+      await rename(`${path}.draft`, path);
+    };
+    const running =
+      this.#downloads.get(path) ?? fetch({ fileset, save, signal }).finally(() => this.#downloads.delete(path));
+    this.#downloads.set(path, running);
+    return running;
+  }
+  /** The stack is a part of the name, so that a task gets no fileset that only another stack has sent. */
+  #pathOf({ stack, digest }: FilesetRef): string {
+    return join(this.#options.folder, `${Buffer.from(stack).toString('base64url')}.${digest}`);
+  }
+}

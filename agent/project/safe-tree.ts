@@ -1,0 +1,170 @@
+/**
+ * Reads and writes below a folder in which containers may write at the same time. A path is resolved name by name
+ * through open folders, and never through a symbolic link. Node.js has no openat(2), so /proc/self/fd stands in for it.
+ */
+import { createHash } from 'node:crypto';
+import { constants, type Stats } from 'node:fs';
+import * as fs from 'node:fs/promises';
+import {
+  BINARY_PROBE_BYTES,
+  childOf,
+  looksBinary,
+  nameOf,
+  parentOf,
+  type Entry,
+} from '../../model/project/manifest.js';
+import type { Found } from '../../model/project/merge.js';
+
+const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants;
+const AS_FOLDER = O_RDONLY | O_DIRECTORY | O_NOFOLLOW;
+/** A task may have put a pipe in the place of a file, which would block. */
+const TO_READ = O_RDONLY | O_NOFOLLOW | O_NONBLOCK;
+const DRAFT = '.swarm-draft';
+
+export interface Owner {
+  uid: number;
+  gid: number;
+}
+
+interface PutOptions {
+  content?: AsyncIterable<Buffer> | Buffer[];
+  /** Default: that of the entry that it replaces, or else that of its folder. */
+  owner?: Owner;
+  /** Resolves only when the disk has it. */
+  flush?: boolean;
+}
+
+/** For a path that does not exist, or has a file or a link in the place of a folder. */
+function unlessAbsent(error: NodeJS.ErrnoException): undefined {
+  if (error.code === 'ENOENT' || error.code === 'ENOTDIR' || error.code === 'ELOOP') return undefined;
+  throw error;
+}
+
+const inside = ({ fd }: fs.FileHandle, name: string): string => `/proc/self/fd/${fd}/${name}`;
+
+/** For one caller at a time. Throws the errors of the file system. */
+export class SafeTree {
+  /** The open folders from the top to the one that was used last. */
+  readonly #chain: { path: string; handle: fs.FileHandle }[];
+
+  static async with<Result>(top: string, use: (tree: SafeTree) => Promise<Result>): Promise<Result> {
+    const tree = new SafeTree(await fs.open(top, O_RDONLY | O_DIRECTORY));
+    try {
+      return await use(tree);
+    } finally {
+      for (const { handle } of tree.#chain) await handle.close();
+    }
+  }
+  private constructor(top: fs.FileHandle) {
+    this.#chain = [{ path: '', handle: top }];
+  }
+
+  stat(path: string): Promise<Stats | undefined> {
+    return this.#placeOf(path)
+      .then((place) => fs.lstat(place))
+      .catch(unlessAbsent);
+  }
+  /** Yields all that is below the folder, each folder before its content. `descends`: false for one level only. */
+  async *walk(folder = '', descends = true): AsyncGenerator<{ path: string; stats: Stats | undefined }> {
+    const names = await this.#folder(folder)
+      .then((handle) => fs.readdir(inside(handle, '.')))
+      .catch(unlessAbsent);
+    for (const path of (names ?? []).map((name) => childOf(folder, name))) {
+      const stats = await this.stat(path); // undefined: it is gone, or its name is no UTF-8
+      yield { path, stats };
+      if (descends && stats?.isDirectory()) yield* this.walk(path);
+    }
+  }
+  /** `sizes`: a file of any other size is not read, and gets no hash. */
+  async read(path: string, sizes: readonly number[]): Promise<Found | undefined> {
+    const stats = await this.stat(path);
+    if (!stats) return undefined;
+    const mode = stats.mode & 0o7777;
+    if (stats.isDirectory()) return { kind: 'folder', mode };
+    if (stats.isSymbolicLink()) return { kind: 'link', target: await fs.readlink(await this.#placeOf(path)) };
+    if (!stats.isFile()) return { kind: 'other' };
+    const isWhole = sizes.includes(stats.size);
+    const file = await fs.open(await this.#placeOf(path), TO_READ).catch(unlessAbsent);
+    if (!file) return { kind: 'other' };
+    const hash = createHash('sha256');
+    let isBinary: boolean | undefined;
+    for await (const piece of file.createReadStream({ end: isWhole ? stats.size : BINARY_PROBE_BYTES })) {
+      isBinary ??= looksBinary(piece as Buffer);
+      hash.update(piece as Buffer);
+    }
+    return {
+      kind: 'file',
+      mode,
+      size: stats.size,
+      hash: isWhole ? hash.digest('hex') : '',
+      isBinary: isBinary ?? false,
+    };
+  }
+
+  /** Creates or replaces an entry. A reader sees the old file or the new one. */
+  async put(path: string, entry: Entry, { content = [], owner, flush = false }: PutOptions = {}): Promise<void> {
+    const folder = await this.#folder(parentOf(path));
+    const place = inside(folder, nameOf(path) || '.');
+    const old = await fs.lstat(place).catch(unlessAbsent);
+    const { uid, gid } = owner ?? old ?? (await folder.stat());
+    if (entry.kind === 'folder') {
+      if (!old) await fs.mkdir(place, 0o700);
+      await this.chown(path, { uid, gid });
+      return this.chmod(path, entry.mode);
+    }
+    const draft = old || flush ? inside(folder, DRAFT) : place;
+    if (draft !== place) await fs.rm(draft, { force: true });
+    if (entry.kind === 'link') {
+      await fs.symlink(entry.target, draft);
+      await fs.lchown(draft, uid, gid);
+    } else {
+      const file = await fs.open(draft, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
+      try {
+        for await (const piece of content) await file.writeFile(piece);
+        await file.chown(uid, gid);
+        await file.chmod(entry.mode);
+        if (flush) await file.sync();
+      } finally {
+        await file.close();
+      }
+    }
+    if (draft !== place) await fs.rename(draft, place);
+    if (flush) await folder.sync();
+  }
+  /** Leaves a folder that is not empty. */
+  async remove(path: string): Promise<void> {
+    const stats = await this.stat(path);
+    if (!stats) return;
+    await (stats.isDirectory() ? fs.rmdir : fs.unlink)(await this.#placeOf(path)).catch(
+      (error: NodeJS.ErrnoException) => {
+        if (error.code !== 'ENOTEMPTY' && error.code !== 'EBUSY') throw error;
+      },
+    );
+  }
+  async chmod(path: string, mode: number): Promise<void> {
+    const file = await fs.open(await this.#placeOf(path), TO_READ);
+    await file.chmod(mode).finally(() => file.close());
+  }
+  async chown(path: string, { uid, gid }: Owner): Promise<void> {
+    await fs.lchown(await this.#placeOf(path), uid, gid);
+  }
+  /** Gives the entry a second name outside the tree. That of a symbolic link is a symbolic link. */
+  async link(path: string, to: string): Promise<void> {
+    await fs.link(await this.#placeOf(path), to);
+  }
+
+  async #placeOf(path: string): Promise<string> {
+    return inside(await this.#folder(parentOf(path)), nameOf(path) || '.');
+  }
+  async #folder(path: string): Promise<fs.FileHandle> {
+    const known = this.#chain.findIndex((one) => one.path === path);
+    const open = this.#chain[known];
+    if (open) {
+      for (const { handle } of this.#chain.splice(known + 1)) await handle.close();
+      return open.handle;
+    }
+    const handle = await fs.open(inside(await this.#folder(parentOf(path)), nameOf(path)), AS_FOLDER);
+    this.#chain.push({ path, handle });
+    return handle;
+  }
+}

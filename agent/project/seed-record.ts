@@ -1,0 +1,67 @@
+/**
+ * What the project has put into a volume. The record is a file beside the volume's folder, where no container sees it.
+ * It does not move with the data, and counts only for the folder that it was written for.
+ */
+import { readFileSync, statSync } from 'node:fs';
+import { open, rename, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { trySystemCall } from '../../lib/system-errors.js';
+import { manifestText, parseManifest, type Manifest } from '../../model/project/manifest.js';
+
+const FILE = 'swarm-seed';
+
+export interface SeedRecord {
+  /** Of the fileset that was merged last. "": the first fill is not complete, so no task has run yet. */
+  digest: string;
+  /** See `MergeInput.base`. */
+  base: Manifest;
+  /** That merge had no conflicts, so `base` is the manifest of its fileset. */
+  isSettled: boolean;
+  /** A task has written to the volume, or it had data before. */
+  isWritten: boolean;
+}
+
+interface Stored extends Omit<SeedRecord, 'base'> {
+  folder: string;
+  manifest: string;
+}
+
+/** A move and a restore put another folder in its place, which exists beside it before that. */
+const identityOf = (volume: EngineVolume): string => String(statSync(volume.Mountpoint, { bigint: true }).ino);
+
+export const besideData = (volume: EngineVolume, name: string): string => join(dirname(volume.Mountpoint), name);
+
+/** Whether swarmd sees the volume's folder, which it does not from inside a container. */
+export const isReachable = (volume: EngineVolume): boolean =>
+  !isShared(volume) &&
+  basename(volume.Mountpoint) === '_data' &&
+  trySystemCall(
+    () => statSync(volume.Mountpoint).isDirectory(),
+    () => false,
+  );
+
+export function readSeed(volume: EngineVolume): SeedRecord | undefined {
+  if (!isReachable(volume)) return undefined;
+  const text = trySystemCall(
+    () => readFileSync(besideData(volume, FILE), 'utf8'),
+    () => undefined,
+  );
+  if (text === undefined) return undefined;
+  try {
+    const { folder, manifest, ...rest } = JSON.parse(text) as Stored;
+    return folder === identityOf(volume) ? { ...rest, base: parseManifest(manifest) } : undefined;
+  } catch {
+    return undefined; // without a record, all that the volume has counts as written by tasks
+  }
+}
+
+/** Resolves when the disk has it. */
+export async function writeSeed(volume: EngineVolume, { base, ...rest }: SeedRecord): Promise<void> {
+  const stored: Stored = { ...rest, folder: identityOf(volume), manifest: manifestText(base) };
+  const path = besideData(volume, FILE);
+  await writeFile(`${path}.new`, JSON.stringify(stored), { flush: true, mode: 0o600 });
+  await rename(`${path}.new`, path);
+  const folder = await open(dirname(path));
+  await folder.sync().finally(() => folder.close());
+}

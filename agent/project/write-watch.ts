@@ -1,0 +1,65 @@
+import type { Cancel, Clock } from '../../lib/clock.js';
+import { SwarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { mayBeReproducible } from '../../model/project/mounts.js';
+import type { Task } from '../../proto/types.js';
+
+/** A large folder is looked at less often, so that this takes no more than a hundredth of the time. */
+const PAUSE_FACTOR = 100;
+
+interface Deps {
+  preparer: { writtenVolumes(task: Task): Promise<string[]> };
+  clock: Clock;
+  log: Log;
+}
+
+/** Notices the first write of a task to the project's files. Managers keep the task with that volume from then on. */
+export class WriteWatch {
+  readonly #deps: Deps;
+  readonly #onWritten: (names: string[]) => void;
+  #known = 0;
+  #isEnded = false;
+  #cancel: Cancel | undefined;
+
+  constructor(deps: Deps, onWritten: (names: string[]) => void) {
+    this.#deps = deps;
+    this.#onWritten = onWritten;
+  }
+
+  /** Idempotent. */
+  begin(task: Task): void {
+    if (!this.#cancel) this.#lookIn(limits.seed_watch_ms / 5, task);
+  }
+  end(): void {
+    this.#cancel?.();
+    this.#isEnded = true;
+  }
+
+  /** A failure is left to the next look, or to a survey. */
+  async look(task: Task): Promise<void> {
+    if (!this.#isOpen(task)) return;
+    try {
+      const names = await this.#deps.preparer.writtenVolumes(task);
+      if (names.length <= this.#known) return;
+      this.#known = names.length;
+      this.#onWritten(names);
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error;
+      this.#deps.log.debug({ task: task.id, err: error.message }, 'cannot look for writes to its project files');
+    }
+  }
+
+  #isOpen({ spec }: Task): boolean {
+    return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#known;
+  }
+  #lookIn(delay: number, task: Task): void {
+    const { clock } = this.#deps;
+    if (this.#isEnded || !this.#isOpen(task)) return;
+    this.#cancel = clock.after(delay, () => {
+      const began = clock.monotonic();
+      const pause = (): number => Math.max(limits.seed_watch_ms, PAUSE_FACTOR * (clock.monotonic() - began));
+      void this.look(task).then(() => this.#lookIn(Math.min(pause(), limits.volume_watch_ms), task));
+    });
+  }
+}

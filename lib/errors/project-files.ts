@@ -1,0 +1,30 @@
+import { row } from './row.js';
+
+/** Refusals and failures of the files of a project that a deploy sends along. */
+export const projectFiles = {
+  PROJECT_FILES_TOO_LARGE: row(
+    '{path} has more than {limit}, which is the most that a deploy sends for one mount. List what the tasks do not need in .swarmignore. Put code into an image ("build"), and data into a volume ("swarm volume cp")',
+    'RESOURCE_EXHAUSTED',
+  ),
+  PROJECT_LINK_LEAVES: row(
+    '{path} leads out of the project by a symbolic link, to {target}. Copy the files into the project, or write the path that you mean',
+    'INVALID_ARGUMENT',
+  ),
+  PROJECT_FILE_CHANGED: row('{path} has changed during the deploy. Deploy again', 'ABORTED'),
+  PROJECT_FOLDER_ON_HOST: row(
+    '"x-folder" makes {path} the volume {volume}, but its data is in {source} on {node}. Stop the services that write there, and run this on that host: {command}. Then deploy again',
+    'FAILED_PRECONDITION',
+  ),
+  FILESET_DAMAGED: row('the project files are damaged: {why}', 'INVALID_ARGUMENT'),
+  FILESET_MISSING: row(
+    'no manager has these project files of the stack {stack}, as after a restore of the managers. Deploy the stack from its folder',
+    'NOT_FOUND',
+  ),
+  FILESET_NO_ROOM: row(
+    'a manager has no room for the project files. Free some space on its disk',
+    'RESOURCE_EXHAUSTED',
+  ),
+  FILESET_NOT_REPLICATED: row('too few managers have got the project files: {detail}', 'UNAVAILABLE', true),
+  FILESET_UNREACHABLE: row('cannot get the project files from a manager: {detail}', 'UNAVAILABLE', true),
+  PROJECT_MOUNT_FAILED: row('cannot provide {path} of the project: {why}', 'FAILED_PRECONDITION'),
+} as const;

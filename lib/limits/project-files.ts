@@ -1,0 +1,26 @@
+/** The files of a project that a deploy sends along. */
+export const projectFiles = {
+  /**
+   * Content of one mounted file or folder. Each edit sends all of it again, managers keep it for each revision, and each
+   * task gets a copy. More belongs in an image or a volume.
+   */
+  fileset_bytes_max: 100 * 1024 * 1024,
+  /** Its files, folders and links. A manager checks their list in one turn of its event loop. */
+  fileset_entries_max: 20_000,
+  /** That list. It travels in one message. */
+  fileset_manifest_bytes_max: 8 * 1024 * 1024,
+  /** A fileset travels in pieces of this size, so that heartbeats pass between them. */
+  fileset_chunk_bytes: 1024 * 1024,
+  /** Mounted files and folders of one service. */
+  project_mounts_max: 100,
+  /** Managers keep a fileset that nothing refers to for this long, since a deploy uploads before it stores a revision. */
+  fileset_keep_ms: 3600_000,
+  /** A manager that lacks a fileset asks the others this often. */
+  fileset_retry_ms: 60_000,
+  /** A manager takes no fileset if less than this would remain free, since its raft log needs the same disk. */
+  fileset_free_bytes: 256 * 1024 * 1024,
+  /** A deploy waits this long for a majority of the managers to have a fileset. */
+  fileset_replicate_ms: 5 * 60_000,
+  /** A node looks this often whether a task has written to the project's files, until one has. */
+  seed_watch_ms: 5000,
+} as const;

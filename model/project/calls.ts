@@ -1,0 +1,10 @@
+/** What managers ask a node about the volumes that hold folders of a project. */
+import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
+import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
+
+export interface ProjectCalls {
+  /** Returns those of the volumes that exist. */
+  'project-volumes': { request: { names: string[] }; result: { volumes: ProjectVolume[] } };
+  /** Returns what a merge of this manifest would leave out. Changes nothing. */
+  'project-merge-preview': { request: { name: string; manifest: string }; result: { conflicts: MergeConflict[] } };
+}

@@ -1,0 +1,121 @@
+/**
+ * A fileset is one mounted file or folder of a project, as it travels and as managers store it. It is a gzip stream of
+ * the manifest's text, a line end, and the content of each file in the manifest's order.
+ */
+import { createHash } from 'node:crypto';
+import { pipeline, Readable } from 'node:stream';
+import { createGunzip, createGzip } from 'node:zlib';
+import { limits } from '../../lib/limits.js';
+import { damaged, digestOf, parseManifest, type FileEntry, type Manifest } from './manifest.js';
+
+type Bytes = AsyncIterable<Buffer>;
+
+/** The reader of the result gets the errors of both. */
+const piped = (source: Bytes, through: NodeJS.ReadWriteStream): Bytes =>
+  pipeline(Readable.from(source, { objectMode: false }), through, () => undefined) as Bytes;
+
+/** `text`: that of the manifest. */
+export function packFileset(text: string, contentOf: (path: string, entry: FileEntry) => Promise<Buffer>): Bytes {
+  async function* parts(): AsyncGenerator<Buffer> {
+    yield Buffer.from(`${text}\n`);
+    for (const [path, entry] of parseManifest(text)) if (entry.kind === 'file') yield await contentOf(path, entry);
+  }
+  return piped(parts(), createGzip());
+}
+
+export interface Fileset {
+  manifest: Manifest;
+  /** The content of a file is valid until the next one is requested. It throws at its end if it is not the manifest's. */
+  files: AsyncIterable<{ path: string; entry: FileEntry; content: Bytes }>;
+}
+
+/** Runs `use` on the fileset, which may come from anybody. Throws FILESET_DAMAGED if it is not the one with this digest. */
+export async function readFileset<Result>(
+  packed: Bytes,
+  digest: string,
+  use: (fileset: Fileset) => Promise<Result> | Result,
+): Promise<Result> {
+  const input = new Input(piped(packed, createGunzip({ chunkSize: 128 * 1024 })));
+  try {
+    const text = await input.line();
+    if (digestOf(text) !== digest) throw damaged('their digest is another one');
+    const manifest = parseManifest(text);
+    return await use({ manifest, files: filesOf(manifest, input) });
+  } finally {
+    await input.close();
+  }
+}
+
+/** Reads all of it. Throws FILESET_DAMAGED. */
+export const verifyFileset = (packed: Bytes, digest: string): Promise<void> =>
+  readFileset(packed, digest, async ({ files }) => {
+    for await (const { content } of files) await drain(content);
+  });
+
+async function* filesOf(manifest: Manifest, input: Input): Fileset['files'] {
+  for (const [path, entry] of manifest) {
+    if (entry.kind !== 'file') continue;
+    const content = checked(path, entry, input);
+    yield { path, entry, content };
+    await drain(content);
+  }
+  if ((await input.take(1)).length > 0) throw damaged('they have more content than their list');
+}
+
+async function* checked(path: string, { size, hash }: FileEntry, input: Input): AsyncGenerator<Buffer> {
+  const found = createHash('sha256');
+  for (let due = size; due > 0;) {
+    const piece = await input.take(due);
+    if (piece.length === 0) throw damaged(`they end within ${path}`);
+    due -= piece.length;
+    found.update(piece);
+    yield piece;
+  }
+  if (found.digest('hex') !== hash) throw damaged(`${path} has other content than their list says`);
+}
+
+async function drain(content: Bytes): Promise<void> {
+  const pieces = content[Symbol.asyncIterator]();
+  while (!(await pieces.next()).done);
+}
+
+class Input {
+  readonly #pieces: AsyncIterator<Buffer>;
+  #rest: Buffer = Buffer.alloc(0);
+
+  constructor(bytes: Bytes) {
+    this.#pieces = bytes[Symbol.asyncIterator]();
+  }
+
+  /** Returns up to `most` bytes, and none at the end. */
+  async take(most: number): Promise<Buffer> {
+    await this.#fill();
+    const piece = this.#rest.subarray(0, most);
+    this.#rest = this.#rest.subarray(piece.length);
+    return piece;
+  }
+  async line(): Promise<string> {
+    const parts: Buffer[] = [];
+    for (let length = 0; length <= limits.fileset_manifest_bytes_max;) {
+      await this.#fill();
+      const end = this.#rest.indexOf('\n');
+      const piece = await this.take(end < 0 ? this.#rest.length : end + 1);
+      if (piece.length === 0) break;
+      parts.push(piece);
+      length += piece.length;
+      if (end >= 0) return Buffer.concat(parts).toString('utf8', 0, length - 1);
+    }
+    throw damaged('their list has no end');
+  }
+  async close(): Promise<void> {
+    await this.#pieces.return?.();
+  }
+
+  async #fill(): Promise<void> {
+    if (this.#rest.length > 0) return;
+    const next = await this.#pieces.next().catch((error: NodeJS.ErrnoException) => {
+      throw error.code?.startsWith('Z_') ? damaged(error.message) : error;
+    });
+    if (!next.done) this.#rest = next.value;
+  }
+}

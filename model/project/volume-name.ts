@@ -1,0 +1,18 @@
+import { createHash } from 'node:crypto';
+
+const SEPARATOR = '--';
+const LENGTH_MAX = 80;
+
+/**
+ * Returns the name of the volume that holds a path of the project: "shop_project.db--data" for "./db/data". Data is found
+ * by this name, so it must never change. A path that the name cannot spell out gets a hash.
+ */
+export function projectVolumeName(stack: string, path: string): string {
+  if (path === '.') return `${stack}_project`;
+  const names = path.replace(/^\.\//, '').split('/');
+  const plain = names.join(SEPARATOR);
+  const isSpelled = names.every((name) => /^[\w.]+(-[\w.]+)*$/.test(name)) && plain.length <= LENGTH_MAX;
+  if (isSpelled) return `${stack}_project.${plain}`;
+  const hash = createHash('sha256').update(path).digest('hex').slice(0, 8);
+  return `${stack}_project.${plain.replace(/[^\w.-]/g, '_').slice(0, LENGTH_MAX)}---${hash}`;
+}

@@ -1,0 +1,12 @@
+// Original file: proto/fileset.proto
+
+
+export interface FindProjectVolumesRequestInput {
+  'stack'?: (string);
+  'names'?: (string)[];
+}
+
+export interface FindProjectVolumesRequest {
+  'stack': (string);
+  'names': (string)[];
+}

@@ -1,0 +1,8 @@
+// Original file: proto/fileset.proto
+
+
+export interface ReplicateFilesetResponseInput {
+}
+
+export interface ReplicateFilesetResponse {
+}

@@ -1,0 +1,8 @@
+// Original file: proto/fileset.proto
+
+
+export interface UploadFilesetResponseInput {
+}
+
+export interface UploadFilesetResponse {
+}

@@ -1,0 +1,51 @@
+/** How agents and managers get a fileset (fileset.proto). */
+import type { FilesetRef } from '../gen/swarm/v1/FilesetRef.js';
+import type { FilesetsClient } from '../gen/swarm/v1/Filesets.js';
+import { Filesets } from '../load.js';
+import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { unary } from './client.js';
+import type { Dialer } from './transport.js';
+
+/** A chunk has a megabyte, and the way to a manager may be slow. */
+const CHUNK_TIMEOUT_MS = 60_000;
+
+export interface Download {
+  fileset: FilesetRef;
+  /** Addresses of managers, best first. */
+  from: readonly string[];
+  /** Checks and stores the bytes. It may be called again after an error. */
+  save: (packed: AsyncIterable<Buffer>) => Promise<void>;
+  signal: AbortSignal;
+}
+
+/**
+ * Gets a fileset from the first manager that has it. Throws FILESET_MISSING if all have answered, FILESET_UNREACHABLE if
+ * not, and the errors of the local disk.
+ */
+export async function downloadFileset(dialer: Pick<Dialer, 'connect'>, download: Download): Promise<void> {
+  const failures: string[] = [];
+  for (const addr of download.from) {
+    const client = dialer.connect(Filesets, addr);
+    try {
+      return await download.save(chunksOf(client, download));
+    } catch (error) {
+      if (!(error instanceof SwarmError) || hasCode(error, 'FILESET_NO_ROOM') || download.signal.aborted) throw error;
+      if (!hasCode(error, 'FILESET_MISSING')) failures.push(messageOf(error));
+    } finally {
+      client.close();
+    }
+  }
+  const [detail] = failures;
+  throw detail === undefined
+    ? swarmError('FILESET_MISSING', { stack: download.fileset.stack })
+    : swarmError('FILESET_UNREACHABLE', { detail });
+}
+
+async function* chunksOf(client: FilesetsClient, { fileset, signal }: Download): AsyncGenerator<Buffer> {
+  for (let offset = 0, isLast = false; !isLast;) {
+    const request = { fileset, offset };
+    const { data, is_last } = await unary(client, 'Read', request, { signal, timeoutMs: CHUNK_TIMEOUT_MS });
+    [offset, isLast] = [offset + data.length, is_last];
+    yield data;
+  }
+}
