@@ -1,6 +1,7 @@
 /** `ClusterApi` over the control socket, as far as the code in model/, stackfiles/deploy/ and web/ needs it. */
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import { must } from '../lib/assert.js';
+import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import {
@@ -37,8 +38,14 @@ import { WITH_TEST } from './commands/alert/channels.js';
 /** A registry or a backup target may be far away, and the engine may first try other addresses of it. */
 const FAR = { timeoutMs: 60_000 };
 const AT_PROVIDER = { ...FAR, notice: 'Waiting for the provider of the zone.', shownBy: 'swarm dns ls' };
+const TO_ALL_MANAGERS = {
+  timeoutMs: limits.fileset_replicate_ms,
+  readsOnly: true,
+  notice: 'Waiting until the managers have the project files.',
+};
 
-type ClientMethod = PageMethod | Extract<ClusterMethod, `${string}Dns${string}`>;
+type ClientMethod =
+  PageMethod | 'findHostPaths' | 'findProjectVolumes' | Extract<ClusterMethod, `${string}Dns${string}`>;
 
 type OptionsFor<Method extends ClusterMethod> = (request: RequestTo<Method>) => CallOptions<unknown>;
 
@@ -46,6 +53,9 @@ type OptionsFor<Method extends ClusterMethod> = (request: RequestTo<Method>) => 
 const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
   deployStack: ({ stack }) => ({ shownBy: `swarm stack history ${shellQuote(stack)}` }),
   resolveImage: () => FAR,
+  commitFilesets: () => TO_ALL_MANAGERS,
+  uploadFileset: () => TO_ALL_MANAGERS,
+  previewFileset: () => FAR,
   promote: () => ({ shownBy: 'swarm service ls' }),
   moveVolume: () => ({ shownBy: 'swarm volume ls' }),
   listBackups: () => FAR,

@@ -56,7 +56,7 @@ export interface LoadInput {
   toBuild?: boolean;
   /** The files are in no folder that a node could have, so a mount cannot name a path relative to them. */
   isUploaded?: boolean;
-  /** The files are on a machine that is no node. A mount of a path relative to them gets a warning. */
+  /** The files are on a machine that is no node. A mount of a path that a deploy does not send gets a warning. */
   isRemote?: boolean;
 }
 
@@ -100,6 +100,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     skipInterpolation: input.skipInterpolation === true,
     isUploaded: input.isUploaded === true,
     isRemote: input.isRemote === true,
+    projectPaths: new Set(),
     itemPlaces: new WeakMap(),
     variables: new Map(),
     profiles: new Map(),
@@ -142,6 +143,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
     configs,
     extensions: rest,
     source: {
+      folder,
+      projectPaths: context.projectPaths,
       files: reader.files,
       // Computed on demand, because only problems need places.
       get places() {

@@ -30,6 +30,10 @@ export interface Project {
  * problems.
  */
 export interface ProjectSource {
+  /** The project's folder, from which relative paths start. */
+  folder: string;
+  /** The sources of the bind mounts that name a path of the project. A deploy may send what is there. */
+  projectPaths: ReadonlySet<string>;
   /** Every file that was read, including included and extended ones. */
   files: readonly StackFile[];
   /** The last position where each path, such as "secrets.key.file", was written. */

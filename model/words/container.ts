@@ -73,7 +73,7 @@ const mounted: Row<Mount> = (one) => [
 
 const projectMount = message<ProjectMount>({
   target: hidden,
-  path: at('source'),
+  path: at('source', always),
   digest: at('files', (digest) => (digest === '' ? [] : [{ path: [], text: digest.slice(0, 12), exact: digest }])),
   is_data: at('data'),
   is_shared: at('shared'),

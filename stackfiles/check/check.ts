@@ -4,6 +4,7 @@ import { checkForManagers } from './managers.js';
 import { checkNetworks, defineIt } from './networks.js';
 import { checkPods } from './pods.js';
 import { checkRoutes } from './routes.js';
+import { withDeclaredVolumes } from '../project-files/rewrite.js';
 import { checkVolumePolicies } from './volume-policies.js';
 import { ownerOfJob, preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
@@ -64,7 +65,7 @@ export function checkProject(project: Project, context: CheckContext): void {
     warn: (path: string, message: string) => warn(at(path), `${path}: ${message}`),
   };
   checkPods(project, byPath);
-  checkVolumePolicies(project, byPath);
+  checkVolumePolicies(withDeclaredVolumes(project), byPath);
   checkCycles(project, context);
   if (!context.toDeploy) return;
   const routePorts = checkRoutes(project, context.stack ?? '', {

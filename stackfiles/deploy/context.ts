@@ -13,6 +13,9 @@ export type DeployMethod =
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | 'createNetwork'
   | 'deployStack'
+  | 'commitFilesets'
+  | 'uploadFileset'
+  | 'previewFileset'
   | 'matchSecret'
   | 'resolveImage'
   | 'watch';
@@ -45,6 +48,8 @@ export type Progress =
   | { type: 'checked'; warnings: readonly string[] }
   /** The deploy gets no revision, so it stops if the command does. */
   | { type: 'no-revision'; why: string }
+  /** The upload of a file or folder of the project begins. */
+  | { type: 'sending-files'; path: string }
   /** An operation of the plan begins. */
   | { type: 'step'; step: Step }
   /** The next service takes over a port, which a rollback of these services would need. */

@@ -4,6 +4,7 @@ import { checkRollbackWithinAvailable } from '../../model/revision/rollback-with
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { stepOf, type ServiceOperation } from '../plan/operations.js';
 import type { Context, Report } from './context.js';
+import { sendFilesets } from './filesets.js';
 import { followRevision, type FollowProgress } from './follow.js';
 import { handOver, type DeployOptions } from './hand-over.js';
 import type { Planned } from './make-plan.js';
@@ -39,6 +40,7 @@ export async function deploy(
 ): Promise<Deployed> {
   const { plan, history } = planned;
   report({ type: 'checked', warnings: await checkPlan(context, planned, options) });
+  await sendFilesets(context, plan, planned.filesets ?? [], report);
   const operations = await prepareObjects(context, planned, report);
   const deployed =
     (history.unavailable === undefined ? await byLeader(context, planned, operations, options, report) : undefined) ??

@@ -12,8 +12,11 @@ import type { Plan } from '../plan/operations.js';
 import { plan } from '../plan/plan.js';
 import { preDeployOf } from '../plan/pre-deploy.js';
 import type { ResolvedImages } from '../plan/services.js';
+import type { LocalFileset } from '../project-files/reader.js';
+import type { ProjectFiles } from '../project-files/resolve.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { Context, Report } from './context.js';
+import { withFileChanges } from './filesets.js';
 import { readHistory, readRevisionNeeds, type History } from './history.js';
 
 /**
@@ -29,6 +32,8 @@ export interface DeployRequest {
   /** For which services the registry is asked for a digest. */
   resolveImage: 'always' | 'changed' | 'never';
   credentials: Credentials;
+  /** Those of the project that `wanted` mounts. */
+  files?: Pick<ProjectFiles, 'filesets' | 'warnings'>;
 }
 
 export interface Planned {
@@ -39,6 +44,8 @@ export interface Planned {
   history: History;
   /** A plan is printed, so credentials are added only when a service is sent. */
   credentials: Credentials;
+  /** What this machine can send of the plan's project files. */
+  filesets?: readonly LocalFileset[];
 }
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
@@ -68,7 +75,14 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     failedJobs,
     prune,
   };
-  return { plan: plan(input), services, history, credentials };
+  const { filesets = [], warnings = [] } = request.files ?? {};
+  return {
+    plan: await withFileChanges(context, plan(input), filesets, warnings),
+    services,
+    history,
+    credentials,
+    filesets,
+  };
 }
 
 /** Reads all that services refer to, and the services. Configs come without their data. */

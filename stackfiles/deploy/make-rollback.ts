@@ -3,6 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { hasFailed, rollbackTarget } from '../../model/revision/stack-history.js';
 import { planRollback } from '../plan/rollback.js';
 import type { Context } from './context.js';
+import { withFileChanges } from './filesets.js';
 import { keptRevisions, revisionNumbered } from './history.js';
 import { readObjects, type Credentials, type Planned } from './make-plan.js';
 
@@ -25,6 +26,6 @@ export async function makeRollbackPlan(
   // This is what a stack was before its first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
   const objects = await readObjects(context);
-  const plan = planRollback({ ...objects, target, revisions });
+  const plan = await withFileChanges(context, planRollback({ ...objects, target, revisions }));
   return { plan, services: objects.services, history: { revisions }, credentials };
 }

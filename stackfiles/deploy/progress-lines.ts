@@ -22,8 +22,11 @@ export function linesOf(progress: Progress): Line[] {
       return [warning(`this deploy has no revision, and stops if the command does: ${progress.why}`)];
     case 'step': {
       const text = progressLine(progress.step);
-      return text === undefined ? [] : [{ kind: 'step', text }];
+      const files = (progress.step.files ?? []).flatMap((line) => note(`  ${line}`));
+      return text === undefined ? [] : [{ kind: 'step', text }, ...files];
     }
+    case 'sending-files':
+      return note(`Sending ${progress.path}`);
     case 'waiting-for-port':
       return note(
         `Waiting until the update of ${progress.services.join(', ')} has ended: a rollback would need its port or route`,

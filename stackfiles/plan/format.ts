@@ -46,11 +46,11 @@ export function renderPlan(plan: Plan, { services, warnings }: Outlook, detail: 
 const asLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 
-type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences' | 'why'>;
+type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
 
 function describe(entry: Entry, detail: Detail, effects: readonly string[] = []): string[] {
-  const { action, kind, name, why } = entry;
-  const lines = [...settingLines(entry, detail), ...effects];
+  const { action, kind, name, why, files = [] } = entry;
+  const lines = [...settingLines(entry, detail), ...files, ...effects];
   return [`${SIGNS[action]} ${kind} ${name}${why ? ` (${why})` : ''}`, ...lines.map((line) => `    ${line}`)];
 }
 
@@ -89,7 +89,11 @@ export function planJson({ stack, restores, operations }: Plan, { services, warn
 function extras(operation: Operation, services: Outlook['services']): object {
   switch (operation.kind) {
     case 'service':
-      return { ...services.get(operation.name), ...(operation.why && { why: operation.why }) };
+      return {
+        ...services.get(operation.name),
+        ...(operation.why && { why: operation.why }),
+        ...(operation.files && { files: operation.files }),
+      };
     case 'network':
       return { kept: operation.kept };
     case 'secret':

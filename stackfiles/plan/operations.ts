@@ -37,6 +37,8 @@ export type ServiceOperation = Described & {
   name: string;
   /** What people should know about it. */
   why?: string;
+  /** What its mounts of the project become, and which of their files change. */
+  files?: string[];
 } & (
     | { action: 'create'; current: null; spec: ServiceSpec }
     | { action: 'update' | 'unchanged'; current: Service; spec: ServiceSpec }
@@ -79,6 +81,7 @@ export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'na
   id: string | null;
   /** The reason, for people. */
   why?: string;
+  files?: string[];
 }
 
 export const stepOf = ({ action, kind, name, current, changes, differences, ...rest }: Operation): Step => ({
@@ -89,6 +92,7 @@ export const stepOf = ({ action, kind, name, current, changes, differences, ...r
   changes,
   differences,
   ...('why' in rest && rest.why && { why: rest.why }),
+  ...('files' in rest && rest.files && { files: rest.files }),
 });
 
 /** For an operation that changes no field. */

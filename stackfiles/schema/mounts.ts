@@ -1,4 +1,5 @@
 /** Volumes and tmpfs mounts of a service, in short and long form. */
+import { isAbsolute, resolve } from 'node:path';
 import { bytes } from './deploy.js';
 import { fileMode } from './objects.js';
 import { variable } from '../origin.js';
@@ -64,7 +65,7 @@ const mountKeys = record({
   ),
   source: field(
     text,
-    'A volume under the top-level `volumes`, or a path on the node. A volume without it is anonymous.',
+    'A volume under the top-level `volumes`, a relative path in the project, or an absolute path on the node. A volume without it is anonymous.',
   ),
   target: required(text, 'The path in the container.'),
   read_only: field(flag, 'Forbids the container to write there.'),
@@ -135,8 +136,19 @@ function resolveBind(value: MountConfig, node: StackNode, context: ReadContext):
     return invalid(node, context, `cannot expand "${source}": HOME is not set`);
   }
   if (/^~[^/]/.test(source)) return invalid(node, context, `"${source}": write the whole path of that home folder`);
-  const path = mountedPath(source, node, context);
-  return path === undefined ? undefined : { ...value, source: path };
+  const isOfProject = namesProject(source, node, context);
+  const path = mountedPath(source, node, context, isOfProject);
+  if (path === undefined) return undefined;
+  if (isOfProject) context.projectPaths.add(path);
+  return { ...value, source: path };
+}
+
+/** Away from the nodes, `${PWD}/conf` can only mean the same as `./conf`. A template names a path of each node. */
+function namesProject(source: string, { origin }: StackNode, { isRemote }: ReadContext): boolean {
+  if (source.includes('{{') || source.startsWith('~')) return false;
+  return (
+    !isAbsolute(source) || (isRemote && source === resolve(source) && `${source}/`.startsWith(`${origin.folder}/`))
+  );
 }
 
 /** Returns the texts unchanged, because `tmpfs` has only a short form. */

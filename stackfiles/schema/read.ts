@@ -22,6 +22,8 @@ export interface ReadContext {
   /** As in `LoadInput`. */
   isUploaded: boolean;
   isRemote: boolean;
+  /** The sources of the bind mounts that name a path of the project. */
+  projectPaths: Set<string>;
   /** Positions of list items that are checked after everything is read. */
   itemPlaces: WeakMap<object, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
@@ -51,12 +53,12 @@ export function absolute(path: string, { origin }: StackNode, { skipInterpolatio
   return (home === undefined ? join(origin.folder, path) : join(home, path.slice(1))).replace(/(.)\/$/, '$1');
 }
 
-/** The same for a path that a node mounts. */
-export function mountedPath(path: string, node: StackNode, context: ReadContext): string | undefined {
+/** The same for a path that a node mounts. `isSent`: a deploy sends what the project has there. */
+export function mountedPath(path: string, node: StackNode, context: ReadContext, isSent = false): string | undefined {
   const resolved = absolute(path, node, context);
   const start = /^~(\/|$)/.test(path) ? variable(node.origin.env, 'HOME') : path;
   const advice = 'write an absolute path on the nodes, or use a config for a single file';
-  if (context.isRemote && !isAbsolute(path))
+  if (context.isRemote && !isAbsolute(path) && !isSent)
     warnAt(
       node.at,
       context,

@@ -33,6 +33,14 @@ import { models, service, type ServiceConfig } from './service.js';
 import { checkStrayPolicies } from './stray-policies.js';
 import { backup, onLoss } from './volume-policy.js';
 
+const projectFolder: Reader<string> = accepting(text.form, (node, context) => {
+  const path = text(node, context);
+  if (path === undefined) return undefined;
+  if (path === '' || path.startsWith('~'))
+    return invalid(node, context, 'write the path as the services do, such as "./data"');
+  return mountedPath(path, node, context, true);
+});
+
 const volumeKeys = extensible({
   name: field(
     text,
@@ -43,6 +51,10 @@ const volumeKeys = extensible({
   external: field(externalOrOwn, 'Uses a volume by its own name, without settings from the stack.'),
   labels: field(mapOrPairs(''), 'Labels of the volume.'),
   'x-backup': field(backup, 'Backs up the volume to a target, encrypted, and only what is new.'),
+  'x-folder': field(
+    projectFolder,
+    'A relative path that services mount, such as `./data`. The other keys apply to the volume that holds it.',
+  ),
   'x-on-loss': field(
     onLoss,
     'What a task does if the node with its data is lost: wait for it, restore the last backup on another node, or start there without its data. Default: `wait` with `x-backup` or `x-shared`, and otherwise the setting of the cluster.',
@@ -55,13 +67,15 @@ const volumeKeys = extensible({
 });
 type VolumeKeys = NonNullable<ReturnType<typeof volumeKeys>>;
 export type VolumeConfig = Omit<VolumeKeys, 'external'> &
-  Pick<VolumeKeys, 'x-backup' | 'x-on-loss' | 'x-shared'> & { external?: true };
+  Pick<VolumeKeys, 'x-backup' | 'x-folder' | 'x-on-loss' | 'x-shared'> & { external?: true };
 
 const volume: Reader<VolumeConfig> = accepting(either(volumeKeys.form, empty), (node, context) => {
   if (isEmptyScalar(node)) return {};
   const read = volumeKeys(node, context);
   if (!read) return undefined;
   const { external: outside, name, ...own } = read;
+  if (own['x-folder'] !== undefined && (own.driver ?? own.driver_opts ?? name?.includes('{{')))
+    return invalid(node, context, 'a volume with "x-folder" has no driver, and no template in its name');
   if (!outside?.external) return withDevice({ ...(name !== undefined && { name }), ...own }, node, context);
   for (const key of ['driver', 'driver_opts', 'labels'] as const) {
     if (own[key]) return invalid(node, context, `"external" and "${key}" exclude each other: the volume is not ours`);

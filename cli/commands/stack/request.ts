@@ -1,10 +1,11 @@
 import { withBuiltImages, type NamedBuild } from '../../../stackfiles/builds.js';
-import { convert } from '../../../stackfiles/convert/convert.js';
 import { checkPlan } from '../../../stackfiles/deploy/deploy.js';
 import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
 import { makePlan, type Credentials, type DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
+import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.js';
 import type { App, Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
+import { projectReader } from '../../project/reader.js';
 import { registryAuth } from '../../registry-auth.js';
 import { loadToDeploy } from './load.js';
 import type { PlanOptions } from './options.js';
@@ -19,15 +20,16 @@ export async function readRequest(
   options: PlanOptions & DeployOptions & { dryRun?: boolean; quiet?: boolean },
 ): Promise<DeployRequest & { workingDir: string }> {
   const { io } = app;
-  const { stack, project, builds, workingDir } = await loadToDeploy(io, operand, {
-    ...options,
-    isRemote: !app.endpoint.isLocal,
-  });
+  const isRemote = !app.endpoint.isLocal;
+  const { stack, project, builds, workingDir } = await loadToDeploy(io, operand, { ...options, isRemote });
+  const context = contextOf(app);
+  const files = await resolveProjectFiles(context, { stack, project, isRemote, reader: projectReader(io, workingDir) });
   const credentials = credentialsOf(io, options);
   const requestWith = (images: readonly NamedBuild[]): DeployRequest & { workingDir: string } => ({
     stack,
     workingDir,
-    wanted: convert(withBuiltImages(project, images), stack),
+    wanted: files.convert(withBuiltImages(project, images)),
+    files,
     prune: options.prune === true,
     resolveImage: options.resolveImage ?? 'always',
     credentials,
@@ -35,7 +37,6 @@ export async function readRequest(
   if (builds.length === 0) return requestWith([]);
   const { buildStack, presentImages } = await import('../../build/build-stack.js');
   // A build may take minutes. So the managers first check the plan with the images that it has without one.
-  const context = contextOf(app);
   const unbuilt = { ...requestWith(await presentImages(app, stack, builds)), resolveImage: 'never' } as const;
   await checkPlan(context, await makePlan(context, unbuilt, () => undefined), options);
   return requestWith(await buildStack(app, stack, builds, options));

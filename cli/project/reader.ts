@@ -1,0 +1,237 @@
+/** Reads the mounted files and folders of a project from this machine. Never: follows a link within a mounted folder. */
+import { createHash } from 'node:crypto';
+import {
+  closeSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  realpathSync,
+  type Stats,
+} from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, join, relative, resolve } from 'node:path';
+import ignore from 'ignore';
+import { swarmError } from '../../lib/errors.js';
+import { fileError } from '../../lib/files.js';
+import { formatBytes } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
+import { packFileset } from '../../model/project/fileset.js';
+import {
+  childOf,
+  digestOf,
+  FILE_MODE_MASK,
+  FOLDER_MODE_MASK,
+  isPlaceholder,
+  looksBinary,
+  manifestText,
+  type Entry,
+  type FileEntry,
+} from '../../model/project/manifest.js';
+import { below } from '../../stackfiles/project-files/paths.js';
+import type { Listing, LocalFileset, ProjectReader } from '../../stackfiles/project-files/reader.js';
+import type { Io } from '../app.js';
+import { databaseInFile, databaseInFolder, HEAD_BYTES, isJournal } from './databases.js';
+
+const IGNORE_FILE = '.swarmignore';
+/** They change without an edit, and each change would restart tasks. */
+const ALWAYS_IGNORED = ['.git', '.DS_Store'];
+const OF_CONTAINER = 'not readable, as if a container had written it';
+
+type IsIgnored = (absolute: string, isFolder: boolean) => boolean;
+
+export function projectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
+  let isIgnored: IsIgnored | undefined;
+  return {
+    list: (path, options) => {
+      isIgnored ??= ignoreRules(io, folder);
+      const absolute = resolve(folder, path);
+      const real = realPath(folder, path);
+      const stats = real === undefined ? undefined : lstatSync(real);
+      if (isIgnored(absolute, stats?.isDirectory() ?? true)) return 'ignored';
+      if (real === undefined || !stats) return 'missing';
+      const rules = isIgnored;
+      return new Scan({
+        path,
+        real,
+        stats,
+        ...options,
+        isIgnored: (inner, isFolder) => rules(join(absolute, inner), isFolder),
+      });
+    },
+  };
+}
+
+/** Patterns begin at the project's folder, as those of git do. A path outside it is matched without its leading "../". */
+function ignoreRules(io: Pick<Io, 'readFile'>, folder: string): IsIgnored {
+  const file = join(folder, IGNORE_FILE);
+  const rules = ignore({ ignoreCase: false })
+    .add(ALWAYS_IGNORED)
+    .add(existsSync(file) ? io.readFile(file) : '');
+  return (absolute, isFolder) => {
+    const path = relative(folder, absolute).replace(/^(\.\.(\/|$))+/, '');
+    return ignore.isPathValid(path) && rules.ignores(isFolder ? `${path}/` : path);
+  };
+}
+
+/** Returns undefined if the path does not exist. Whoever can add a link to a repository must not get any file of this machine. */
+function realPath(folder: string, path: string): string | undefined {
+  try {
+    const [top, real] = [realpathSync(folder), realpathSync(resolve(folder, path))];
+    const isAsWritten = real === resolve(top, path) || real === resolve(folder, path);
+    if (isAsWritten || below(top, real) !== undefined) return real;
+    throw swarmError('PROJECT_LINK_LEAVES', { path, target: real });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw fileError('FILE_UNREADABLE', path, error);
+  }
+}
+
+interface ScanOptions {
+  path: string;
+  real: string;
+  stats: Stats;
+  isWritable: boolean;
+  without: readonly string[];
+  isIgnored: IsIgnored;
+}
+
+/** An entry whose content is not read yet. `from`: undefined for a file that is sent empty. */
+type Listed = Exclude<Entry, FileEntry> | { kind: 'file'; mode: number; from: string | undefined };
+
+class Scan implements Listing {
+  readonly file: string;
+  readonly localData: Listing['localData'] = [];
+  readonly special: string[] = [];
+  hasFiles = false;
+  readonly #options: ScanOptions;
+  readonly #entries = new Map<string, Listed>();
+  #bytes = 0;
+
+  constructor(options: ScanOptions) {
+    const { path, real, stats } = options;
+    this.#options = options;
+    this.file = stats.isDirectory() ? '' : basename(path);
+    if (this.file !== '') this.#entries.set('', { kind: 'folder', mode: 0o755 });
+    this.#add(this.file, real, stats);
+  }
+
+  read(): LocalFileset {
+    const { path } = this.#options;
+    if (this.#excess !== undefined) throw swarmError('PROJECT_FILES_TOO_LARGE', { path, limit: this.#excess });
+    const contentOf = (inner: string, from: string | undefined): Buffer =>
+      from === undefined ? Buffer.alloc(0) : this.#explained(inner, () => readFileSync(from));
+    const entries = [...this.#entries].map(([inner, entry]): [string, Entry] => {
+      if (entry.kind !== 'file') return [inner, entry];
+      const content = contentOf(inner, entry.from);
+      return [
+        inner,
+        { kind: 'file', mode: entry.mode, size: content.length, hash: hashOf(content), isBinary: looksBinary(content) },
+      ];
+    });
+    const manifest = manifestText(new Map(entries));
+    if (Buffer.byteLength(manifest) >= limits.fileset_manifest_bytes_max)
+      throw swarmError('PROJECT_FILES_TOO_LARGE', {
+        path,
+        limit: `${formatBytes(limits.fileset_manifest_bytes_max)} of names`,
+      });
+    const unchanged = async (inner: string, { hash }: FileEntry): Promise<Buffer> => {
+      const entry = this.#entries.get(inner);
+      const content =
+        entry?.kind === 'file' && entry.from ? await readFile(entry.from).catch(() => undefined) : Buffer.alloc(0);
+      if (!content || hashOf(content) !== hash) throw swarmError('PROJECT_FILE_CHANGED', { path: this.#shown(inner) });
+      return content;
+    };
+    return { digest: digestOf(manifest), manifest, pack: () => packFileset(manifest, unchanged) };
+  }
+
+  get #excess(): string | undefined {
+    if (this.#entries.size > limits.fileset_entries_max) return `${limits.fileset_entries_max} files`;
+    return this.#bytes > limits.fileset_bytes_max ? formatBytes(limits.fileset_bytes_max) : undefined;
+  }
+
+  #add(inner: string, real: string, stats: Stats): void {
+    const isMountPoint = this.#options.without.includes(inner);
+    if (isMountPoint) {
+      // Its mode is not that of this machine, where a container may have changed it.
+      this.#entries.set(
+        inner,
+        stats.isFile() ? { kind: 'file', mode: 0o644, from: undefined } : { kind: 'folder', mode: 0o755 },
+      );
+    } else if (stats.isDirectory()) this.#addFolder(inner, real, stats);
+    else if (stats.isSymbolicLink())
+      this.#addFile(inner, { kind: 'link', target: this.#explained(inner, () => readlinkSync(real)) });
+    else if (!stats.isFile()) this.special.push(this.#shown(inner));
+    else if (!this.#isLocalData(inner, () => databaseInFile(headOf(real)))) {
+      this.#bytes += stats.size;
+      this.#addFile(inner, { kind: 'file', mode: stats.mode & FILE_MODE_MASK, from: real });
+    }
+  }
+  #addFile(inner: string, entry: Listed): void {
+    this.hasFiles ||= inner === this.file || !isPlaceholder(inner);
+    this.#entries.set(inner, entry);
+  }
+  #addFolder(inner: string, real: string, { mode }: Stats): void {
+    const { isIgnored, isWritable, path } = this.#options;
+    const names = (): string[] => readdirSync(real).filter((name) => !isIgnored(childOf(inner, name), false));
+    const isProject = inner === '' && /^[./]+$/.test(path);
+    if (!isProject && this.#isLocalData(inner, () => databaseInFolder(names()))) {
+      if (inner === '') this.#entries.set(inner, { kind: 'folder', mode: 0o755 });
+      return;
+    }
+    this.#entries.set(inner, { kind: 'folder', mode: mode & FOLDER_MODE_MASK });
+    const all = this.#explained(inner, () => readdirSync(real).sort());
+    for (const name of all) {
+      // Past the limit, the search for a database continues, but not for ever.
+      if (this.#entries.size > 5 * limits.fileset_entries_max) return;
+      const child = childOf(inner, name);
+      if (name.includes('\uFFFD') && !existsSync(join(real, name)))
+        throw swarmError('FILE_UNREADABLE', {
+          path: this.#shown(child),
+          detail: 'its name is not in UTF-8. Rename it',
+        });
+      const stats = this.#explained(child, () => lstatSync(join(real, name)));
+      if (isIgnored(child, stats.isDirectory()) || (isWritable && isJournal(name, all))) continue;
+      this.#add(child, join(real, name), stats);
+    }
+  }
+
+  #isLocalData(inner: string, recognize: () => string | undefined): boolean {
+    if (!this.#options.isWritable) return false;
+    const what = this.#explained(inner, () => {
+      try {
+        return recognize();
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'EACCES') return OF_CONTAINER;
+        throw error;
+      }
+    });
+    if (what !== undefined) this.localData.push({ path: this.#shown(inner), what });
+    return what !== undefined;
+  }
+  #shown(inner: string): string {
+    const { path } = this.#options;
+    return this.file !== '' || inner === '' ? path : `${path}/${inner}`;
+  }
+  #explained<Result>(inner: string, call: () => Result): Result {
+    try {
+      return call();
+    } catch (error) {
+      throw fileError('FILE_UNREADABLE', this.#shown(inner), error);
+    }
+  }
+}
+
+const hashOf = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
+
+function headOf(path: string): Buffer {
+  const [file, head] = [openSync(path, 'r'), Buffer.alloc(HEAD_BYTES)];
+  try {
+    return head.subarray(0, readSync(file, head));
+  } finally {
+    closeSync(file);
+  }
+}

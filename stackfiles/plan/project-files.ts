@@ -1,0 +1,69 @@
+/** The project files of a plan in words. Pure. */
+import { posix } from 'node:path';
+import { groupBy } from '../../lib/group-by.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { someOf } from '../../lib/some-of.js';
+import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
+import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
+import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
+import type { ServiceSpec } from '../../proto/types.js';
+
+const NAMES_MAX = 10;
+
+/** Says what a mount becomes, or which of its files change. `before`: what the service has there now. */
+export function fileLine(
+  { path, file, digest, volume, is_data }: ProjectMount,
+  before: ProjectMount | undefined,
+  preview: PreviewFilesetResponse | undefined,
+): string | undefined {
+  if (!before && volume === '') return `${path}: copied to the nodes of its tasks`;
+  if (!before || (before.is_data && !is_data))
+    return `${path}: in the volume ${volume}${is_data ? '' : ", with the project's files"}`;
+  if (before.digest === digest) return undefined;
+  const changes = (['changed', 'added', 'removed'] as const).flatMap((how) => {
+    const paths = (preview?.[how] ?? []).map((one) => one || '.');
+    return paths.length > 0 ? `${how} ${someOf(paths, NAMES_MAX)}` : [];
+  });
+  return `${path}: ${(file === '' && changes.join('; ')) || 'changed'}`;
+}
+
+const CAUSES: Record<MergeConflict['cause'], string> = {
+  written: 'a task has written its own version',
+  deleted: 'a task has deleted what was there',
+  data: 'tasks keep binary files in the same folder',
+};
+
+/** Says why changes of the project do not reach the tasks, and how they can. */
+export function conflictWarnings(
+  spec: ServiceSpec,
+  mount: ProjectMount,
+  before: ProjectMount | undefined,
+  { conflicts, unanswered_nodes }: PreviewFilesetResponse,
+): string[] {
+  const local = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
+  const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, some]) => {
+    const [first] = some;
+    const command = first && copyCommand(spec, mount, first.path, local(first));
+    const way = command ? ` To use the project's version, run "${command}", and restart the service` : '';
+    return `the project's change of ${someOf(some.map(local), NAMES_MAX)} does not arrive, since ${CAUSES[cause]}.${way}`;
+  });
+  if (unanswered_nodes.length === 0 || before?.digest === mount.digest) return warnings;
+  const doubt = `${someOf(unanswered_nodes)} has not answered, so it is unknown whether all changes of ${mount.path} arrive`;
+  return [...warnings, `${doubt}. What tasks have written there stays`];
+}
+
+function copyCommand(
+  { name, task_template }: ServiceSpec,
+  { volume }: ProjectMount,
+  path: string,
+  local: string,
+): string {
+  for (const { source, target, read_only, volume_options: options } of task_template.container_spec.mounts) {
+    const way = posix.relative(`/${options?.subpath ?? ''}`, `/${path}`);
+    if (source !== volume || read_only || way.startsWith('..')) continue;
+    // An engine cannot replace a file that is a mount of its own.
+    if (way === '') return `swarm exec -i ${name} tee ${shellQuote(target)} < ${shellQuote(local)}`;
+    return `swarm cp ${shellQuote(local)} ${shellQuote(`${name}:${posix.join(target, way)}`)}`;
+  }
+  return '';
+}

@@ -1,0 +1,58 @@
+/** The paths of a project that its services mount. Pure. */
+import { posix } from 'node:path';
+import { groupBy } from '../../lib/group-by.js';
+import type { Project } from '../project.js';
+import type { MountConfig } from '../schema/mounts.js';
+
+/** Returns "./conf", "../shared" or "." for an absolute path. It is the same in every checkout. */
+export function projectPath({ source: { folder } }: Project, absolute: string): string {
+  const path = posix.relative(folder, absolute);
+  return path === '' ? '.' : path === '..' || path.startsWith('../') ? path : `./${path}`;
+}
+export const absolutePath = ({ source: { folder } }: Project, path: string): string => posix.resolve(folder, path);
+
+/** Returns the way from a folder down to a path: "" for the folder itself. Undefined: the path is not in it. */
+export function below(folder: string, path: string): string | undefined {
+  const way = posix.relative(folder, path);
+  return way === '..' || way.startsWith('../') ? undefined : way;
+}
+
+/** Returns the absolute source of a bind mount of the project. */
+export const projectSourceOf = (
+  { source: { projectPaths } }: Project,
+  { type, source = '' }: MountConfig,
+): string | undefined => (type === 'bind' && projectPaths.has(source) ? source : undefined);
+
+export interface MountedPath {
+  /** Absolute, on this machine. */
+  source: string;
+  uses: { service: string; target: string; isWritable: boolean }[];
+}
+
+/** Each folder comes before the paths in it. */
+export function mountedPaths(project: Project): MountedPath[] {
+  const uses = Object.entries(project.services).flatMap(([service, { volumes = [] }]) =>
+    volumes.flatMap((mount) => {
+      const source = projectSourceOf(project, mount);
+      return source === undefined ? [] : { source, service, target: mount.target ?? '', isWritable: !mount.read_only };
+    }),
+  );
+  return [...groupBy(uses, ({ source }) => source)]
+    .map(([source, own]) => ({ source, uses: own }))
+    .sort((a, b) => (a.source < b.source ? -1 : 1));
+}
+
+/** Returns the keys of the volumes with `x-folder`, by their absolute paths. */
+export const declaredFolders = ({ volumes }: Project): Map<string, string> =>
+  new Map(
+    Object.entries(volumes).flatMap(([key, { 'x-folder': source }]) => (source === undefined ? [] : [[source, key]])),
+  );
+
+/** Returns the one of `folders` that is nearest above the path, or is that path. */
+export function innermost<Folder extends { source: string }>(
+  folders: readonly Folder[],
+  path: string,
+): Folder | undefined {
+  const above = folders.filter(({ source }) => below(source, path) !== undefined);
+  return above.toSorted((a, b) => b.source.length - a.source.length)[0];
+}

@@ -1,0 +1,93 @@
+/** Rewrites a stack to the layout of its project's paths. Pure. */
+import { posix } from 'node:path';
+import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { Project } from '../project.js';
+import type { MountConfig } from '../schema/mounts.js';
+import type { Layout, VolumeRoot } from './layout.js';
+import { below, declaredFolders, innermost, projectSourceOf } from './paths.js';
+
+/** No key of a stack file has a slash. */
+export const keyOfRoot = ({ key, source }: Pick<VolumeRoot, 'key' | 'source'>): string => key ?? source;
+
+/** Returns the project with volumes in the place of its roots. `fileOf` returns the name of a root that is a file, or "". */
+export function withVolumes(
+  project: Project,
+  { onHosts, roots }: Pick<Layout, 'onHosts' | 'roots'>,
+  fileOf: (root: VolumeRoot) => string,
+): Project {
+  const volumeMount = (root: VolumeRoot, subpath: string, { target, read_only }: MountConfig): MountConfig => ({
+    type: 'volume',
+    source: keyOfRoot(root),
+    ...(target !== undefined && { target }),
+    ...(read_only && { read_only }),
+    // A bind mount hides what the image has there.
+    volume: { nocopy: true, ...((subpath || fileOf(root)) && { subpath: subpath || fileOf(root) }) },
+  });
+  const rewritten = (mount: MountConfig, all: readonly MountConfig[]): MountConfig[] => {
+    const source = projectSourceOf(project, mount);
+    if (source === undefined) return [mount];
+    const hostPath = onHosts.get(source);
+    if (hostPath !== undefined) return [{ ...mount, source: hostPath }];
+    const root = innermost(roots, source);
+    // The task sees the volumes within its folder too, unless it mounts something else there.
+    const nested = roots.flatMap((inner) => {
+      const way = below(source, inner.source);
+      const target = posix.join(mount.target ?? '', way ?? '');
+      const covers = ({ target: other = '' }: MountConfig): boolean =>
+        Boolean(below(mount.target ?? '', other)) && below(other, target) !== undefined;
+      return way && !all.some(covers) ? volumeMount(inner, '', { ...mount, target }) : [];
+    });
+    return [root ? volumeMount(root, below(root.source, source) ?? '', mount) : mount, ...nested];
+  };
+  const services = Object.entries(project.services).map(([key, service]) => {
+    const { volumes } = service;
+    return [
+      key,
+      volumes ? { ...service, volumes: volumes.flatMap((mount) => rewritten(mount, volumes)) } : service,
+    ] as const;
+  });
+  const volumes = roots.map(
+    (root) => [keyOfRoot(root), { ...project.volumes[keyOfRoot(root)], name: root.volume }] as const,
+  );
+  return {
+    ...project,
+    services: Object.fromEntries(services),
+    volumes: { ...project.volumes, ...Object.fromEntries(volumes) },
+  };
+}
+
+/** Returns the project as the checks of `x-backup` and the like must see it: its services mount the volumes with `x-folder`. */
+export function withDeclaredVolumes(project: Project): Project {
+  const roots = [...declaredFolders(project)].map(([source, key]) => ({
+    source,
+    key,
+    volume: project.volumes[key]?.name ?? key,
+  }));
+  return roots.length === 0 ? project : withVolumes(project, { onHosts: new Map(), roots }, () => '');
+}
+
+export interface ProjectMounts {
+  /** By the name of the volume. */
+  volumes: ReadonlyMap<string, ProjectMount>;
+  /** By the absolute path. They have no target yet. */
+  copies: ReadonlyMap<string, ProjectMount>;
+}
+
+/** Says what the service's project volumes get, and replaces the bind mounts that become copies. */
+export function withProjectMounts(spec: ServiceSpecInput, { volumes, copies }: ProjectMounts): ServiceSpecInput {
+  const container = spec.task_template?.container_spec;
+  const all = container?.mounts ?? [];
+  const copyOf = ({ type, source = '' }: (typeof all)[number]): ProjectMount | undefined =>
+    type === 'bind' ? copies.get(source) : undefined;
+  const project_mounts = [
+    ...new Set(all.flatMap(({ type, source = '' }) => (type === 'volume' && volumes.get(source)) || [])),
+    ...all.flatMap((mount) => {
+      const copy = copyOf(mount);
+      return copy ? { ...copy, target: mount.target ?? '' } : [];
+    }),
+  ];
+  if (project_mounts.length === 0) return spec;
+  const container_spec = { ...container, mounts: all.filter((mount) => !copyOf(mount)), project_mounts };
+  return { ...spec, task_template: { ...spec.task_template, container_spec } };
+}
