@@ -1,4 +1,8 @@
+import { FOREIGN_TEMPLATES } from '../../../model/features/table.js';
+import { checkLevel } from '../../../model/route/available.js';
+import { hasForeignTemplate } from '../../../model/template/template.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { clusterLevel } from '../../features/levels.js';
 import { routeConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
 import { checkNetworksExist, withNetworkIds } from './attachments.js';
@@ -16,6 +20,8 @@ export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =
 /** Throws unless the service's specification is compatible with the stored objects. */
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
   const { spec } = service;
+  if (hasForeignTemplate(spec.task_template.container_spec))
+    checkLevel({ feature_level: clusterLevel(view) }, FOREIGN_TEMPLATES);
   checkReferencesExist(view, service);
   checkNetworksExist(view, spec);
   checkTargets(view, spec);
