@@ -374,7 +374,7 @@ test('load: warns once about variables without a value and keys without effect',
 });
 
 test('load: does not warn about restart where it has an effect', () => {
-  assert.deepEqual(load(service('restart: on-failure')).warnings, []);
+  for (const value of ['on-failure', '"no"']) assert.deepEqual(load(service(`restart: ${value}`)).warnings, []);
 });
 
 test('load: files: versions have no effect', () => {

@@ -15,7 +15,6 @@ import { withVolumesFrom } from './combine/volumes-from.js';
 import type { Project } from './project.js';
 import { withOwnKeysAtHome } from './schema/own-keys.js';
 import type { ReadContext } from './schema/read.js';
-import { servicesThatRunOnce } from './convert/runs-once.js';
 import { deprecatedKeys, ignoredKeys, inOrder, type ServiceConfig } from './schema/service.js';
 import { stackFile } from './schema/stack.js';
 
@@ -251,9 +250,7 @@ function keyWarnings(tree: MapNode | undefined, project: Project, { toDeploy, to
   const ignored = ignoredKeys.filter((key) => used.has(key)) as string[];
   const ignoresBuild = used.has('build') && !toBuild;
   if (ignoresBuild) ignored.push('build');
-  const once = servicesThatRunOnce(project);
-  if (Object.entries(project.services).some(([key, service]) => !once.has(key) && ignoresRestart(service)))
-    ignored.push('restart');
+  if (Object.values(project.services).some(ignoresRestart)) ignored.push('restart');
   const deprecated = [...deprecatedKeys].filter(([key]) => used.has(key)).map(([key, why]) => `${key}: ${why}`);
   const warnings: string[] = [];
   if (ignored.length > 0) warnings.push(`Ignoring unsupported options: ${ignored.sort().join(', ')}`);
@@ -269,10 +266,7 @@ function serviceKeysOf(tree: MapNode): string[] {
   return [...services.entries.values()].flatMap(({ value }) => (value.kind === 'map' ? [...value.entries.keys()] : []));
 }
 
-/**
- * `deploy.restart_policy` takes precedence over `restart`. `restart: "no"` has an effect only for services whose
- * completion others wait for.
- */
+/** `deploy.restart_policy` takes precedence over `restart`. */
 function ignoresRestart({ restart, deploy }: ServiceConfig): boolean {
-  return restart !== undefined && (restart === 'no' || deploy?.restart_policy !== undefined);
+  return restart !== undefined && deploy?.restart_policy !== undefined;
 }

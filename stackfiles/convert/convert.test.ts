@@ -202,7 +202,11 @@ test('convert: resources', () => {
 });
 
 const policies: [keys: string, expected: object | undefined][] = [
-  ['restart: "no"', undefined],
+  ['user: nobody', undefined],
+  ['restart: "no"', { condition: 'on_failure', max_attempts: 0 }],
+  ['restart: no', { condition: 'on_failure', max_attempts: 0 }],
+  ['restart: false', { condition: 'on_failure', max_attempts: 0 }],
+  ['restart: "no", deploy: {mode: replicated-job}', undefined],
   ['restart: always', { condition: 'any', max_attempts: 0 }],
   ['restart: on-failure:3', { condition: 'on_failure', max_attempts: 3 }],
   ['deploy: {restart_policy: {}}', { condition: 'any', max_attempts: 0 }],

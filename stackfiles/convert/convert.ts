@@ -125,7 +125,7 @@ function convertTask(service: ServiceConfig, deploy: Deploy, project: Project, s
     container_spec: convertContainer(service, project, stack),
     resources: convertResources(service),
     ready: service['x-ready'] ? convertReady(service['x-ready']) : null,
-    restart_policy: convertRestart(service.restart, deploy.restart_policy),
+    restart_policy: convertRestart(service.restart, deploy),
     placement: {
       constraints,
       preferences: preferences.map(({ spread = '' }) => ({ spread: { spread_descriptor: spread } })),
@@ -231,13 +231,18 @@ function resources(cpus: string | undefined, memory = 0): ResourcesInput {
 }
 
 /** `restart` is the older key. It only applies without `deploy.restart_policy`. */
-function convertRestart(restart = 'no', policy?: Deploy['restart_policy']): RestartPolicyInput | null {
+function convertRestart(
+  restart: string | undefined,
+  { restart_policy: policy, mode }: Deploy,
+): RestartPolicyInput | null {
   if (policy) {
     const { condition, delay, max_attempts = 0, window } = policy;
     const rest = { max_attempts, ...(window !== undefined && { window }), ...(delay !== undefined && { delay }) };
     return { condition: condition === 'on-failure' ? 'on_failure' : (condition ?? 'any'), ...rest };
   }
-  if (restart === 'no') return null;
+  if (restart === undefined) return null;
+  // Exit code 0 is the end, as it is for a job anyway. A server that crashes comes back: nobody may be there to start it.
+  if (restart === 'no') return mode?.endsWith('-job') ? null : { condition: 'on_failure' };
   const [name, attempts = '0'] = restart.split(':');
   return name === 'on-failure' ? { condition: 'on_failure', max_attempts: Number(attempts) } : { condition: 'any' };
 }

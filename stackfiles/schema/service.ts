@@ -102,10 +102,13 @@ export const models = unsupported(
 );
 
 const restartValues = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
-const restart = textAs(
-  'no, always, unless-stopped or on-failure[:COUNT]',
-  (value) => (restartValues.test(value) ? value : undefined),
-  scalar(['no', 'always', 'unless-stopped', 'on-failure', 'on-failure:3'], { pattern: restartValues }),
+const restartText = textAs('no, always, unless-stopped or on-failure[:COUNT]', (value) =>
+  restartValues.test(value) ? value : undefined,
+);
+/** Tools for YAML 1.1 rewrite an unquoted `no` as `false`. */
+const restart: Reader<string> = accepting(
+  scalar(['no', 'always', 'unless-stopped', 'on-failure', 'on-failure:3'], { pattern: restartValues, booleans: true }),
+  (node, context) => (node.kind === 'scalar' && node.value === false ? 'no' : restartText(node, context)),
 );
 
 /**
@@ -197,7 +200,7 @@ const serviceFields = {
   read_only: field(flag, 'Makes the root file system of the container read-only.'),
   restart: field(
     restart,
-    'When tasks restart, if there is no `deploy.restart_policy`. `no` counts only for a service whose completion others wait for.',
+    'When tasks restart, if there is no `deploy.restart_policy`. With `no`, a task that exits with 0 is done.',
   ),
   secrets: field(distinct(list(grant)), 'The secrets that each task gets as files.'),
   security_opt: field(list(securityOption), 'Options for `no-new-privileges`, `seccomp`, `apparmor` and `label`.'),
