@@ -46,6 +46,7 @@ type IsIgnored = (absolute: string, isFolder: boolean) => boolean;
 export function projectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
   let isIgnored: IsIgnored | undefined;
   return {
+    exists: (path) => existsSync(resolve(folder, path)),
     list: (path, options) => {
       isIgnored ??= ignoreRules(io, folder);
       const absolute = resolve(folder, path);

@@ -5,6 +5,7 @@ import { checkNetworks, defineIt } from './networks.js';
 import { checkPods } from './pods.js';
 import { checkRoutes } from './routes.js';
 import { withDeclaredVolumes } from '../project-files/rewrite.js';
+import { checkFolders } from './folders.js';
 import { checkVolumePolicies } from './volume-policies.js';
 import { ownerOfJob, preDeployName } from '../convert/pre-deploy.js';
 import { mountPoint, type GrantConfig } from '../schema/objects.js';
@@ -65,6 +66,7 @@ export function checkProject(project: Project, context: CheckContext): void {
     warn: (path: string, message: string) => warn(at(path), `${path}: ${message}`),
   };
   checkPods(project, byPath);
+  checkFolders(project, byPath);
   checkVolumePolicies(withDeclaredVolumes(project), byPath);
   checkCycles(project, context);
   if (!context.toDeploy) return;

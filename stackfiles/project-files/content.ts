@@ -50,7 +50,9 @@ export function volumeContent(input: ContentInput, volume: string, found: Projec
     const [data] = localData;
     // The folder of the project has the code, whatever else it has.
     if (data && !/^[./]+$/.test(path)) {
-      const others = hasFiles ? ` To send the other files, list ${data.path} in .swarmignore.` : '';
+      const others = hasFiles
+        ? ` To send the other files, list ${data.path.replace(/^(\.\.?\/)+/, '')} in .swarmignore.`
+        : '';
       const copy =
         file === '' ? `-C ${shellQuote(path)} .` : `-C ${shellQuote(path.replace(/\/[^/]*$/, ''))} ${shellQuote(file)}`;
       return asData(

@@ -31,6 +31,8 @@ export interface HostFacts {
   holders: ReadonlyMap<string, readonly string[]>;
   /** Whether a node that has not answered may have one. */
   isInDoubt: boolean;
+  /** Whether this machine is a node, and has the path. Its swarmd may be unable to tell, as from inside a container. */
+  isHere: (source: string) => boolean;
 }
 
 /** A file or folder that is a volume of its own. */
@@ -138,11 +140,14 @@ function hostPathOf(
   mounted: MountedPath,
   candidates: readonly string[],
   deployed: Deployed,
-  { nodes, holders, isInDoubt }: HostFacts,
+  { nodes, holders, isInDoubt, isHere }: HostFacts,
 ): string | undefined {
   const present = deployedSources(project, mounted, deployed);
   const found = candidates.find((path) => holders.get(path)?.length);
-  if (found === undefined) return isInDoubt && candidates.length > 0 ? present[0] : undefined;
+  if (found === undefined) {
+    if (!isInDoubt || candidates.length === 0) return undefined;
+    return present[0] ?? (isHere(mounted.source) ? mounted.source : undefined);
+  }
   if (present.length > 0 || mounted.uses.some(({ isWritable }) => isWritable)) return found;
   // A service that only reads gets a copy, if its tasks could not go to the nodes that have the path.
   const isServed = ({ service }: MountedPath['uses'][number]): boolean => {

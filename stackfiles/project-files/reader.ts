@@ -1,6 +1,7 @@
 /** How a deploy reads the files of its project. Paths are as `projectPath` writes them. */
 
 export interface ProjectReader {
+  exists(path: string): boolean;
   /**
    * Lists a mounted file or folder. `without`: paths in it whose content is mounted from elsewhere. Throws
    * PROJECT_LINK_LEAVES and FILE_UNREADABLE.

@@ -55,7 +55,8 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
     return { ...asWritten, warnings: tooOldWarnings(input) };
 
   const deployed = await readDeployed(access, stack);
-  const hosts = await readHosts(access, [...hostCandidates(project, deployed).values()].flat());
+  const isHere = (source: string): boolean => !input.isRemote && input.reader.exists(projectPath(project, source));
+  const hosts = { ...(await readHosts(access, [...hostCandidates(project, deployed).values()].flat())), isHere };
   const layout = planLayout(project, deployed, hosts);
   const inputOf = contentInputs(input, layout, deployed);
   const inputs = new Map(usedRoots(project, layout).map((root) => [root, inputOf(root.source, root)]));
@@ -104,7 +105,7 @@ async function readDeployed({ cluster, call }: Access, stack: string): Promise<D
   return { stack, specs, records: new Set(volumes.map(({ name }) => name)) };
 }
 
-async function readHosts({ cluster, call }: Access, paths: string[]): Promise<HostFacts> {
+async function readHosts({ cluster, call }: Access, paths: string[]): Promise<Omit<HostFacts, 'isHere'>> {
   const unknown = { nodes: [], holders: new Map(), isInDoubt: true };
   if (paths.length === 0) return unknown;
   try {

@@ -1,0 +1,199 @@
+/** The two rules, on a real folder: what a task has written stays, and an edit arrives or is named. */
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import fc from 'fast-check';
+import { SystemClock } from '../../lib/clock.js';
+import { SystemRandom } from '../../lib/random.js';
+import { readFileset } from '../../model/project/fileset.js';
+import { filesetOf, type Tree } from '../../model/project/testing/filesets.js';
+import type { CallContext } from '../server/calls.js';
+import type { VolumeWork } from '../volumes/work.js';
+import { SeededVolumes, type Seed } from './seeded-volumes.js';
+
+const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
+/** Each first fill flushes its whole file system. */
+const FAST_DISK = fs.existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
+
+function treeOf(top: string, folder = ''): Record<string, string> {
+  const entries = fs.readdirSync(join(top, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return Object.entries(treeOf(top, path));
+    const place = join(top, path);
+    return [[path, entry.isSymbolicLink() ? `-> ${fs.readlinkSync(place)}` : fs.readFileSync(place, 'utf8')] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+function rig(t: TestContext) {
+  const outside = fs.mkdtempSync(join(FAST_DISK, 'swarm-seed-'));
+  t.after(() => fs.rmSync(outside, { recursive: true, force: true }));
+  const top = join(outside, '_data');
+  fs.mkdirSync(top);
+  const volume = { Name: 'v', Driver: 'local', Mountpoint: top, Labels: null, Options: null };
+  const marks: string[] = [];
+  const work = {
+    engine: { named: () => Promise.resolve(volume) },
+    mark: (_: string, mark: string) => Promise.resolve(void marks.push(mark)),
+  };
+  const volumes = new SeededVolumes(work as object as VolumeWork, {
+    clock: new SystemClock(),
+    random: new SystemRandom(),
+  });
+  const context = {} as CallContext;
+  const seedOf = (tree: Tree): Seed => {
+    const { digest, pack } = filesetOf(tree);
+    return { digest, isData: false, read: (use) => readFileset(pack(), digest, use) };
+  };
+  return {
+    ...{ top, outside, marks, volumes, volume, seedOf },
+    files: () => treeOf(top),
+    isWritten: () => volumes.isWritten(volume),
+    /** As a task does. */
+    write(path: string, text: string) {
+      fs.mkdirSync(dirname(join(top, path)), { recursive: true });
+      fs.writeFileSync(join(top, path), text);
+    },
+    /** Returns the conflicts that the plan has named. */
+    async deploy(tree: Tree): Promise<string[]> {
+      const { conflicts } = await volumes.calls['project-merge-preview'](
+        { name: 'v', manifest: filesetOf(tree).text },
+        context,
+      );
+      await volumes.reserve(volume, seedOf(tree));
+      await volumes.merge(volume, seedOf(tree), () => Promise.resolve(owner));
+      return conflicts.map(({ path, cause }) => `${path} ${cause}`);
+    },
+  };
+}
+
+test('seed: edits arrive, and a rollback takes them back', async (t) => {
+  const { deploy, files, isWritten } = rig(t);
+  const first = { a: '1', 'd/b': '1', 'gone/c': '1', l: '-> a', x: 'a file' };
+  const second = { a: '2', 'd/b': '1', 'new/e': '2', l: '-> d', 'x/y': 'in a folder' };
+  for (const tree of [first, second, first]) {
+    assert.deepEqual(await deploy(tree), []);
+    assert.deepEqual(files(), tree);
+    assert.equal(await isWritten(), false);
+  }
+});
+
+test('seed: what a task has written stays, and each plan names the edit until it is resolved', async (t) => {
+  const { deploy, files, write, top } = rig(t);
+  await deploy({ both: '1', user: '1', task: '1', deleted: '1', dropped: '1' });
+  for (const path of ['both', 'task', 'own', 'taken', 'dropped']) write(path, 'task');
+  fs.rmSync(join(top, 'deleted'));
+  const edited = { both: '2', user: '2', task: '1', deleted: '2', taken: '2' };
+  assert.deepEqual(await deploy(edited), ['both written', 'deleted deleted', 'dropped written', 'taken written']);
+  assert.deepEqual(files(), { both: 'task', user: '2', task: 'task', own: 'task', taken: 'task', dropped: 'task' });
+  write('both', '2');
+  assert.deepEqual(await deploy(edited), ['deleted deleted', 'taken written']);
+  await deploy({ ...edited, both: '3' });
+  assert.equal(files()['both'], '3');
+});
+
+test('seed: the files of two databases of an unknown kind are never mixed', async (t) => {
+  const { deploy, files, write } = rig(t);
+  await deploy({ 'db/HEAD': '1', 'db/1.seg': '\0a', 'logo.png': '\0a' });
+  write('db/2.seg', '\0production');
+  const conflicts = await deploy({ 'db/HEAD': '3', 'db/3.seg': '\0laptop', 'logo.png': '\0b' });
+  assert.deepEqual(conflicts, ['db/1.seg data', 'db/3.seg data', 'db/HEAD data']);
+  assert.deepEqual(files(), { 'db/HEAD': '1', 'db/1.seg': '\0a', 'db/2.seg': '\0production', 'logo.png': '\0b' });
+});
+
+test('seed: a link that a task has made leads no write and no read out of the volume', async (t) => {
+  const { deploy, top, outside } = rig(t);
+  fs.mkdirSync(join(outside, 'host'));
+  for (const name of ['a', 'b']) fs.writeFileSync(join(outside, 'host', name), '1');
+  await deploy({ 'd/a': '1', 'd/b': '1', f: '1' });
+  for (const name of ['d', 'f']) fs.rmSync(join(top, name), { recursive: true });
+  fs.symlinkSync('../host', join(top, 'd'));
+  fs.symlinkSync('../host/a', join(top, 'f'));
+  fs.symlinkSync('../host/b', join(top, '.swarm-draft'));
+  assert.deepEqual(await deploy({ 'd/a': '2', 'd/new': '2', f: '2', g: '2' }), [
+    'd/a deleted',
+    'd/new written',
+    'f written',
+  ]);
+  assert.deepEqual(treeOf(join(outside, 'host')), { a: '1', b: '1' });
+});
+
+test('seed: only content counts as a write, and the first one marks the volume', async (t) => {
+  const { deploy, isWritten, write, top, marks } = rig(t);
+  await deploy({ a: '1' });
+  fs.chmodSync(join(top, 'a'), 0o600);
+  fs.mkdirSync(join(top, 'mount-point'));
+  write('a', '1');
+  assert.equal(await isWritten(), false);
+  write('a', '2');
+  assert.deepEqual([await isWritten(), await isWritten(), marks.length], [true, true, 1]);
+
+  const other = rig(t);
+  await other.deploy({ a: '1', b: '1' });
+  fs.rmSync(join(other.top, 'b'));
+  assert.equal(await other.isWritten(), true);
+});
+
+test('seed: data that has come by a move is taken as it is, and later edits arrive', async (t) => {
+  const { deploy, files, write, top, outside } = rig(t);
+  await deploy({ a: 'long ago' });
+  fs.renameSync(top, join(outside, 'old'));
+  write('a', '1');
+  write('b', 'task');
+  assert.deepEqual(await deploy({ a: '1', b: '1', installer: '1' }), ['b written', 'installer deleted']);
+  assert.deepEqual(files(), { a: '1', b: 'task' });
+  await deploy({ a: '2', b: '1', installer: '1' });
+  assert.deepEqual(files(), { a: '2', b: 'task' });
+});
+
+test('seed: a first fill that was cut short is done again', async (t) => {
+  const { deploy, files, write, volumes, volume, seedOf, isWritten } = rig(t);
+  await volumes.reserve(volume, seedOf({ a: 'whole', b: 'whole' }));
+  write('a', 'wh');
+  assert.equal(await isWritten(), false);
+  assert.deepEqual(await deploy({ a: 'whole', b: 'whole' }), []);
+  assert.deepEqual(files(), { a: 'whole', b: 'whole' });
+});
+
+test('seed: after any writes and deploys, no write is lost, and each edit has arrived or was named', async (t) => {
+  const path = fc.constantFrom('a', 'b', 'a/x', 'a/y', 'b/x/deep');
+  const isTree = (tree: Tree) =>
+    Object.keys(tree).every((one) => !Object.keys(tree).some((other) => other.startsWith(`${one}/`)));
+  const tree = fc
+    .dictionary(path, fc.constantFrom('1', '2', '\0one', '\0two', '-> b'), { noNullPrototype: true })
+    .filter(isTree);
+  const round = fc.record({
+    tree,
+    writes: fc.array(fc.tuple(path, fc.constantFrom('task', '\0task')), { maxLength: 2 }),
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.array(round, { minLength: 2, maxLength: 5 }), async (rounds) => {
+      const { deploy, files, write, top } = rig(t);
+      let [before, written]: [Tree, Tree] = [{}, {}];
+      let pending: unknown[] = [];
+      for (const { tree, writes } of rounds) {
+        const named = (await deploy(tree)).map((conflict) => conflict.split(' ')[0]);
+        const found = files();
+        for (const [at, text] of Object.entries(written)) assert.equal(found[at], text, `the task's ${at}`);
+        for (const at of Object.keys({ ...before, ...tree })) {
+          // An edit that never arrived may be taken back.
+          const isWithdrawn = pending.includes(at) && at in written;
+          if (before[at] === tree[at] || named.includes(at) || isWithdrawn) continue;
+          assert.equal(found[at], tree[at], `the project's ${at}`);
+        }
+        pending = named;
+        for (const [at, text] of writes) {
+          const isBlocked = Object.keys(files()).some((other) => at.startsWith(`${other}/`));
+          const present = isBlocked ? undefined : fs.lstatSync(join(top, at), { throwIfNoEntry: false });
+          if (isBlocked || (present && !present.isFile())) continue;
+          write(at, text);
+          written = { ...written, [at]: text };
+        }
+        before = tree;
+      }
+    }),
+    { seed: 83, numRuns: 150 },
+  );
+});

@@ -1,0 +1,331 @@
+/** From a real folder and what the cluster answers to the mounts of specifications. */
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { projectReader } from '../../cli/project/reader.js';
+import { decodeText } from '../../lib/decode-text.js';
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { parseManifest } from '../../model/project/manifest.js';
+import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
+import { makeCluster, makeNode, makeServiceSpec } from '../../proto/objects.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { loadFiles, refusal } from '../testing/files.js';
+import { resolveProjectFiles } from './resolve.js';
+
+const SQLITE = 'SQLite format 3\0and its pages';
+
+/** A laptop with a project, and a cluster of h1 and h2 that remembers what was deployed. */
+function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
+  const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'swarm-project-')));
+  t.after(() => fs.rmSync(home, { recursive: true }));
+  const folder = join(home, 'shop');
+  const write = (more: typeof files): void => {
+    for (const [path, content] of Object.entries(more)) {
+      fs.mkdirSync(path.endsWith('/') ? join(folder, path) : dirname(join(folder, path)), { recursive: true });
+      if (!path.endsWith('/')) fs.writeFileSync(join(folder, path), content);
+    }
+  };
+  write({ './': '', ...files });
+  const state = {
+    level: 12,
+    specs: [] as ServiceSpec[],
+    onH1: [] as string[],
+    isH1Down: false,
+    isDeployRole: false,
+    volumes: [] as ProjectVolume[],
+  };
+  const cluster = {
+    getCluster: () => makeCluster({ feature_level: state.level }),
+    listServices: () => ({ services: state.specs.map((spec) => ({ service: { spec } })) }),
+    listVolumes: () => ({ volumes: state.volumes.filter(({ has_data }) => has_data) }),
+    listNodes: () => ({ nodes: ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } })) }),
+    findProjectVolumes: ({ names }: { names: string[] }) => ({
+      volumes: state.volumes.filter(({ name }) => names.includes(name)),
+    }),
+    findHostPaths: ({ paths }: { paths: string[] }) => {
+      if (state.isDeployRole)
+        throw swarmError('ACCESS_REFUSED', { what: 'it', needed: 'admin', name: 'ci', role: 'deploy' });
+      const holders = (path: string) => (state.onH1.includes(path) && !state.isH1Down ? ['h1'] : []);
+      return {
+        paths: paths.map((path) => ({ path, node_ids: holders(path) })),
+        unanswered_node_ids: state.isH1Down ? ['h1'] : [],
+      };
+    },
+  };
+  /** `services`: their keys besides the image, in flow style. */
+  async function deploy(services: Record<string, string>, top = '', isRemote = true) {
+    const text = `services:\n${Object.entries(services)
+      .map(([key, keys]) => `  ${key}: {image: b, ${keys}}\n`)
+      .join('')}${top}`;
+    const { project } = loadFiles({ 'a.yml': text }, { workingDir: folder, isRemote, env: { PWD: folder } });
+    const reader = projectReader(
+      { readFile: (path) => (decodeText(fs.readFileSync(path)) as { text: string }).text },
+      folder,
+    );
+    const resolved = await resolveProjectFiles({ cluster, call: {} } as never, {
+      stack: 'shop',
+      project,
+      reader,
+      isRemote,
+    });
+    const before = JSON.stringify(state.specs);
+    state.specs = resolved.convert(project).services.map(makeServiceSpec);
+    return {
+      restarts: before !== JSON.stringify(state.specs),
+      warnings: resolved.warnings.join('\n'),
+      mounts: state.specs.flatMap(mountLines).map((line) => line.replace(folder, '$PWD')),
+      sent: resolved.filesets.flatMap(({ manifest }) => [...parseManifest(manifest).keys()].filter(Boolean)),
+    };
+  }
+  return { home, folder, write, state, deploy };
+}
+
+function mountLines({ name, task_template: { container_spec: spec } }: ServiceSpec): string[] {
+  const copies = spec.project_mounts.filter(({ target }) => target).map(({ target, path }) => `${target} copy ${path}`);
+  const mounts = spec.mounts.map(({ type, source, target, read_only, volume_options }) => {
+    const { is_data, is_shared } = spec.project_mounts.find(({ volume }) => volume === source) ?? {};
+    const words = [
+      target,
+      type,
+      source,
+      volume_options?.subpath,
+      read_only && 'ro',
+      is_data && 'data',
+      is_shared && 'shared',
+    ];
+    return words.filter(Boolean).join(' ');
+  });
+  return [...copies, ...mounts].map((line) => `${name.replace('shop_', '')} ${line}`);
+}
+
+const withData = (name: string, is_seeded = false): ProjectVolume => ({ name, has_data: true, is_seeded });
+
+test('project files: a read-only path is copied, a writable one is a volume, and an absolute one is on the node', async (t) => {
+  const { deploy } = rig(t, {
+    'html/a': '1',
+    'nginx.conf': '1',
+    'conf/b': '1',
+    'empty/.gitkeep': '',
+    '../common/c': '1',
+  });
+  const volumes = `./html:/a:ro, ./nginx.conf:/b, ./conf/:/c, ./data:/d, ./empty:/e, ../common:/f:ro, /srv/x:/g, "\${PWD}/html:/h:ro"`;
+  const { mounts, warnings } = await deploy({ web: `volumes: [${volumes}]` });
+  assert.deepEqual(mounts, [
+    'web /a copy ./html',
+    'web /f copy ../common',
+    'web /h copy ./html',
+    'web /b volume shop_project.nginx.conf nginx.conf',
+    'web /c volume shop_project.conf',
+    'web /d volume shop_project.data data',
+    'web /e volume shop_project.empty data',
+    'web /g bind /srv/x',
+  ]);
+  assert.equal(warnings, '');
+});
+
+test('project files: an edit or a mode restarts, and another time or .git does not', async (t) => {
+  const { deploy, write, folder } = rig(t, { 'html/a': '1' });
+  const restarts = async () => (await deploy({ web: 'volumes: [.:/app:ro]' })).restarts;
+  await restarts();
+  write({ 'html/a': '1', '.git/HEAD': 'x', 'html/.DS_Store': 'x' });
+  assert.equal(await restarts(), false);
+  write({ 'html/a': '2' });
+  assert.equal(await restarts(), true);
+  fs.chmodSync(join(folder, 'html/a'), 0o700);
+  assert.equal(await restarts(), true);
+});
+
+test('project files: services see each other in nested folders, and a volume stays when its parent is mounted later', async (t) => {
+  const { deploy, state } = rig(t, { 'app/code': '1', 'app/uploads/dev.jpg': '1' });
+  const nested = await deploy({
+    app: 'volumes: [./app:/app]',
+    web: 'volumes: [./app/uploads:/files:ro]',
+    all: 'volumes: [.:/all:ro]',
+  });
+  assert.deepEqual(nested.mounts, [
+    'all /all copy .',
+    'all /all/app volume shop_project.app ro shared',
+    'app /app volume shop_project.app shared',
+    'web /files volume shop_project.app uploads ro shared',
+  ]);
+  [state.specs, state.volumes] = [[], [withData('shop_project.app--uploads')]];
+  const later = await deploy({ app: 'volumes: [./app:/app]', web: 'volumes: [./app/uploads:/files:ro]' });
+  assert.deepEqual(later.mounts, [
+    'app /app volume shop_project.app',
+    'app /app/uploads volume shop_project.app--uploads data',
+    'web /files volume shop_project.app--uploads ro data',
+  ]);
+  assert.deepEqual(later.sent, ['code', 'uploads']);
+});
+
+test("project files: a laptop's data never goes into a data folder, and restarts nothing", async (t) => {
+  const { deploy, write, state } = rig(t);
+  const stack = { db: 'volumes: [./data:/data]' };
+  await deploy(stack);
+  state.volumes = [withData('shop_project.data')];
+  write({ 'data/users.json': 'test users' });
+  const again = await deploy(stack);
+  assert.deepEqual([again.restarts, again.sent], [false, []]);
+  assert.match(again.warnings, /^\.\/data is not sent, since its volume shop_project\.data holds data/);
+  state.specs = []; // "stack rm"
+  assert.deepEqual((await deploy(stack)).sent, []);
+  write({ '.swarmignore': 'data/' });
+  assert.equal((await deploy(stack)).warnings, '');
+});
+
+test('project files: a folder that no task has written to gets the first files of the project', async (t) => {
+  const { deploy, write } = rig(t, { 'plugins/': '' });
+  await deploy({ app: 'volumes: [./plugins:/plugins]' });
+  write({ 'plugins/first.js': '1' });
+  const { sent, mounts } = await deploy({ app: 'volumes: [./plugins:/plugins]' });
+  assert.deepEqual([sent, mounts], [['first.js'], ['app /plugins volume shop_project.plugins']]);
+});
+
+test('project files: a database is never sent into a volume, and the plan says how to bring it', async (t) => {
+  const { deploy, write } = rig(t, {
+    'pg/PG_VERSION': '16',
+    'pg/base/1': 'x',
+    'git/app.ini': '1',
+    'git/db/git.db': SQLITE,
+    'one.db': SQLITE,
+  });
+  const stack = { a: 'volumes: [./pg:/a, ./git:/b, ./one.db:/c]' };
+  const first = await deploy(stack);
+  assert.deepEqual(first.sent, []);
+  assert.deepEqual(first.mounts.at(-1), 'a /c volume shop_project.one.db one.db data');
+  assert.match(
+    first.warnings,
+    /\.\/pg is not sent.* PostgreSQL.*"tar -cf - -C \.\/pg \. \| swarm volume cp - NODE:shop_project\.pg"/,
+  );
+  assert.match(first.warnings, /To send the other files, list git\/db\/git\.db in \.swarmignore/);
+  write({ '.swarmignore': 'git/db/git.db', 'git/db/git.db-wal': 'x' });
+  assert.deepEqual((await deploy(stack)).sent, ['app.ini', 'db']);
+  write({ 'git/later.db': SQLITE, 'git/later.db-shm': 'x' });
+  const later = await deploy(stack);
+  assert.equal(later.restarts, false);
+  assert.match(later.warnings, /\.\/git\/later\.db is not sent: it is a database of SQLite/);
+  assert.deepEqual((await deploy({ reader: 'volumes: [./git/later.db:/c:ro]' })).sent, ['later.db']);
+});
+
+test('project files: a checkout that lacks a folder keeps the files of the last deploy', async (t) => {
+  const { deploy, folder } = rig(t, { 'certs/key': '1', 'conf/a': '1' });
+  const stack = { web: 'volumes: [./certs:/certs:ro, ./conf:/conf]' };
+  await deploy(stack);
+  for (const name of ['certs', 'conf']) fs.rmSync(join(folder, name), { recursive: true });
+  const { restarts, warnings } = await deploy(stack);
+  assert.equal(restarts, false);
+  assert.equal(warnings.match(/does not exist on this machine, so tasks keep/g)?.length, 2);
+});
+
+test('project files: a path that a node has stays its path, also while it is down and from another checkout', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'data/a': '1' });
+  const stack = { db: 'volumes: [./data:/data]' };
+  state.onH1 = [join(folder, 'data')];
+  assert.deepEqual(await deploy(stack, '', false), {
+    restarts: true,
+    warnings: '',
+    mounts: ['db /data bind $PWD/data'],
+    sent: [],
+  });
+  state.isH1Down = true;
+  assert.equal((await deploy(stack)).restarts, false);
+
+  const laptop = rig(t, { 'data/a': 'development' });
+  Object.assign(laptop.state, state, { isH1Down: false });
+  const { restarts, warnings } = await laptop.deploy(stack);
+  assert.equal(restarts, false);
+  assert.match(warnings, /^\.\/data is not sent: tasks mount \S+\/shop\/data on h1/);
+});
+
+test('project files: a path that was sent stays sent when a node gets it', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'html/a': '1' });
+  const stack = { web: 'volumes: [./html:/html:ro, ./data:/data]' };
+  await deploy(stack);
+  state.onH1 = [join(folder, 'html'), join(folder, 'data')];
+  assert.equal((await deploy(stack, '', false)).restarts, false);
+});
+
+test('project files: a reader that cannot run on the node with the path gets a copy, as does the role deploy', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'html/a': '1' });
+  state.onH1 = [join(folder, 'html')];
+  const kindWith = async (keys: string, isRemote = false) => {
+    state.specs = [];
+    return (await deploy({ web: `volumes: [./html:/html:ro], deploy: {${keys}}` }, '', isRemote)).mounts[0]?.split(
+      ' ',
+    )[2];
+  };
+  assert.equal(await kindWith('replicas: 2'), 'bind');
+  assert.equal(await kindWith('mode: global'), 'copy');
+  assert.equal(await kindWith('placement: {constraints: [node.hostname == h2]}'), 'copy');
+  state.isH1Down = true; // as when its swarmd runs in a container
+  assert.equal(await kindWith('replicas: 2'), 'bind');
+  state.isDeployRole = true;
+  assert.equal(await kindWith('replicas: 2', true), 'copy');
+});
+
+test('project files: x-folder gives a folder the keys of volumes, and waits for the data of a host', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'data/a': '1' });
+  const stack = { db: 'volumes: [./data:/data]' };
+  const top = 'volumes: {data: {x-folder: ./data, x-backup: {to: s3, method: stop}}}';
+  state.onH1 = [join(folder, 'data')];
+  await deploy(stack);
+  await assert.rejects(
+    deploy(stack, top),
+    /run this on that host: tar -cf - -C \S+\/data \. \| swarm volume cp - h1:shop_project\.data/,
+  );
+  state.volumes = [withData('shop_project.data')];
+  const { mounts, sent } = await deploy(stack, top);
+  assert.deepEqual([mounts, sent], [['db /data volume shop_project.data data'], []]);
+  assert.deepEqual(
+    state.specs[0]?.volumes.map(({ source, backup }) => [source, backup?.target]),
+    [['shop_project.data', 's3']],
+  );
+  assert.deepEqual((await deploy(stack)).mounts, mounts);
+});
+
+test('project files: an x-folder that nothing mounts, or that two volumes name, is reported', () => {
+  const load = (volumes: string) =>
+    loadFiles({ 'a.yml': `services: {db: {image: b, volumes: [./data:/d]}}\nvolumes: {${volumes}}` });
+  assert.match(load('a: {x-folder: ./date}').warnings.join(), /no service mounts \.\/date/);
+  assert.match(
+    refusal(() => load('a: {x-folder: ./data}, b: {x-folder: data/}')),
+    /volumes\.a has the same path/,
+  );
+  assert.match(
+    refusal(() => load('a: {x-folder: ./data, driver: nfs}')),
+    /has no driver/,
+  );
+});
+
+test('project files: links are sent as links, and a mounted one must stay in the project', async (t) => {
+  const { deploy, folder, home } = rig(t, { 'real/a': '1', '../private/key': 'secret' });
+  fs.symlinkSync('../../private', join(folder, 'real/out'));
+  fs.symlinkSync('real', join(folder, 'current'));
+  fs.symlinkSync(join(home, 'private'), join(folder, 'leaving'));
+  assert.deepEqual((await deploy({ web: 'volumes: [./current:/a:ro]' })).sent, ['a', 'out']);
+  for (const path of ['./leaving', './leaving/key', './real/out/key'])
+    await assert.rejects(deploy({ web: `volumes: [${path}:/a:ro]` }), { code: 'PROJECT_LINK_LEAVES' });
+});
+
+test('project files: past the limit the plan refuses, and .swarmignore helps, however it was saved', async (t) => {
+  const { deploy, write, folder } = rig(t, { 'site/a': '1', 'site/Video.mp4': '' });
+  fs.truncateSync(join(folder, 'site/Video.mp4'), limits.fileset_bytes_max);
+  const stack = { web: 'volumes: [./site:/site:ro]' };
+  await assert.rejects(deploy(stack), /\.\/site has more than 100 ?MiB.*\.swarmignore/);
+  const rules = '# large\r\n*.mp4\r\n';
+  for (const saved of [rules, `\uFEFF${rules}`, Buffer.from(`\uFEFF${rules}`, 'utf16le')]) {
+    write({ '.swarmignore': saved });
+    assert.deepEqual((await deploy(stack)).sent, ['a']);
+  }
+});
+
+test('project files: managers of an earlier version get the mounts as before, with a warning', async (t) => {
+  const { deploy, state } = rig(t, { 'html/a': '1' });
+  state.level = 11;
+  const { mounts, warnings } = await deploy({ web: 'volumes: [./html:/html:ro]' });
+  assert.deepEqual(mounts, ['web /html bind $PWD/html ro']);
+  assert.match(warnings, /cannot be sent until all managers are upgraded/);
+});
